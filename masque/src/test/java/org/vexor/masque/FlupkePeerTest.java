@@ -88,6 +88,7 @@ final class FlupkePeerTest {
   private final LocalAuthority authority =
       LocalAuthority.create(
           List.of("localhost"), List.of(LOOPBACK), Instant.now(), new SecureRandom());
+
   private final MasqueLab lab = new MasqueLab();
 
   @AfterEach

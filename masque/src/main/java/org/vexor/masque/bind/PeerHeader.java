@@ -17,6 +17,7 @@ public final class PeerHeader {
 
   /// The header lengths: the IP version (1 byte), the address (4 or 16) and the port (2).
   private static final int IPV4_BYTES = 1 + 4 + 2;
+
   private static final int IPV6_BYTES = 1 + 16 + 2;
 
   /// The maximum length of the header, which is its length for an IPv6 peer.

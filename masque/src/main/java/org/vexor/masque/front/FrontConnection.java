@@ -18,6 +18,7 @@ import org.vexor.masque.relay.TcpRelay;
 abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   /// The pipeline names of the handshake's decoder and encoder.
   static final String DECODER = "decoder";
+
   static final String ENCODER = "encoder";
 
   /// How long the client may take to send its request. The wait for the proxy's response has a

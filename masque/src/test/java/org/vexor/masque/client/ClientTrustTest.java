@@ -52,7 +52,8 @@ final class ClientTrustTest extends ClientLab {
         client(proxy, options -> options.withCredentials(new Credentials.Basic("u", "p")));
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
-    MasqueLab.await("the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
+    MasqueLab.await(
+        "the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
     var refused = assertInstanceOf(TunnelState.Refused.class, tunnel.state());
     assertEquals("the proxy answered 407, http_request_denied (no such user)", refused.reason());
     assertEquals(Phase.READY, client.status().phase());

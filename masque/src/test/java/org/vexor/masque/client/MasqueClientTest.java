@@ -112,11 +112,13 @@ final class MasqueClientTest extends ClientLab {
     // includes the context ID, so it is one byte larger than the maximum payload.
     MasqueLab.await("path MTU discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
-        "path MTU discovery at the proxy", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
+        "path MTU discovery at the proxy",
+        () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
     assertEcho(tunnel, recorder, 1_452 - 36);
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[1_452 - 35])));
     MasqueLab.await(
-        "the oversized payload to be dropped", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
+        "the oversized payload to be dropped",
+        () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, tunnel.counters().capsulesSent());
     assertEquals(0, echo.flows.getFirst().counters().total(FlowDrop.SEND_TOO_LARGE));
   }

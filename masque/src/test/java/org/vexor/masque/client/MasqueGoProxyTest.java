@@ -98,7 +98,8 @@ final class MasqueGoProxyTest {
     byte[] payload = RecordedTunnel.bytes(length);
     long[] sentNs = {0};
     MasqueLab.await(
-        () -> length + " echoed bytes on " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
+        () ->
+            length + " echoed bytes on " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
         () -> {
           long nowNs = System.nanoTime();
           if (nowNs - sentNs[0] > Duration.ofMillis(300).toNanos()) {
@@ -127,14 +128,16 @@ final class MasqueGoProxyTest {
     int maxPayload = tunnel.maxPayloadBytes();
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[maxPayload + 1])));
     MasqueLab.await(
-        "the oversized payload to be dropped", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
+        "the oversized payload to be dropped",
+        () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, tunnel.counters().capsulesSent());
   }
 
   @Test
   void aNameThatDoesNotResolveIsARefusal() {
     UdpTunnel tunnel = client().open(UdpTarget.of("no-such-host.invalid:53"), new Recorder());
-    MasqueLab.await("the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
+    MasqueLab.await(
+        "the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
     assertEquals(502, ((TunnelState.Refused) tunnel.state()).status());
   }
 

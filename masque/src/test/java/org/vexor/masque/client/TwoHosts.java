@@ -89,7 +89,8 @@ final class TwoHosts implements AutoCloseable {
       return task.get(30, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw new AssertionError(
-          "task failed in namespace " + host.namespace(), e instanceof ExecutionException ? e.getCause() : e);
+          "task failed in namespace " + host.namespace(),
+          e instanceof ExecutionException ? e.getCause() : e);
     }
   }
 

@@ -91,7 +91,8 @@ final class OutageTest {
                 @Override
                 public void payload(UdpTunnel from, io.netty.buffer.ByteBuf payload) {}
               });
-      MasqueLab.await("the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
+      MasqueLab.await(
+          "the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
       try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         for (int outage = 0; outage < 2; outage++) {
@@ -104,7 +105,8 @@ final class OutageTest {
           assertEquals(outage, accepted.getInputStream().read());
           accepted.getOutputStream().write(outage);
           assertEquals(outage, application.getInputStream().read());
-          MasqueLab.await("the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
+          MasqueLab.await(
+              "the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
         }
       }
     }

@@ -80,7 +80,8 @@ final class RevokedCredentialsTest {
               tunnel.state() instanceof TunnelState.Refused refused
                   && refused.reason().contains("407")
                   && refused.reason().contains("revoked"));
-      MasqueLab.await("the proxy to close all tunnels", () -> lab.proxy.gate().ledger().tunnels() == 0);
+      MasqueLab.await(
+          "the proxy to close all tunnels", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }
 }

@@ -34,7 +34,8 @@ final class SocksFrontTest {
   private static final byte[] PASSWORD_GREETING = HexFormat.of().parseHex("05020002");
 
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
-    MasqueLab.await("the client to connect to the proxy", () -> lab.client.status().version().isPresent());
+    MasqueLab.await(
+        "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),

@@ -103,7 +103,8 @@ final class TransferTest {
 
   /// Starts a local SOCKS5 listener that forwards through the lab's client.
   static SocksFront front(FrontLab lab) {
-    MasqueLab.await("the client to connect to the proxy", () -> lab.client.status().version().isPresent());
+    MasqueLab.await(
+        "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),
@@ -244,7 +245,10 @@ final class TransferTest {
           assertEquals(1, other.getInputStream().read());
           resetting.setSoLinger(true, 0);
           resetting.close();
-          assertEquals("broken", describeEnd(other), clientResets ? "the target must see the reset" : "the client must see the reset");
+          assertEquals(
+              "broken",
+              describeEnd(other),
+              clientResets ? "the target must see the reset" : "the client must see the reset");
         }
       }
     }

@@ -53,7 +53,9 @@ final class UpstreamTest {
                       Optional.of(lab.transport),
                       Optional.of(TcpTransport.nio(lab.loops()))),
                   MasqueClient::close);
-          MasqueLab.await("a connection to the upstream proxy", () -> upstreamClient.status().version().isPresent());
+          MasqueLab.await(
+              "a connection to the upstream proxy",
+              () -> upstreamClient.status().version().isPresent());
           return FrontLab.proxy(lab, Optional.of(new Upstream(upstreamClient)))
               .localAddress()
               .getPort();
@@ -117,7 +119,8 @@ final class UpstreamTest {
           });
       // Only the upstream proxy resolves names, so this refusal is relayed from there.
       UdpTunnel refused = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
-      MasqueLab.await("the tunnel to be refused", () -> refused.state() instanceof TunnelState.Refused);
+      MasqueLab.await(
+          "the tunnel to be refused", () -> refused.state() instanceof TunnelState.Refused);
       TunnelState.Refused state = assertInstanceOf(TunnelState.Refused.class, refused.state());
       assertEquals(502, state.status());
     }

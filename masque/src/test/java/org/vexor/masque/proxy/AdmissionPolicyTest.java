@@ -259,7 +259,8 @@ final class AdmissionPolicyTest {
     if (!type.isStream()) {
       repeatUntil(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
       MasqueLab.await(
-          "three datagrams to reach the target", () -> target.receivedBytes.get() == 3 * AnyTarget.CHUNK_BYTES);
+          "three datagrams to reach the target",
+          () -> target.receivedBytes.get() == 3 * AnyTarget.CHUNK_BYTES);
       target.reply();
     }
     repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 5 * AnyTarget.CHUNK_BYTES);

@@ -88,7 +88,9 @@ final class ManyRequestsTest {
           assertEquals(RequestFailure.Kind.NO_STREAM, each.failure.join().kind());
         }
       }
-      assertTrue(granted <= MAX_STREAMS, "more tunnels than the stream limit: " + granted + " in burst " + burst);
+      assertTrue(
+          granted <= MAX_STREAMS,
+          "more tunnels than the stream limit: " + granted + " in burst " + burst);
       MasqueLab.await("all tunnels to close", () -> proxy.gate().ledger().tunnels() == 0);
       MasqueLab.await("new stream credit", () -> isGranted(client, target));
     }
@@ -122,7 +124,9 @@ final class ManyRequestsTest {
           "a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
       if (tunnel.flow.isDone()) {
         UdpFlow flow = tunnel.flow.join();
-        flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "cancelled by the test"));
+        flow.stream()
+            .eventLoop()
+            .execute(() -> flow.abort(StreamError.CANCELLED, "cancelled by the test"));
       }
     }
     longLivedTunnel.assertEchoes(20);

@@ -129,7 +129,9 @@ final class MasqueGoTest {
         int resultLength = expected.replaceFirst("^.*? (?=[0-9]{3} )", "").length();
         String line = client.await(expected.substring(0, expected.length() - resultLength).strip());
         String[] parts = expected.substring(expected.length() - resultLength).split(" ", 2);
-        assertTrue(line.contains(parts[0]) && line.contains(parts[1]), "expected " + expected + ", but got " + line);
+        assertTrue(
+            line.contains(parts[0]) && line.contains(parts[1]),
+            "expected " + expected + ", but got " + line);
       }
     }
   }
@@ -143,7 +145,8 @@ final class MasqueGoTest {
     try (AgavePeer _ =
         AgavePeer.start("h3-origin", "-b", origin, "-self-signed", originCertificates.toString())) {
       MasqueLab.await(
-          "the origin server to write its key file", () -> Files.exists(originCertificates.resolve("key.pem")));
+          "the origin server to write its key file",
+          () -> Files.exists(originCertificates.resolve("key.pem")));
       String[] arguments = arguments("https://" + origin + "/bytes/5000000");
       // Append the origin's CA file to the value of -ca, which is at index 3.
       arguments[3] += "," + originCertificates.resolve("ca.pem");

@@ -206,7 +206,8 @@ final class ProxyRefusalTest {
     second.assertEchoes(1);
     assertRefused(client.udp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
-    MasqueLab.await("the closed tunnel's quota to be released", () -> proxy.gate().ledger().tunnels() == 1);
+    MasqueLab.await(
+        "the closed tunnel's quota to be released", () -> proxy.gate().ledger().tunnels() == 1);
     client.udp(target).assertEchoes(1);
   }
 

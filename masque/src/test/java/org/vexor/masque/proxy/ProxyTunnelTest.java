@@ -151,7 +151,8 @@ final class ProxyTunnelTest {
     client.close();
     MasqueLab.await("all target sockets to close", () -> proxy.sockets().openSockets() == 0);
     assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
-    MasqueLab.await("the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
+    MasqueLab.await(
+        "the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("one access log record per tunnel", () -> lab.records.size() == tunnels);
     assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
   }

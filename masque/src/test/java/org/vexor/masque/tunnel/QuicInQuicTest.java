@@ -190,7 +190,9 @@ final class QuicInQuicTest {
     ConnectRequest request = echoServerRequest(1_350).withTimeout(Duration.ofSeconds(20));
     assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
     originalProxy.close();
-    MasqueLab.await("the client to detect that the proxy is unreachable", () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
+    MasqueLab.await(
+        "the client to detect that the proxy is unreachable",
+        () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
     Route direct = Route.over("direct", innerClient(lab.masqueLab().transport, 1_350));
     assertEquals("direct", selectedRoute(request, direct, tunnel));
     MasqueProxy _ = lab.proxy(ProxyOptions.quic(100).withPathMtu(OUTER_BYTES, false), port);
@@ -253,7 +255,13 @@ final class QuicInQuicTest {
       for (int length : new int[] {1, 1_200, 1_350}) {
         tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(length)));
         MasqueLab.await(
-            () -> "the echo of " + length + " bytes; tunnel: " + tunnel.state() + ", " + tunnel.counters(),
+            () ->
+                "the echo of "
+                    + length
+                    + " bytes; tunnel: "
+                    + tunnel.state()
+                    + ", "
+                    + tunnel.counters(),
             () -> {
               int _ = targetEngine.doWork();
               return !received.isEmpty();

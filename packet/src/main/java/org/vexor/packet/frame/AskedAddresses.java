@@ -1,7 +1,8 @@
 package org.vexor.packet.frame;
 
 /// Remembers the local address that each recent peer sent to, for a port that is bound to the
-/// wildcard address. Replies to the peer use it as their source address.
+/// wildcard address. Replies to the peer use it as their source address. An address is passed as
+/// its upper and lower 64 bits, as in [org.vexor.packet.Endpoint].
 ///
 /// This is a fixed-size, direct-mapped cache: on a collision, the later peer replaces the earlier
 /// one. Not thread-safe, and does not allocate after construction.
@@ -31,7 +32,8 @@ public final class AskedAddresses {
     return new AskedAddresses(1 << INDEX_BITS);
   }
 
-  /// Records that a peer sent a datagram to the local address `high`, `low`.
+  /// Records that a peer sent a datagram to the local address whose upper and lower halves are
+  /// `high` and `low`.
   public void note(long peerHigh, long peerLow, int peerPort, long high, long low) {
     if (entries.length == 0) {
       return;
@@ -45,7 +47,8 @@ public final class AskedAddresses {
     }
   }
 
-  /// Returns the index of a peer's entry, to be passed to [#high] and [#low], or [#UNKNOWN].
+  /// Returns the index of a peer's entry, to be passed to [#high] and [#low], or [#UNKNOWN] if the
+  /// peer has no entry.
   public int find(long peerHigh, long peerLow, int peerPort) {
     if (entries.length == 0) {
       return UNKNOWN;

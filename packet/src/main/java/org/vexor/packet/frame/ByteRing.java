@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// so the consumer zeroes the space that it has read before releasing it. A negative length marks
 /// padding at the end of the buffer.
 public final class ByteRing {
-  /// Returned by [#claim] if there is no space.
+  /// Returned by [#claim] if the ring is full or the message is too large.
   public static final int FULL = -1;
 
   private static final int HEADER_BYTES = 8;
@@ -24,7 +24,11 @@ public final class ByteRing {
   private final MemorySegment memory;
   private final int capacity;
   private final int mask;
+
+  /// The total number of bytes that producers have claimed. The next field is the total that the
+  /// consumer has read. Both are masked to get an offset.
   private final AtomicLong writePosition = new AtomicLong();
+
   private final AtomicLong read = new AtomicLong();
   private volatile boolean sleeping;
   private volatile boolean woken;
@@ -41,7 +45,8 @@ public final class ByteRing {
 
   /// Creates an empty ring buffer.
   ///
-  /// @param bytes the capacity, a power of two. A message can use at most an eighth of it
+  /// @param capacityBytes the capacity, a power of two. One message, including its 8-byte header,
+  ///   can use at most an eighth of it
   public ByteRing(int bytes) {
     memory = Arena.ofAuto().allocate(bytes, Long.BYTES);
     capacity = bytes;
@@ -78,13 +83,16 @@ public final class ByteRing {
   }
 
   /// Publishes a claimed message to the consumer.
+  ///
+  /// @param at the offset that [#claim] returned
+  /// @param length the length that was passed to [#claim], which must be positive
   public void commit(int at, int length) {
     LENGTH.setRelease(memory, (long) at - HEADER_BYTES, length);
   }
 
-  /// Delivers up to `limit` messages in order. Consumer only.
+  /// Delivers up to `limit` messages in order. Only the consumer's thread may call this.
   ///
-  /// @return the number delivered
+  /// @return the number of messages delivered
   public int read(Reader reader, int limit) {
     int messages = 0;
     while (messages < limit) {
@@ -129,7 +137,8 @@ public final class ByteRing {
     signal();
   }
 
-  /// Waits for [#signal], [#wakeup] or the timeout, unless the ring is non-empty. Consumer only.
+  /// Waits for [#signal], [#wakeup] or the timeout. Returns at once if the ring is not empty. Only
+  /// the consumer's thread may call this.
   public void await(long timeoutNs) {
     consumer = Thread.currentThread();
     sleeping = true;

@@ -3,7 +3,7 @@ package org.vexor.packet.frame;
 import java.lang.foreign.MemorySegment;
 import org.vexor.packet.Datagram;
 
-/// The [Datagram] flyweight that an engine points at each received frame. Not thread-safe.
+/// A reusable [Datagram], which an engine points at each received frame in turn. Not thread-safe.
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
   private final FrameLedger ledger;
@@ -18,13 +18,16 @@ public final class FrameDatagram implements Datagram {
   private long targetLow;
   private int interfaceIndex;
 
+  /// Creates a datagram that does not point at a frame yet.
+  ///
   /// @param frames the memory of all frames
+  /// @param ledger the pool in which [#retain] retains the frame
   public FrameDatagram(MemorySegment frames, FrameLedger ledger) {
     this.frames = frames;
     this.ledger = ledger;
   }
 
-  /// Sets the frame and the location of the payload.
+  /// Sets the frame number, the offset and length of the payload, and the time of reception.
   public void payload(int newFrame, long newOffset, int newLength, long newReceivedNs) {
     frame = newFrame;
     offset = newOffset;
@@ -32,7 +35,7 @@ public final class FrameDatagram implements Datagram {
     receivedNs = newReceivedNs;
   }
 
-  /// Sets the source address.
+  /// Sets the source address and port.
   public void source(long high, long low, int port) {
     sourceHigh = high;
     sourceLow = low;

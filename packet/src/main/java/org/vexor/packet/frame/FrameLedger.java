@@ -33,7 +33,10 @@ public final class FrameLedger {
   /// For each frame on the stack of released frames, the next frame on that stack.
   private final int[] nextReturned;
 
+  /// Whether each frame is retained. It stays true after the last release, until the owner frees
+  /// the frame.
   private final boolean[] retained;
+
   private final int reserve;
   private int freeCount;
   private int retainedCount;
@@ -41,6 +44,8 @@ public final class FrameLedger {
   /// The top of the stack of released frames, or [#NONE] if the stack is empty.
   private volatile int returned = NONE;
 
+  /// Creates a pool in which all frames are free.
+  ///
   /// @param frames the number of frames, which are numbered from 0
   /// @param reserve the number of frames that cannot be retained, so that reception can continue
   public FrameLedger(int frames, int reserve) {
@@ -58,7 +63,9 @@ public final class FrameLedger {
     }
   }
 
-  /// Returns a free frame, reclaiming released ones if necessary, or [#NONE]. Owner only.
+  /// Takes a free frame, reclaiming released frames if necessary. Owner only.
+  ///
+  /// @return the frame number, or [#NONE] if no frame is free
   public int take() {
     if (freeCount == 0 && reclaim() == 0) {
       return NONE;
@@ -66,21 +73,22 @@ public final class FrameLedger {
     return free[--freeCount];
   }
 
-  /// Returns a frame from [#take] to the pool. It becomes free once it is no longer retained. Owner
-  /// only.
+  /// Gives back a frame that was obtained from [#take]. It becomes free once it is no longer
+  /// retained. Owner only.
   public void give(int frame) {
     if (retainedCount == 0 || !retained[frame]) {
       free[freeCount++] = frame;
     } else if (refCounts.getAcquire(frame) == 1 || refCounts.decrementAndGet(frame) == 0) {
-      // No user retains the frame any longer. The decrement covers the case that the last user
-      // released it just after the count was read.
+      // Only the owner's reference was left. The decrement covers the case that the last other
+      // reference was released just after the count was read.
       freeRetained(frame);
     }
   }
 
   /// Increments the reference count of a frame that the owner has taken. Owner only.
   ///
-  /// @return false if only the reserved frames are left
+  /// @return false if the frame was not retained, because all frames except the reserve are already
+  ///   retained
   public boolean retain(int frame) {
     if (!retained[frame]) {
       if (retainedCount >= refCounts.length() - reserve && reclaim() == 0) {
@@ -94,7 +102,7 @@ public final class FrameLedger {
     return true;
   }
 
-  /// Decrements the reference count. Thread-safe.
+  /// Decrements the reference count of a retained frame. Thread-safe.
   ///
   /// @throws IllegalStateException if the frame is not retained
   public void release(int frame) {
@@ -111,9 +119,9 @@ public final class FrameLedger {
     }
   }
 
-  /// Frees the frames that have been released. Owner only.
+  /// Frees the frames whose last reference has been released. Owner only.
   ///
-  /// @return their number
+  /// @return the number of frames freed
   public int reclaim() {
     if (returned == NONE) {
       return 0;

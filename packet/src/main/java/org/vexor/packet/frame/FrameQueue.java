@@ -14,8 +14,8 @@ import org.vexor.packet.overload.SourceKey;
 ///  handler: offer(datagram) ──retain──▶ [ segment, offset, length ] ──▶ drain(taker, limit) ──▶ engine.release
 /// ```
 ///
-/// The caller counts rejected offers. The engine needs enough receive frames to fill the queue and
-/// still receive.
+/// The queue does not count rejected offers; that is up to the caller. The engine needs enough
+/// receive frames to fill the queue and still receive.
 public final class FrameQueue {
   /// The result of [#offer].
   public enum Offer {
@@ -23,7 +23,7 @@ public final class FrameQueue {
     TAKEN,
     /// The queue is full or closed.
     FULL,
-    /// The engine has no spare frame.
+    /// The frame could not be retained, because the engine has no spare frame.
     NOT_RETAINED
   }
 
@@ -63,13 +63,15 @@ public final class FrameQueue {
 
   private volatile boolean closed;
 
+  /// Creates an empty queue.
+  ///
   /// @param engine the engine to which frames are released
-  /// @param capacity a power of two
+  /// @param capacity the maximum number of queued frames, a power of two
   public FrameQueue(PacketEngine engine, int capacity) {
     this(engine, capacity, 0);
   }
 
-  /// @param start the initial value of both indexes, for testing wraparound
+  /// Creates an empty queue whose indexes begin at `start`, so that tests can exercise wraparound.
   FrameQueue(PacketEngine engine, int capacity, int start) {
     if (capacity < 1 || Integer.bitCount(capacity) != 1) {
       throw new IllegalArgumentException("the capacity must be a power of two, got " + capacity);
@@ -91,7 +93,7 @@ public final class FrameQueue {
   public Offer offer(Datagram datagram) {
     int at = indexes[PRODUCER_POSITION];
     if (at - cachedConsumerIndex > mask) {
-      cachedConsumerIndex = acquire(CONSUMER_POSITION); // pairs with the release in drain
+      cachedConsumerIndex = acquire(CONSUMER_POSITION); // pairs with drain's release store
       if (at - cachedConsumerIndex > mask) {
         return Offer.FULL;
       }
@@ -110,14 +112,14 @@ public final class FrameQueue {
     receiveTimesNs[slot] = datagram.receivedNs();
     frames[slot] = frame;
     sourceKeys[slot] = SourceKey.of(datagram);
-    release(PRODUCER_POSITION, at + 1); // pairs with the acquire in drain
+    release(PRODUCER_POSITION, at + 1); // pairs with drain's acquire load
     return Offer.TAKEN;
   }
 
   /// Passes up to `limit` frames to `taker` in order, releasing each afterwards, even if `taker`
   /// throws.
   ///
-  /// @return the number of frames
+  /// @return the number of frames passed to `taker`
   public int drain(Taker taker, int limit) {
     int from = indexes[CONSUMER_POSITION];
     int count = Math.min(acquire(PRODUCER_POSITION) - from, limit);
@@ -134,7 +136,7 @@ public final class FrameQueue {
     return count;
   }
 
-  /// Returns the [SourceKey] of the current frame. Valid only inside [Taker#onFrame].
+  /// Returns the [SourceKey] of the sender of the current frame. Valid only inside [Taker#onFrame].
   public long source() {
     return sourceKeys[indexes[CONSUMER_POSITION] & mask];
   }

@@ -16,6 +16,8 @@ public abstract class RingPort implements PacketPort {
   private final AskedAddresses replyAddresses;
   private volatile boolean open = true;
 
+  /// Creates a port that leaves the choice of the source address to the kernel.
+  ///
   /// @param ring the port's send queue
   /// @param counters the port's counters, which the ring also updates
   protected RingPort(SendRing ring, TrafficCounters counters, int maxPayloadBytes) {

@@ -31,7 +31,9 @@ public final class SendRing {
   private int count;
   private boolean reserved;
 
-  /// @param segment at least `slots * slotBytes` long
+  /// Creates an empty ring in the given memory.
+  ///
+  /// @param segment the memory of the slots, at least `slots * slotBytes` bytes long
   /// @param headroomBytes the space for headers before each payload
   public SendRing(
       MemorySegment segment,
@@ -67,7 +69,7 @@ public final class SendRing {
     this.counters = counters;
   }
 
-  /// Allocates a ring without headroom.
+  /// Allocates a ring without headroom, with one slot for each of the [EngineOptions#sendFrames].
   public static SendRing allocate(EngineOptions options, TrafficCounters counters) {
     int slotBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     MemorySegment memory =
@@ -121,6 +123,7 @@ public final class SendRing {
     fromLows[slot] = fromLow;
   }
 
+  /// Implements [PacketPort#cancel].
   public void cancel() {
     reserved = false;
   }
@@ -136,6 +139,7 @@ public final class SendRing {
     return slot < lengths.length ? slot : slot - lengths.length;
   }
 
+  /// Returns the offset of a slot's payload in [#segment].
   public long offset(int slot) {
     return (long) slot * slotBytes + headroomBytes;
   }
@@ -164,6 +168,7 @@ public final class SendRing {
     return fromHighs[slot];
   }
 
+  /// Returns the lower half of the source address.
   public long fromLow(int slot) {
     return fromLows[slot];
   }
@@ -174,7 +179,7 @@ public final class SendRing {
     fromLows[slot] = 0;
   }
 
-  /// Removes the oldest `datagrams` entries.
+  /// Removes the given number of datagrams from the head of the queue.
   public void pop(int datagrams) {
     head = slot(datagrams);
     count -= datagrams;

@@ -8,8 +8,9 @@
 /// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
 /// [FrameQueue] passes frames between threads by reference, and [ByteRing] by copying.
 ///
-/// Only the owner thread takes, gives, reserves and commits. A release on any thread happens-before
-/// the owner's reuse of the frame. Nothing allocates after construction.
+/// Only the engine's thread takes and gives back receive frames, and reserves and commits send
+/// slots. A release on any thread happens-before the engine's reuse of the frame. Nothing allocates
+/// after construction.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.frame;

@@ -9,12 +9,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.SendRing;
 
-/// Sends the datagrams of a [SendRing] in place with sendmmsg(2).
+/// Sends the datagrams of a [SendRing] with sendmmsg(2), directly from the ring's memory.
 ///
 /// Up to 64 consecutive datagrams with the same length and destination (the last may be shorter)
 /// are sent as one GSO message (UDP_SEGMENT), which traverses the kernel's stack once. If that
-/// fails, they are retried individually. A datagram that fails is dropped and counted by its errno.
-/// If the socket buffer is full, the rest stay in the ring.
+/// fails, they are retried individually. A datagram that cannot be sent is dropped, and counted
+/// under the [DropReason] that corresponds to the errno. If the socket buffer is full, the
+/// remaining datagrams stay in the ring.
 ///
 /// Not thread-safe. Does not allocate.
 public final class BatchSender {
@@ -27,21 +28,24 @@ public final class BatchSender {
   /// one IPv4 datagram.
   private static final int MAX_GSO_BYTES = 65_000;
 
-  /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
-  /// Ethernet MTU of 1500; larger segments fail on most paths.
+  /// The largest IPv4 payload that is sent with GSO. The next constant is the same limit for IPv6.
+  /// Both fit an Ethernet MTU of 1500; larger segments fail on most paths.
   private static final int MAX_SEGMENT_BYTES_V4 = 1472;
 
   private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
-  /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
-  /// offload.
+  /// GSO is disabled after this many consecutive failures with EIO or EINVAL, which indicate that
+  /// the device or the kernel does not support it.
   private static final int MAX_GSO_FAILURES = 8;
 
   private final BoundSocket socket;
   private final SendRing ring;
   private final TrafficCounters counters;
   private final SendBatch batch;
+
+  /// The number of datagrams in each message of the current batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
+
   private final int maxSegmentBytes;
   private final boolean ipv4;
 
@@ -70,7 +74,7 @@ public final class BatchSender {
 
   /// Sends as many queued datagrams as possible.
   ///
-  /// @return the number that the kernel accepted
+  /// @return the number of datagrams that the kernel accepted
   public int flush() {
     int sent = 0;
     while (ring.size() > 0) {
@@ -90,15 +94,16 @@ public final class BatchSender {
     return sent;
   }
 
-  /// Returns and clears a flag that is set when a send hit the pending error of an earlier
-  /// datagram.
+  /// Returns whether, since the last call, a send has failed with what may be the pending error of
+  /// an earlier datagram.
   boolean takePendingError() {
     boolean result = sawPendingError;
     sawPendingError = false;
     return result;
   }
 
-  /// Records whether IP_RECVERR is set. If it is, each failed send is retried once.
+  /// Records whether IP_RECVERR is set. If it is, a failed send is retried once, because the error
+  /// may belong to an earlier datagram.
   void recvErrEnabled(boolean enabled) {
     recvErrEnabled = enabled;
   }
@@ -132,11 +137,13 @@ public final class BatchSender {
     return messages;
   }
 
+  /// Returns whether the destination has a non-zero port and the socket's address family.
   private boolean sendable(int slot) {
     return ring.port(slot) != 0 && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4;
   }
 
-  /// Returns how many datagrams, starting at `at`, can be sent as one GSO message.
+  /// Returns how many datagrams from the queue position `index` up to `end` (exclusive) can be sent
+  /// as one GSO message.
   private int gsoRunLength(int at, int end) {
     int first = ring.slot(at);
     int length = ring.length(first);
@@ -193,14 +200,15 @@ public final class BatchSender {
       return false;
     }
     if (errno == Errno.ECONNREFUSED || (recvErrEnabled && !retried)) {
-      // A pending error from an earlier datagram. It is cleared now, so retry.
+      // This may be the pending error of an earlier datagram. The failed call has cleared it, so
+      // retry.
       sawPendingError = true;
       retried = true;
       return true;
     }
     retried = false;
     if (hasExplicitSource(ring.slot(0)) && isSourceAddressError(errno)) {
-      // The source address is not, or no longer, local: retry with the default one.
+      // The source address may not be a local address: retry with the default source address.
       for (int i = 0; i < segmentCounts[0]; i++) {
         ring.forgetFrom(ring.slot(i));
       }

@@ -116,8 +116,9 @@ public final class BoundSocket implements AutoCloseable {
 
   /// Returns the number of datagrams that the kernel dropped on this socket since the last call.
   ///
-  /// @param counter the wrapping 32-bit drop counter, from SO_RXQ_OVFL or [#dropped]; negative if
-  ///   absent, as it is before the first drop
+  /// @param counter the kernel's wrapping 32-bit drop counter, from the SO_RXQ_OVFL control message
+  ///   or from [#dropped]. It is negative if unavailable; the kernel omits the control message
+  ///   until the first drop
   public long lost(long counter) {
     // A datagram carries the counter's value at the time when the kernel queued it, which may be
     // older than the last value seen.
@@ -153,7 +154,7 @@ public final class BoundSocket implements AutoCloseable {
   void disconnect() {
     try {
       socket.disconnect();
-      // Disconnecting releases an ephemeral port (__udp_disconnect), so bind it again.
+      // The kernel's __udp_disconnect gives up an ephemeral port, so bind to that port again.
       if (socket.localPort() == 0) {
         socket.bind(local.high(), local.low(), local.port());
       }

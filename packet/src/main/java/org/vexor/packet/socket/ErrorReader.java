@@ -10,8 +10,8 @@ import org.vexor.packet.Endpoint;
 /// Reads a socket's error queue and reports ICMP port unreachable errors to the handler. Not
 /// thread-safe.
 final class ErrorReader {
-  /// The number of errors that one system call reads. More at once are rare, because hosts
-  /// rate-limit ICMP.
+  /// The maximum number of errors that one system call reads. Larger backlogs are rare, because
+  /// hosts rate-limit their ICMP errors.
   private static final int BATCH_SIZE = 16;
 
   /// How many bytes to keep of the original payload that an ICMP error quotes. An ICMP error is at

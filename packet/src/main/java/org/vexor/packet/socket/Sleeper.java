@@ -23,7 +23,7 @@ public final class Sleeper implements AutoCloseable {
     return event;
   }
 
-  /// Replaces the set of descriptors. Allocates.
+  /// Replaces the set of descriptors to wait for. This method allocates memory.
   public void watch(List<FileDescriptor> files) {
     set.close();
     set = pollSet(files);
@@ -47,8 +47,8 @@ public final class Sleeper implements AutoCloseable {
     set.watch(index + 1, (input ? PollSet.POLLIN : 0) | (output ? PollSet.POLLOUT : 0));
   }
 
-  /// Waits for at most `timeoutNs`. Returns at once if that is not positive, or if [#wakeup] was
-  /// called since the last wait.
+  /// Waits until a descriptor is ready or [#wakeup] is called, for at most `timeoutNs`. Returns at
+  /// once if the timeout is not positive, or if [#wakeup] was called since the last wait.
   public void await(long timeoutNs) {
     if (begin() && timeoutNs > 0) {
       int ready = set.await(timeoutNs);
@@ -62,8 +62,8 @@ public final class Sleeper implements AutoCloseable {
     end();
   }
 
-  /// Begins a wait that the owner implements itself. The owner must stop waiting when [#event] is
-  /// signaled, drain it, and call [#end].
+  /// Begins a wait that the owner implements itself. The owner must stop waiting when the [#event]
+  /// descriptor is signaled, drain that descriptor, and call [#end].
   ///
   /// @return false if [#wakeup] was called, so the owner must not wait
   public boolean begin() {

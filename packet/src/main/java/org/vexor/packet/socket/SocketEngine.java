@@ -26,6 +26,7 @@ public interface SocketEngine extends PacketEngine {
   }
 
   /// Sets additional descriptors that end [#await] when they are readable. The caller keeps
-  /// ownership, and must replace the list before closing one. Not thread-safe; allocates.
+  /// ownership of the descriptors, and must call this method without a descriptor before closing
+  /// it. Not thread-safe, and allocates memory.
   void alsoAwait(List<FileDescriptor> descriptors);
 }

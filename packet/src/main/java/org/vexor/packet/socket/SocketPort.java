@@ -128,7 +128,9 @@ public final class SocketPort extends RingPort {
     return sent;
   }
 
-  /// Handles a pending socket error that an earlier send caused.
+  /// Handles a pending socket error that an earlier send caused. If
+  /// [PortSetting#REPORT_UNDELIVERED] is enabled, this reads the socket's error queue. Otherwise it
+  /// reports ECONNREFUSED to the handler, and ignores other errors.
   public void socketError(int errno) {
     if (errorReader.isPresent()) {
       errorReader.get().read(this, handler);
@@ -170,9 +172,10 @@ public final class SocketPort extends RingPort {
     return true;
   }
 
-  /// Counts the datagrams that the kernel has dropped on this socket.
+  /// Counts the datagrams that the kernel has dropped on this socket since they were last counted.
   ///
-  /// @param counter the SO_RXQ_OVFL value of a received datagram, or negative if it has none
+  /// @param counter the kernel's cumulative drop counter, such as the SO_RXQ_OVFL value of a
+  ///   received datagram, or a negative value if it is unavailable
   public void countLost(long counter) {
     if (counter >= 0) {
       long lost = socket.lost(counter);
@@ -182,7 +185,7 @@ public final class SocketPort extends RingPort {
     }
   }
 
-  /// Queries and counts the datagrams that the kernel has dropped on this socket.
+  /// Queries the kernel's drop counter of this socket, and counts the new drops.
   void countLost() {
     countLost(socket.dropped());
   }

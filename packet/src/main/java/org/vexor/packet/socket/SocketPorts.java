@@ -15,7 +15,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// The state that socket engines share: their open ports, total counters and idle wait.
+/// The open ports of a socket engine, with their total counters and the wait for their readiness.
+/// Each socket engine has one instance.
 ///
 /// Not thread-safe, except for [#wakeup], [#list] and [#counters].
 public final class SocketPorts implements AutoCloseable {
@@ -38,6 +39,8 @@ public final class SocketPorts implements AutoCloseable {
   private int idleCycles;
   private long lastDropPollNs = System.nanoTime();
 
+  /// Creates an instance without ports.
+  ///
   /// @param awaitInput whether [#await] returns when a socket is readable
   /// @throws org.vexor.linux.KernelException if an eventfd cannot be created
   public SocketPorts(EngineOptions options, boolean awaitInput) {
@@ -153,8 +156,8 @@ public final class SocketPorts implements AutoCloseable {
     return sent;
   }
 
-  /// Returns whether there are no additional descriptors, companions or queued datagrams to wait
-  /// for.
+  /// Returns whether the engine has to wait only for incoming datagrams: there are no additional
+  /// descriptors, no companions and no unsent datagrams.
   public boolean awaitsNothingElse() {
     boolean none = extraDescriptors.isEmpty() && companions.isEmpty();
     for (SocketPort port : ports) {
@@ -187,8 +190,8 @@ public final class SocketPorts implements AutoCloseable {
     sleeper.end();
   }
 
-  /// Called after an idle duty cycle. Periodically counts kernel drops that no received datagram
-  /// has reported.
+  /// Periodically counts the kernel's drops that no received datagram has reported. The engine
+  /// calls this after each duty cycle in which it had no work.
   public void idle() {
     if ((++idleCycles & IDLE_CYCLE_MASK) == 0) {
       pollDropsIfDue();

@@ -8,8 +8,8 @@
 /// ```
 ///
 /// Each datagram leaves the send ring exactly once, as sent or as a counted drop. Kernel drops are
-/// counted when a received datagram reports them, periodically while idle, and on close. Only
-/// opening and closing ports allocates.
+/// counted when a received datagram reports them, periodically while idle, and on close. Sending
+/// and receiving datagrams does not allocate.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.socket;

@@ -8,6 +8,8 @@ final class PortRequest {
   private final long id;
   private boolean armed;
 
+  /// Creates a request that is not yet active in the kernel.
+  ///
   /// @param id the request's `user_data`, which is never reused
   PortRequest(SocketPort port, long id) {
     this.port = port;

@@ -25,13 +25,18 @@ final class ProvidedBuffers {
   private final FrameLedger ledger;
   private final MemorySegment frames;
   private final long baseAddress;
+
+  /// The distance between frames, which is `bufferBytes` rounded up to a cache line.
   private final int frameBytes;
+
   private final int bufferBytes;
   private final int ringEntries;
   private final boolean[] provided;
   private BufferRing buffers;
   private int providedCount;
 
+  /// Allocates the frames, and registers an empty buffer ring with the io_uring.
+  ///
   /// @param maxProvided the maximum number of frames in the buffer ring
   ProvidedBuffers(EngineOptions options, int maxProvided, IoUring ring) {
     int frameCount = Math.min(options.receiveFrames(), MAX_FRAMES);
@@ -66,7 +71,7 @@ final class ProvidedBuffers {
 
   /// Refills the buffer ring with free frames.
   ///
-  /// @return whether the kernel has any frames
+  /// @return whether the buffer ring has at least one frame
   boolean refill() {
     if (providedCount < ringEntries) {
       int before = providedCount;
@@ -93,13 +98,14 @@ final class ProvidedBuffers {
     providedCount--;
   }
 
-  /// Reclaims all frames from a closed io_uring, and registers a buffer ring with its replacement.
+  /// Reclaims all provided frames from the previous io_uring, which must be closed, and registers a
+  /// new buffer ring with `ring`.
   void moveTo(IoUring ring) {
     close();
     buffers = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
-  /// Reclaims all frames from a closed io_uring.
+  /// Closes the buffer ring and reclaims all provided frames. The io_uring must already be closed.
   void close() {
     buffers.close();
     for (int frame = 0; frame < provided.length && providedCount > 0; frame++) {

@@ -23,14 +23,14 @@ import org.vexor.packet.socket.SocketPorts;
 ///
 /// The kernel receives into provided buffers, with no copy or allocation in user space. Sending
 /// uses sendmmsg(2) with GSO, which is cheaper than sending through io_uring even when the
-/// datagrams go to 64 different peers: 2.6 against 2.8 µs per datagram (`FanOutBenchmark` in the
-/// bench module, Linux 6.18).
+/// datagrams go to 64 different peers: 2.6 µs compared with 2.8 µs per datagram (`FanOutBenchmark`
+/// in the bench module, Linux 6.18).
 ///
 /// The engine uses at most 65536 receive frames, because buffer IDs have 16 bits.
 ///
-/// The ring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
-/// another thread takes over. If another thread closes a port while the ring's thread is alive, the
-/// port stays bound until a few milliseconds after the ring is recreated or closed.
+/// The io_uring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
+/// another thread starts calling them. If another thread closes a port while the owning thread is
+/// alive, the port stays bound until a few milliseconds after the io_uring is recreated or closed.
 public final class UringEngine implements SocketEngine {
   private final Instant since;
   private final UringReceiver receiver;

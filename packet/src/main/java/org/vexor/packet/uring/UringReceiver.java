@@ -17,7 +17,8 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams through io_uring for all ports of an engine, with one multishot recvmsg
-/// request per port. A request is *armed* while it is active in the kernel.
+/// request per port. A request is *armed* while it is active in the kernel. To *enter* the ring is
+/// to call io_uring_enter.
 final class UringReceiver {
   /// The size of the buffer ring. The kernel consumes buffers only during io_uring_enter, so this
   /// limits the datagrams per duty cycle, while a burst waits in the socket's buffer. A small ring
@@ -30,7 +31,8 @@ final class UringReceiver {
 
   private static final int SUBMISSION_ENTRIES = 64;
 
-  /// The maximum number of datagrams to receive before the send queues are flushed.
+  /// Once this many datagrams have been received in a duty cycle, [#receive] returns so that the
+  /// send queues can be flushed.
   private static final int MAX_PER_CYCLE = 256;
 
   /// The `user_data` of the poll request on the wakeup eventfd. The IDs of port requests count up
@@ -66,11 +68,12 @@ final class UringReceiver {
     datagram = new FrameDatagram(buffers.frames(), buffers.ledger());
   }
 
-  /// Describes the mode for reports.
+  /// Returns a description of how this backend receives and sends, for the engine's report.
   String mode() {
     return "multishot recvmsg, " + ring.mode() + "; sendmmsg";
   }
 
+  /// Releases a retained frame. Thread-safe.
   void release(long frame) {
     buffers.ledger().release(Math.toIntExact(frame));
   }
@@ -103,7 +106,7 @@ final class UringReceiver {
 
   /// Calls io_uring_enter as needed, and delivers the received datagrams.
   ///
-  /// @return the number of datagrams
+  /// @return the number of datagrams received, including those that were dropped
   int receive() {
     buffers.ledger().reclaim();
     int work = 0;
@@ -124,7 +127,8 @@ final class UringReceiver {
 
   /// Prepares the ring for a wait that ends when a datagram arrives.
   ///
-  /// @return false if completions are already available
+  /// @return false if the caller must not wait, because completions are already available or the
+  ///   ring belongs to another thread
   boolean prepareToWait() {
     buffers.ledger().reclaim();
     if (ring.available() == 0) {
@@ -139,7 +143,8 @@ final class UringReceiver {
     return ring.available() == 0;
   }
 
-  /// Waits in io_uring_enter, which receives the datagrams in the same system call.
+  /// Waits in io_uring_enter for a datagram, a wakeup or the timeout. The kernel receives the
+  /// datagrams during the same system call.
   void sleep(long timeoutNs) {
     if (!wakeArmed) {
       wakeArmed = ring.poll(event.file(), PollSet.POLLIN, WAKEUP_REQUEST_ID);
@@ -147,7 +152,8 @@ final class UringReceiver {
     int _ = ring.enter(1, timeoutNs);
   }
 
-  /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work.
+  /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work. Recreates
+  /// the ring if it belongs to another thread.
   private void prepare() {
     ring.enable();
     boolean hasBuffers = buffers.refill();
@@ -200,6 +206,7 @@ final class UringReceiver {
     newRing.enable();
   }
 
+  /// Handles the available completions, and returns the number of datagrams among them.
   private int deliver() {
     int available = Math.min(ring.available(), MAX_PER_CYCLE);
     long receivedNs = available > 0 ? System.nanoTime() : 0;
@@ -215,6 +222,7 @@ final class UringReceiver {
     return work;
   }
 
+  /// Handles one completion, and returns 1 if it carried a datagram for an open port, or else 0.
   private int complete(long requestId, int result, int flags, long receivedNs) {
     if (requestId == WAKEUP_REQUEST_ID) {
       wakeArmed = false;
@@ -292,9 +300,9 @@ final class UringReceiver {
     }
   }
 
-  /// Handles a request that ended without a datagram. An error that indicates a bug is thrown.
-  /// After any other error (no buffers left, a pending send error, cancellation), the request is
-  /// rearmed later.
+  /// Handles a request that ended without a datagram. An error that indicates a bug is thrown. Any
+  /// other error (no buffers left, a pending send error, cancellation) is passed to the port, and
+  /// the request is rearmed later.
   private static void handleError(int errno, PortRequest request) {
     switch (errno) {
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK, Errno.EOPNOTSUPP ->

@@ -8,7 +8,7 @@
 ///
 /// All ports share one io_uring and one buffer ring, and a buffer's ID is its frame number. A
 /// completion is consumed before its handler runs, so an exception loses no other datagram. Only
-/// the owner thread enters the ring, and only when there is work.
+/// the engine's thread calls io_uring_enter, and only to wait or when there is work.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.uring;

@@ -15,7 +15,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// @param transmitFrames the number of transmit frames, in addition to the receive frames
 /// @param frameBytes the size of a frame, 2048 or 4096
 public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) {
-  /// Fits an MTU of 1500 after the kernel's 256 bytes of headroom.
+  /// A frame size that holds a packet at an MTU of 1500, after the kernel's 256 bytes of headroom.
   private static final int SMALL_FRAME_BYTES = 2048;
 
   private static final int LARGE_FRAME_BYTES = 4096;
@@ -32,8 +32,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     boolean zeroCopy = xdp.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
         options.receiveFrames() + (zeroCopy ? hostFrames(xdp) : 0),
-        // Enough for a port to fill its send queue while the TX ring is full of other ports'
-        // frames.
+        // Allocate enough transmit frames for a port to fill its send queue while the TX ring is
+        // full of other ports' frames.
         xdp.transmitEntries() + 2 * options.sendFrames(),
         maxFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
   }
@@ -45,13 +45,16 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     return nic.inUse(xdp.queues()) * nic.hostFrames(xdp.mode());
   }
 
+  /// Allocates the UMEM. Handlers cannot retain the frames that were added for the driver, nor an
+  /// eighth of the other receive frames.
   PacketMemory allocate(EngineOptions options) {
     int notRetainable =
         receiveFrames - options.receiveFrames() + Math.max(1, options.receiveFrames() / 8);
     return new PacketMemory(receiveFrames, transmitFrames, notRetainable, frameBytes);
   }
 
-  /// Creates the engine's queues, each with an equal share of the frames.
+  /// Creates the engine's queues. Each active queue uses at most an equal share of the receive
+  /// frames.
   List<XdpQueue> queues(XdpOptions xdp, PacketMemory memory) {
     NicLayout nic = NicLayout.read(xdp.networkInterface());
     int hostFrames = nic.hostFrames(xdp.mode());
@@ -85,9 +88,10 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     return receiveFrames + transmitFrames;
   }
 
-  /// Returns the size that counts against RLIMIT_MEMLOCK.
+  /// Returns the number of bytes of UMEM that count against RLIMIT_MEMLOCK.
   ///
-  /// @param engines the number of engines. The sockets of one engine share its UMEM
+  /// @param engines the number of engines with this layout. Each has one UMEM, which its sockets
+  ///   share
   public long lockedBytes(int engines) {
     return (long) engines * frames() * frameBytes;
   }

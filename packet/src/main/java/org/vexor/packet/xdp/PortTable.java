@@ -3,8 +3,8 @@ package org.vexor.packet.xdp;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Maps a destination address and port to an open port. Only the owner thread looks up ports.
-/// Adding and removing a port allocates.
+/// Maps a destination address and port number to an open port. Only the engine's thread may look
+/// up, add or remove ports. Adding or removing a port allocates memory.
 final class PortTable {
   private static final int PORT_COUNT = 65536;
   private static final XdpPort[] EMPTY = {};
@@ -25,7 +25,8 @@ final class PortTable {
   private long lastLow;
   private int lastNumber;
 
-  /// The port that receives datagrams to this address and port number, or null.
+  /// Returns the port that receives datagrams to this address and port number, or null if there is
+  /// none.
   @Nullable XdpPort find(long high, long low, int number) {
     if (lastPort != null && number == lastNumber && low == lastLow && high == lastHigh) {
       return lastPort;

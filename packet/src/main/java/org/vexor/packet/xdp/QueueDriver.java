@@ -14,8 +14,9 @@ import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// Manages one AF_XDP receive queue on the engine's thread. It takes over and gives up the queue's
-/// sockets ([QueueSession]), counts kernel drops and detects transmit stalls. Not thread-safe.
+/// Manages one AF_XDP receive queue on the engine's thread. It performs the engine's steps in the
+/// lifecycle of the queue's socket (its [QueueSession]), counts kernel drops and detects transmit
+/// stalls. Not thread-safe.
 ///
 /// An *attachment* is the generation number of the interface's XDP program, which changes when the
 /// program is reloaded. A session of an earlier generation is *stale*.
@@ -98,7 +99,8 @@ final class QueueDriver {
     return activeAttachment;
   }
 
-  /// Gives up the session if [#poll] found it stale. No thread may be waiting on its descriptor.
+  /// Hands the session back to the control thread for closing if [#poll] found it stale. No thread
+  /// may be waiting on the session's descriptor.
   void giveUpIfStale() {
     if (stale) {
       stale = false;
@@ -125,7 +127,7 @@ final class QueueDriver {
 
   /// Counts the kernel's drops and checks for a transmit stall. Called once per second.
   ///
-  /// @param active whether AF_XDP is currently carrying traffic
+  /// @param isXdpActive whether AF_XDP is currently carrying traffic
   void tick(boolean active) {
     count(queue.sampled());
 
@@ -147,7 +149,9 @@ final class QueueDriver {
     }
   }
 
-  /// Counts the kernel's drops since the last call.
+  /// Counts the drops of the AF_XDP socket and of the XDP program since the last call.
+  ///
+  /// @param current the queue's cumulative socket statistics
   void count(XdpStatistics now) {
     drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - countedStatistics.rxRingFull());
     long dropped = now.rxDropped() - countedStatistics.rxDropped();

@@ -10,13 +10,14 @@ import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
 import org.vexor.packet.xdp.header.FrameParser;
 
-/// Receives from the RX rings of an engine's queues and dispatches to its ports. Not thread-safe.
-/// Does not allocate.
+/// Reads packets from the RX rings of an engine's AF_XDP queues, and passes each datagram to the
+/// handler of its port. Not thread-safe. Does not allocate.
 final class Receiver {
-  /// Packets per batch. The ring indexes are published once per batch.
+  /// The maximum number of packets per batch. The ring indexes are published once per batch.
   private static final int BATCH_SIZE = 64;
 
-  /// The maximum number of packets from one queue per duty cycle, for fairness.
+  /// Reading from a queue stops after this many packets in one duty cycle, so that the other queues
+  /// are served too.
   private static final int MAX_PER_CYCLE = 256;
 
   private final MemorySegment frames;
@@ -29,6 +30,8 @@ final class Receiver {
   private long receivedNs;
   private int interfaceIndex;
 
+  /// Creates a receiver for the ports in `ports`.
+  ///
   /// @param engineCounters counts the drops that cannot be attributed to a port
   Receiver(
       PacketMemory memory,
@@ -44,7 +47,8 @@ final class Receiver {
     datagram = new FrameDatagram(memory.segment(), memory.receive());
   }
 
-  /// Sets the interface and its checksum policy.
+  /// Sets the receiving interface, and decides from its driver and XDP mode whether to verify UDP
+  /// checksums.
   ///
   /// @param driver the interface's driver name
   void setDevice(DeviceState device, String driver) {
@@ -54,6 +58,8 @@ final class Receiver {
 
   /// Receives until the ring is empty or [#MAX_PER_CYCLE] is reached. If a handler throws, the
   /// remaining packets stay on the ring.
+  ///
+  /// @return the number of packets taken from the ring
   int receive(QueueRings rings) {
     // Return the previous cycle's frames to the fill ring only now, so that this work does not
     // delay the replies of that cycle. The fill ring has enough entries for many cycles.

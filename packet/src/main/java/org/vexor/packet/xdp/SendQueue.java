@@ -6,10 +6,11 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// A port's FIFO queue of outgoing datagrams, each in a UMEM transmit frame. Not thread-safe.
+/// A port's FIFO queue of outgoing datagrams. Each is stored in a transmit frame of the UMEM, the
+/// packet memory that is shared with the kernel. Not thread-safe.
 ///
-/// A frame is taken from the pool on reservation. When its datagram is dequeued, it goes to the
-/// kernel or back to the pool.
+/// A frame is taken from the pool on reservation. When its datagram is dequeued, the frame goes to
+/// the kernel or back to the pool.
 final class SendQueue {
   /// A slot needs seven longs, and is padded to eight, the size of a cache line.
   private static final int LONGS_PER_SLOT = 8;
@@ -28,6 +29,8 @@ final class SendQueue {
   /// The frame of the current reservation, or [PacketMemory#NONE].
   private int reservedFrame = PacketMemory.NONE;
 
+  /// Creates an empty queue.
+  ///
   /// @param capacity the maximum number of queued datagrams
   SendQueue(PacketMemory memory, int capacity, int maxPayloadBytes, TrafficCounters counters) {
     this.memory = memory;
@@ -75,6 +78,7 @@ final class SendQueue {
     reservedFrame = PacketMemory.NONE;
   }
 
+  /// Implements [PacketPort#cancel].
   void cancel() {
     if (reservedFrame != PacketMemory.NONE) {
       memory.giveTransmit(reservedFrame);
@@ -115,6 +119,7 @@ final class SendQueue {
     return slots[slot + 4];
   }
 
+  /// Returns the destination port.
   int port(int slot) {
     return (int) slots[slot + 2];
   }
@@ -128,8 +133,8 @@ final class SendQueue {
     return slots[slot + 6];
   }
 
-  /// Removes the oldest `datagrams` entries. The caller must already have passed their frames to
-  /// the kernel or back to the pool.
+  /// Removes the given number of datagrams from the head of the queue. The caller must already have
+  /// passed their frames to the kernel or back to the pool.
   void pop(int datagrams) {
     head = slot(datagrams);
     count -= datagrams;

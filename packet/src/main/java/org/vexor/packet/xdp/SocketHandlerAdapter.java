@@ -9,7 +9,9 @@ import org.vexor.packet.PacketPort;
 /// Passes datagrams from a port's kernel socket to the port's handler, as if they had arrived
 /// through AF_XDP.
 ///
-/// Retained frames are tagged, so that the engine's `release` can tell them from UMEM frames.
+/// The adapter is also the [Datagram] that the handler sees. It tags the handles of retained
+/// frames, so that [XdpEngine#release] can distinguish them from frames of the AF_XDP packet memory
+/// (UMEM).
 final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   /// The bit that is set in the handle of a retained frame of the socket engine. The handles of
   /// UMEM frames are small non-negative numbers, so they never have it.

@@ -9,8 +9,8 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// Classifies the datagrams that arrive through kernel sockets, to tell expected ones from those
-/// that AF_XDP should have received. Not thread-safe, except for [#note].
+/// Classifies the datagrams that arrive through kernel sockets, to distinguish expected ones from
+/// those that AF_XDP should have received. Not thread-safe, except for [#note].
 final class SocketTrafficMonitor {
   /// The reason why a datagram did not arrive through AF_XDP.
   private enum Reason {
@@ -33,7 +33,8 @@ final class SocketTrafficMonitor {
   }
 
   /// A second counts as faulty if at least this many datagrams arrive through kernel sockets for no
-  /// known reason, and none through AF_XDP.
+  /// known reason, and none through AF_XDP. This is also the minimum number of recent socket
+  /// datagrams for a [#note].
   private static final int MIN_UNEXPLAINED_PER_SECOND = 100;
 
   /// The number of consecutive faulty seconds after which a fault is reported. It is longer than a
@@ -58,7 +59,8 @@ final class SocketTrafficMonitor {
   private int faultySeconds;
   private int seconds;
 
-  /// With `sampleLow`, the last destination address that was counted as [Reason#ADDRESS].
+  /// The upper half of the last destination address that was counted as [Reason#ADDRESS], which the
+  /// note gives as an example. The next field is the lower half.
   private long sampleHigh;
 
   private long sampleLow;
@@ -74,6 +76,7 @@ final class SocketTrafficMonitor {
     this.device = device;
   }
 
+  /// Sets the current device state.
   void setDevice(DeviceState now) {
     device = now;
   }
@@ -139,7 +142,8 @@ final class SocketTrafficMonitor {
     }
   }
 
-  /// Returns a note with the main reason, if most recent datagrams arrived through kernel sockets.
+  /// Returns a note with the most frequent reason if the majority of the recent datagrams arrived
+  /// through kernel sockets.
   private Optional<Note> buildNote(long xdpCount) {
     Reason dominant = Reason.NONE;
     long sum = 0;

@@ -49,7 +49,7 @@ final class Transmitter {
 
   /// Submits a port's datagrams, and asks the kernel to transmit them.
   ///
-  /// @return the number of datagrams accepted
+  /// @return the number of datagrams that the TX ring or the kernel socket accepted
   int flush(XdpPort port) {
     int sent = offer(port);
     kick();
@@ -59,7 +59,7 @@ final class Transmitter {
   /// Submits a port's datagrams to the TX ring or the kernel socket. The caller must then call
   /// [#kick].
   ///
-  /// @return the number of datagrams accepted
+  /// @return the number of datagrams that the TX ring or the kernel socket accepted
   int offer(XdpPort port) {
     if (port.queue().size() == 0) {
       return port.socket().queued() > 0 ? port.socket().flush() : 0;
@@ -219,9 +219,9 @@ final class Transmitter {
     return before - stillPending;
   }
 
-  /// Reclaims the frames of completed transmissions. It is called only once per duty cycle, after
-  /// receiving and sending, because other cores write to the completion ring and reading it is
-  /// likely to miss the cache.
+  /// Reclaims the frames of completed transmissions. The engine calls this only after it has sent
+  /// the datagrams of a duty cycle, because other cores write to the completion ring and reading it
+  /// is likely to miss the cache.
   void complete() {
     if (isBound()) {
       int _ = queue.session().get().rings().complete();

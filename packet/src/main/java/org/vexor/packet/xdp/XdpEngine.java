@@ -38,7 +38,7 @@ public final class XdpEngine implements PacketEngine {
   /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries.
   private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The seconds between such requests; fewer than between the device's neighbor refreshes.
+  /// The seconds between such requests. It is less than the device's neighbor refresh period.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
   /// The minimum interval between polls of the kernel sockets while AF_XDP is active. At this rate

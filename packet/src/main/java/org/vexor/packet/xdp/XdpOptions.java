@@ -5,15 +5,17 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 /// The options of an [XdpEngine].
 ///
-/// @param networkInterface the interface name, in the opening thread's network namespace
+/// @param networkInterface the interface name, in the network namespace of the thread that opens
+///   the engine
 /// @param mode the XDP mode; `AUTO` selects one that is known to be safe
 /// @param queues the IDs of the receive queues. The first is also used for transmission
 /// @param receiveEntries the RX ring size of each queue; a power of two
 /// @param fillEntries the fill ring size of each queue; a power of two, at least `receiveEntries`
 /// @param transmitEntries the TX ring size; a power of two
-/// @param busyPollMicros the SO_BUSY_POLL time, which needs CAP_NET_ADMIN; 0 disables it
-/// @param confirmSeconds the program is detached after this timeout unless [XdpEngine#confirm()] is
-///   called, so that it cannot lock an operator out of a remote host; 0 disables it
+/// @param busyPollMicros the SO_BUSY_POLL time, which needs CAP_NET_ADMIN; 0 disables busy polling
+/// @param confirmSeconds the XDP program is detached after this timeout unless
+///   [XdpEngine#confirm()] is called, so that it cannot lock an operator out of a remote host; 0
+///   disables the timeout
 public record XdpOptions(
     String networkInterface,
     DeviceMode mode,
@@ -87,6 +89,7 @@ public record XdpOptions(
         confirmSeconds);
   }
 
+  /// Returns a copy with the given sizes of the RX, fill and TX rings.
   public XdpOptions withRings(int receive, int fill, int transmit) {
     return new XdpOptions(
         networkInterface, mode, queues, receive, fill, transmit, busyPollMicros, confirmSeconds);
@@ -104,6 +107,7 @@ public record XdpOptions(
         confirmSeconds);
   }
 
+  /// Returns a copy with the given [#confirmSeconds].
   public XdpOptions withConfirmation(int seconds) {
     return new XdpOptions(
         networkInterface,

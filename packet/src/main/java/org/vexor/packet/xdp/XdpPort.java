@@ -27,10 +27,17 @@ final class XdpPort implements PacketPort {
   private final HeaderWriter writer;
   private final boolean hasSpecificAddress;
   private final boolean allowsAllSenders;
+
+  /// The local address that each recent peer sent to, if this port is bound to the wildcard
+  /// address.
   private final AskedAddresses asked;
+
   private long deviceVersion = -1;
   private boolean canUseXdp;
+
+  /// The number of datagrams received since the last [#publishCounts].
   private int received;
+
   private long receivedBytes;
   private volatile boolean open = true;
 
@@ -69,7 +76,7 @@ final class XdpPort implements PacketPort {
   }
 
   /// Returns whether datagrams from this source are allowed. The XDP program also checks the
-  /// source, but it allows all if ports with the same number have different allowlists.
+  /// source, but it allows all senders if ports with the same number have different allowlists.
   boolean admits(long high, long low) {
     return allowsAllSenders || options.admits(high, low);
   }
@@ -87,7 +94,7 @@ final class XdpPort implements PacketPort {
         datagram.targetLow());
   }
 
-  /// Accumulates a received datagram for [#publishCounts].
+  /// Adds a received datagram to the counts that [#publishCounts] publishes later.
   void received(int bytes) {
     received++;
     receivedBytes += bytes;
@@ -118,7 +125,7 @@ final class XdpPort implements PacketPort {
     }
   }
 
-  /// Returns whether [#updateDevice] must be called.
+  /// Returns whether the device's state has changed since the last call of [#updateDevice].
   boolean isDeviceStale(DeviceState device) {
     return deviceVersion != device.version();
   }
@@ -133,6 +140,7 @@ final class XdpPort implements PacketPort {
     return ipv4 == local.isIpv4();
   }
 
+  /// Returns the kernel socket port that serves as the fallback path.
   PacketPort socket() {
     return socket;
   }

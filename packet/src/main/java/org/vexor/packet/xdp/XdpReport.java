@@ -14,7 +14,8 @@ import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// Builds an engine's report, for AF_XDP or, during a fallback, for its socket engine.
+/// Builds the [BackendReport] of an AF_XDP engine. It describes AF_XDP while that is active, and
+/// the underlying socket engine during a fallback.
 final class XdpReport {
   private XdpReport() {}
 

@@ -41,7 +41,7 @@ final class ByteRingTest {
                         expected.remove(),
                         ring.memory().asSlice(from, length).toArray(ValueLayout.JAVA_BYTE)),
                 limit);
-        assertTrue(read > 0, "a full ring has messages");
+        assertTrue(read > 0, "a non-empty ring must deliver a message");
       }
     }
     ring.read((_, _) -> expected.remove(), Integer.MAX_VALUE);
@@ -101,7 +101,7 @@ final class ByteRingTest {
       thread.join();
     }
     for (int number = 0; number < deliveryCounts.length(); number++) {
-      assertEquals(1, deliveryCounts.get(number), "message " + number);
+      assertEquals(1, deliveryCounts.get(number), "deliveries of message " + number);
     }
   }
 }

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 final class FrameLedgerTest {
   private static final int FRAMES = 8;
 
-  /// No sequence of take, give, retain and release duplicates or leaks a frame.
+  /// Checks that no sequence of take, give, retain, release and reclaim duplicates or leaks a
+  /// frame. Each number in `steps` selects one of these operations.
   @Property(tries = 500)
   void neverDuplicatesOrLeaksFrames(
       @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 5) Integer> steps) {

@@ -35,12 +35,15 @@ final class FrameQueueTest {
     engine.close();
   }
 
+  /// Opens a port that offers each received datagram to the queue, and records the result.
   private PacketPort port(FrameQueue queue) {
     return engine.open(
         PortOptions.bind(Endpoint.parse("10.0.0.1:1")),
         (_, datagram) -> offers.add(queue.offer(datagram)));
   }
 
+  /// Queues a datagram from a port to itself. Delivering it takes up to two calls of `doWork`: one
+  /// to send and one to receive.
   private void send(PacketPort port, int value) {
     payload.set(ValueLayout.JAVA_INT, 0, value);
     assertTrue(port.send(payload, 0, 4, port.localEndpoint()));
@@ -122,7 +125,7 @@ final class FrameQueueTest {
           () ->
               queue.drain(
                   (_, _, _, _) -> {
-                    throw new IllegalStateException("no");
+                    throw new IllegalStateException("consumer failure");
                   },
                   8));
       assertEquals(1, queue.drain(this::collectValue, 8));
@@ -178,6 +181,6 @@ final class FrameQueueTest {
       }
     }
     assertEquals(at, drainedValues.size());
-    assertTrue(at > 20_000, "only " + at + " were taken");
+    assertTrue(at > 20_000, "too few offers were accepted: " + at);
   }
 }

@@ -177,6 +177,7 @@ public abstract class SocketEngineContract {
         assertTrue(send(sender, 40, receiver.localEndpoint()));
       }
       drive(() -> receiver.counters().received() == 300, engine);
+      // An eighth of the 16 frames is reserved and cannot be retained.
       assertEquals(14, frames.size());
       frames.forEach(engine::release);
     }
@@ -206,7 +207,7 @@ public abstract class SocketEngineContract {
               engine,
               (_, _) -> {
                 if (receivedCount[0]++ % 10 == 0) {
-                  throw new IllegalStateException("every tenth");
+                  throw new IllegalStateException("handler failure");
                 }
               });
       PacketPort sender = open(engine, (_, _) -> {});
@@ -268,6 +269,7 @@ public abstract class SocketEngineContract {
     return port.send(MemorySegment.ofArray(new byte[length]), 0, length, to);
   }
 
+  /// Polls the engines until the condition holds, and fails after a timeout.
   static void drive(BooleanSupplier until, PacketEngine... engines) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {

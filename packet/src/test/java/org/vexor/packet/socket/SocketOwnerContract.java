@@ -59,8 +59,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     drive(() -> seen[0] == target, engine);
   }
 
-  /// Two threads exchange datagrams, and each waits for the other's. A missed wakeup would make the
-  /// test run into its timeout.
+  /// Two threads exchange datagrams, and each waits for the other's datagram. A missed wakeup would
+  /// make the test time out.
   @Test
   void datagramWakesWaitingThread() throws InterruptedException {
     int rounds = 300;
@@ -100,8 +100,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     }
   }
 
-  /// After another thread closes the engine, its ports can be bound again. That may take until the
-  /// kernel has dropped its references to the sockets.
+  /// After another thread closes the engine, its port numbers can be bound again. Binding may fail
+  /// until the kernel has dropped its references to the sockets, so the test retries.
   @Test
   void canBeClosedByAnotherThread() throws InterruptedException {
     PacketEngine engine = engine(OPTIONS);
@@ -140,12 +140,15 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     driver.join();
   }
 
-  /// Frames are retained on one thread and released on another. Each must keep its content until
-  /// then, and all must be reusable afterwards.
+  /// Frames are retained on one thread and released on another. Each must keep its content until it
+  /// is released, and all must be reusable afterwards.
   @Test
   void retainedFramesStayIntactAndNeverLeak() throws InterruptedException {
+    // Each entry holds the frame handle, the payload offset and the expected sequence number. An
+    // empty entry stops the releasing thread.
     var retainedFrames = new ArrayBlockingQueue<long[]>(64);
     var corruptedCount = new int[1];
+    // The numbers of datagrams that `receiver` and `finalReceiver` have received.
     var counts = new int[2];
     var random = new SplittableRandom(11);
     try (PacketEngine engine = engine(OPTIONS)) {
@@ -258,7 +261,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       var seen = new long[1];
       PacketPort receiver = open(engine, (_, datagram) -> seen[0] += datagram.length());
       PacketPort sender = open(engine, (_, _) -> {});
-      // Datagrams are batched, so there is at most one system call for eight.
+      // Datagrams are batched, so there is at most one system call per eight datagrams.
       Allocations.assertAtMost(
           () -> 5_000 + 50_000 / 8 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(() -> exchange(engine, sender, receiver, 50_000)));

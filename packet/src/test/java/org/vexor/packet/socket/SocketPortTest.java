@@ -113,6 +113,7 @@ final class SocketPortTest {
     assertTrue(port.send(MemorySegment.ofArray(new byte[8]), 0, lengthBytes, to));
   }
 
+  /// Polls the engine until the given total number of datagrams has been received.
   private void drive(PacketEngine engine, int datagrams) {
     long start = System.nanoTime();
     while (lengths.size() < datagrams) {

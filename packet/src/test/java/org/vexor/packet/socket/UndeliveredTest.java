@@ -30,6 +30,8 @@ import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.uring.UringEngine;
 
+/// Tests [PortSetting#REPORT_UNDELIVERED], which reports ICMP port unreachable errors to a port's
+/// handler.
 @EnabledOnOs(OS.LINUX)
 final class UndeliveredTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 256);

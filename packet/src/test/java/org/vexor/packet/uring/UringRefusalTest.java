@@ -72,7 +72,7 @@ final class UringRefusalTest {
               0,
               0x15 | 1 << 24, // if it differs, skip the next instruction
               call.number(),
-              0x06, // return
+              0x06, // fail with errno; the next instruction allows the call
               SECCOMP_RET_ERRNO | errno,
               0x06,
               SECCOMP_RET_ALLOW);

@@ -34,7 +34,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
     return program.info().id();
   }
 
-  /// Detaches a host's XDP program with bpftool, as an operator would.
+  /// Detaches the XDP program of a host's interface with bpftool, as an operator would.
   public static void detachAny(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();

@@ -26,7 +26,7 @@ final class RawSender implements AutoCloseable {
   void send(byte[] frame) {
     MemorySegment.copy(frame, 0, socket.umem().segment(), ValueLayout.JAVA_BYTE, 0, frame.length);
     if (socket.transmit().reserve(1) != 1) {
-      throw new AssertionError("the ring is full");
+      throw new AssertionError("the TX ring is full");
     }
     socket.transmit().put(0, 0, frame.length);
     socket.transmit().submit(1);

@@ -54,7 +54,7 @@ final class XdpAddressesTest {
       PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
       lab.exchange(peerPort, "to the bridge", lab.endpointOf("10.77.0.1", xdpPort));
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
-      lab.exchange(xdpPort, "and back", lab.endpointOf("10.77.0.2", peerPort));
+      lab.exchange(xdpPort, "reply", lab.endpointOf("10.77.0.2", peerPort));
     }
   }
 
@@ -67,13 +67,16 @@ final class XdpAddressesTest {
       int programId = programId(lab);
       for (int i = 0; i < 5; i++) {
         long expectedCount = xdpPort.counters().received() + 60;
-        lab.await(() -> peerPort.queued() == 0, "room");
+        lab.await(() -> peerPort.queued() == 0, "the send queue is empty");
         for (int sent = 0; sent < 60; sent++) {
           assertTrue(peerPort.send(MemorySegment.ofArray(new byte[9]), 0, 9, to));
         }
-        lab.await(() -> xdpPort.counters().received() >= expectedCount, "datagrams by the kernel");
+        lab.await(
+            () -> xdpPort.counters().received() >= expectedCount, "the datagrams are received");
       }
-      lab.await(() -> notes(lab).contains("arrive through kernel sockets"), "a note");
+      lab.await(
+          () -> notes(lab).contains("arrive through kernel sockets"),
+          "the report has a note about kernel sockets");
       assertTrue(notes(lab).contains("v0 does not have, such as " + SERVICE_ADDRESS), notes(lab));
       assertEquals(programId, programId(lab), "the XDP program must not be replaced");
     }

@@ -73,7 +73,7 @@ final class XdpCoexistenceTest {
         Arrays.fill(large, (byte) 'f');
         sender.send(ByteBuffer.wrap(large), new InetSocketAddress(left.ipv4(), 7300));
         String text = new String(large, StandardCharsets.US_ASCII);
-        lab.await(() -> lab.received().contains(text), "joined fragments");
+        lab.await(() -> lab.received().contains(text), "the reassembled datagram is received");
         assertEquals(1, XdpLab.socketCounters(xdpPort).received());
       }
     }
@@ -87,10 +87,11 @@ final class XdpCoexistenceTest {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 7400);
       byte[] frame = frame(lab, xdpPort, "plain");
       raw.send(frame);
-      lab.await(() -> lab.received().contains("plain"), "a frame made by hand");
+      lab.await(() -> lab.received().contains("plain"), "the untagged frame is received");
       raw.send(tagged(frame(lab, xdpPort, "tagged")));
-      lab.await(() -> lab.received().contains("tagged"), "a tagged frame");
-      // The XDP program does not validate lengths and checksums; the parser does.
+      lab.await(() -> lab.received().contains("tagged"), "the VLAN-tagged frame is received");
+      // The XDP program does not validate lengths and checksums; the parser does. Byte 38 is part
+      // of the UDP length, and byte 24 is part of the IPv4 header checksum.
       byte[] badLength = frame.clone();
       badLength[38] = 0x7f;
       raw.send(badLength);
@@ -98,7 +99,8 @@ final class XdpCoexistenceTest {
       badChecksum[24]++;
       raw.send(badChecksum);
       lab.await(
-          () -> lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED) == 2, "both counted");
+          () -> lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED) == 2,
+          "both malformed frames are counted");
       assertEquals(2, xdpPort.counters().received());
       assertEquals(0, lab.socketEngine().counters().received());
     }

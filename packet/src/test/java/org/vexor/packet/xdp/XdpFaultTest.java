@@ -32,16 +32,16 @@ final class XdpFaultTest {
       lab.exchange(xdpPort, "before", peerPort.localEndpoint());
       for (Host linkEnd : new Host[] {lab.hosts().left(), lab.hosts().right()}) {
         linkEnd.ip("link", "set", "v0", "down");
-        lab.await(() -> !isXdpActive(lab), "down at " + linkEnd.namespace());
+        lab.await(() -> !isXdpActive(lab), "fallback after link down in " + linkEnd.namespace());
         BackendReport report = lab.xdp().report();
         assertEquals(Backend.UDP, report.backend());
         String outcome = report.attempts().getFirst().outcome();
         assertTrue(outcome.contains("v0"), outcome);
         assertFalse(report.attempts().getFirst().remedy().isEmpty());
         linkEnd.ip("link", "set", "v0", "up");
-        lab.await(() -> isXdpActive(lab), "up at " + linkEnd.namespace());
-        lab.exchange(xdpPort, "forth " + linkEnd.namespace(), peerPort.localEndpoint());
-        lab.exchange(peerPort, "back " + linkEnd.namespace(), xdpAddress);
+        lab.await(() -> isXdpActive(lab), "AF_XDP active after link up in " + linkEnd.namespace());
+        lab.exchange(xdpPort, "outbound " + linkEnd.namespace(), peerPort.localEndpoint());
+        lab.exchange(peerPort, "inbound " + linkEnd.namespace(), xdpAddress);
       }
     }
   }
@@ -56,17 +56,17 @@ final class XdpFaultTest {
       Endpoint xdpAddress =
           XdpLab.endpoint(lab.hosts().left().ipv4(), xdpPort.localEndpoint().port());
       lab.exchange(xdpPort, "before", peerAddress);
-      lab.exchange(peerPort, "answer", xdpAddress);
+      lab.exchange(peerPort, "reply", xdpAddress);
       lab.hosts().cut();
-      lab.await(() -> !isXdpActive(lab), "the device is gone");
+      lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the interface is removed");
       assertEquals("interface v0 was removed", lab.xdp().report().attempts().getFirst().outcome());
       lab.hosts().join();
-      lab.await(() -> isXdpActive(lab), "the device is back");
+      lab.await(() -> isXdpActive(lab), "AF_XDP is active after the interface is recreated");
       assertTrue(xdpPort.isOpen());
-      lab.exchange(xdpPort, "forth", peerAddress);
-      lab.exchange(peerPort, "back", xdpAddress);
+      lab.exchange(xdpPort, "outbound", peerAddress);
+      lab.exchange(peerPort, "inbound", xdpAddress);
       long receivedViaSocket = lab.socketEngine().counters().received();
-      lab.exchange(peerPort, "by the rings", xdpAddress);
+      lab.exchange(peerPort, "via AF_XDP", xdpAddress);
       assertEquals(receivedViaSocket, lab.socketEngine().counters().received());
     }
   }
@@ -81,7 +81,7 @@ final class XdpFaultTest {
       lab.exchange(xdpPort, "before", peerPort.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
       long receivedViaSocket = lab.socketEngine().counters().received();
-      lab.exchange(peerPort, "by the kernel", xdpAddress);
+      lab.exchange(peerPort, "via kernel socket", xdpAddress);
       assertEquals(receivedViaSocket + 1, lab.socketEngine().counters().received());
       lab.await(
           () -> {
@@ -90,8 +90,8 @@ final class XdpFaultTest {
             lab.exchange(peerPort, "again " + System.nanoTime(), xdpAddress);
             return lab.socketEngine().counters().received() == before;
           },
-          "the program is back");
-      lab.await(() -> isXdpActive(lab), "that is told");
+          "datagrams arrive through AF_XDP again");
+      lab.await(() -> isXdpActive(lab), "the report shows AF_XDP as active");
     }
   }
 
@@ -102,7 +102,7 @@ final class XdpFaultTest {
       assertEquals("interface v0 is down", failedAttempt.outcome());
       assertEquals("ip link set dev v0 up", failedAttempt.remedy());
       lab.hosts().left().ip("link", "set", "v0", "up");
-      lab.await(() -> isXdpActive(lab), "it is up");
+      lab.await(() -> isXdpActive(lab), "AF_XDP is active after the link comes up");
     }
   }
 
@@ -114,7 +114,7 @@ final class XdpFaultTest {
       lab.exchange(xdpPort, "before", peerPort.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
       try (ForeignProgram foreign = ForeignProgram.attach(lab.hosts().left(), XdpMode.NATIVE)) {
-        lab.await(() -> !isXdpActive(lab), "the loss is noticed");
+        lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the program is detached");
         lab.await(
             () ->
                 lab.xdp()
@@ -123,11 +123,11 @@ final class XdpFaultTest {
                     .getFirst()
                     .outcome()
                     .contains("program id " + foreign.id()),
-            "shows its owner");
-        lab.exchange(xdpPort, "forth by sockets", peerPort.localEndpoint());
-        lab.exchange(peerPort, "back", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+            "the report names the foreign program");
+        lab.exchange(xdpPort, "outbound via socket", peerPort.localEndpoint());
+        lab.exchange(peerPort, "inbound", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       }
-      lab.await(() -> isXdpActive(lab), "it is gone");
+      lab.await(() -> isXdpActive(lab), "AF_XDP is active after the foreign program is detached");
     }
   }
 
@@ -143,14 +143,14 @@ final class XdpFaultTest {
       Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
       lab.exchange(peerPort, "before", to);
       assertEquals(0, lab.socketEngine().counters().received());
-      lab.await(() -> !isXdpActive(lab), "nobody confirms");
+      lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the confirmation timeout");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
       assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
       int index = lab.hosts().left().interfaceIndex();
       assertTrue(XdpLab.in(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
-      lab.exchange(peerPort, "meanwhile", to);
+      lab.exchange(peerPort, "during fallback", to);
       lab.xdp().confirm();
-      lab.await(() -> isXdpActive(lab), "confirmed");
+      lab.await(() -> isXdpActive(lab), "AF_XDP is active after the confirmation");
       lab.exchange(peerPort, "after", to);
       assertEquals(1, lab.socketEngine().counters().received());
     }
@@ -166,18 +166,18 @@ final class XdpFaultTest {
       ForeignProgram.removeSocketFromMap(lab.hosts().left());
       lab.await(
           () -> {
-            XdpLab.send(peerPort, "by the kernel", to);
-            lab.exchange(peerPort, "look " + System.nanoTime(), to);
+            XdpLab.send(peerPort, "via kernel socket", to);
+            lab.exchange(peerPort, "probe " + System.nanoTime(), to);
             long receivedViaXdp =
                 xdpPort.counters().received() - XdpLab.socketCounters(xdpPort).received();
             return receivedViaXdp > 1;
           },
-          "the rings get some again");
+          "datagrams arrive through AF_XDP again");
       assertTrue(XdpLab.socketCounters(xdpPort).received() > 0);
       assertEquals(
           xdpPort.counters().received(),
           lab.received().size(),
-          "no datagram is lost or duplicated");
+          "each counted datagram must be delivered exactly once");
     }
   }
 
@@ -196,11 +196,11 @@ final class XdpFaultTest {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.hosts().cut();
-      lab.await(() -> !isXdpActive(lab), "the device is gone");
+      lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the interface is removed");
       lab.hosts().join();
-      lab.await(() -> isXdpActive(lab), "the device is back");
-      lab.exchange(xdpPort, "forth", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
-      lab.exchange(peerPort, "back", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+      lab.await(() -> isXdpActive(lab), "AF_XDP is active after the interface is recreated");
+      lab.exchange(xdpPort, "outbound", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+      lab.exchange(peerPort, "inbound", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       XdpEngine resumedEngine = lab.register(idleEngine);
       PacketPort second =
           XdpLab.in(lab.hosts().left(), () -> lab.open(resumedEngine, "0.0.0.0", 0));
@@ -214,7 +214,7 @@ final class XdpFaultTest {
                 lab.endpointOf(lab.hosts().left().ipv4(), second));
             return second.counters().received() > XdpLab.socketCounters(second).received();
           },
-          "its queue is back as well");
+          "the resumed engine receives through AF_XDP");
     }
   }
 

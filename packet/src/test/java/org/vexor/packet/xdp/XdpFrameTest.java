@@ -28,7 +28,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// not allocate.
 @RequiresRoot
 final class XdpFrameTest {
-  /// The parameter is the fill ring size: a few entries, half of the 256 receive frames, and all of
+  /// The parameter is the fill ring size: a few entries, half of the 256 receive frames, or all of
   /// them.
   @ParameterizedTest
   @ValueSource(ints = {8, 128, 256})
@@ -46,7 +46,9 @@ final class XdpFrameTest {
         XdpLab.send(peerPort, "burst", to);
         assertEquals(1, peerPort.flush());
       }
-      lab.await(() -> receivedOrDropped(lab) == 301, "an account for each datagram");
+      lab.await(
+          () -> receivedOrDropped(lab) == 301,
+          "all 301 datagrams are received or counted as dropped");
       assertTrue(lab.xdp().counters().received() >= 8);
       assertTrue(lab.xdp().counters().received() < 301, "some datagrams must have been dropped");
       assertEquals(
@@ -87,7 +89,9 @@ final class XdpFrameTest {
         XdpLab.send(peerPort, "keep", to);
         XdpLab.send(xdpPort, "queued", peerPort.localEndpoint());
       }
-      lab.await(() -> xdpPort.counters().received() == 20 && xdpPort.queued() == 0, "traffic");
+      lab.await(
+          () -> xdpPort.counters().received() == 20 && xdpPort.queued() == 0,
+          "20 datagrams are received and the send queue is empty");
       XdpLab.send(xdpPort, "never sent", peerPort.localEndpoint());
       assertNotEquals(PacketPort.FULL, xdpPort.reserve(10));
       assertNotEquals(0, lab.xdp().memory().outstanding());
@@ -103,6 +107,7 @@ final class XdpFrameTest {
   void retainedAndReservedFramesSurviveDeviceLoss() {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     try (lab) {
+      // The handle, payload offset and payload length of the one retained frame.
       var retainedFrames = new long[] {Datagram.NOT_RETAINED, 0, 0};
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort xdpPort =
@@ -121,12 +126,16 @@ final class XdpFrameTest {
                           }));
       MemorySegment segment = xdpPort.sendSegment();
       XdpLab.send(peerPort, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
-      lab.await(() -> retainedFrames[0] != Datagram.NOT_RETAINED, "a frame to keep");
+      lab.await(() -> retainedFrames[0] != Datagram.NOT_RETAINED, "a frame is retained");
       long at = xdpPort.reserve(20);
       lab.hosts().cut();
-      lab.await(() -> !lab.xdp().report().toText().startsWith("AF_XDP"), "the device is gone");
+      lab.await(
+          () -> !lab.xdp().report().toText().startsWith("AF_XDP"),
+          "AF_XDP is inactive after the interface is removed");
       lab.hosts().join();
-      lab.await(() -> lab.xdp().report().toText().startsWith("AF_XDP"), "the device is back");
+      lab.await(
+          () -> lab.xdp().report().toText().startsWith("AF_XDP"),
+          "AF_XDP is active after the interface is recreated");
       assertEquals(segment.address(), xdpPort.sendSegment().address());
       segment.setString(at, "across");
       xdpPort.commit(
@@ -134,7 +143,9 @@ final class XdpFrameTest {
           peerPort.localEndpoint().high(),
           peerPort.localEndpoint().low(),
           peerPort.localEndpoint().port());
-      lab.await(() -> lab.received().contains("across"), "what was reserved before");
+      lab.await(
+          () -> lab.received().contains("across"),
+          "the datagram in the reserved frame is received");
       byte[] bytes =
           segment.asSlice(retainedFrames[1], retainedFrames[2]).toArray(ValueLayout.JAVA_BYTE);
       assertEquals("keep me", new String(bytes, java.nio.charset.StandardCharsets.US_ASCII));
@@ -170,7 +181,8 @@ final class XdpFrameTest {
             XdpLab.in(lab.hosts().right(), () -> lab.open(jumbo, lab.hosts().right().ipv4(), 0));
         XdpLab.send(sender, "n".repeat(8000), to);
         lab.await(
-            () -> xdpPort.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 1, "one too large");
+            () -> xdpPort.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 1,
+            "the oversized datagram is counted as truncated");
       }
     }
   }

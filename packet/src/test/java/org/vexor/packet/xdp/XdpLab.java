@@ -41,7 +41,7 @@ final class XdpLab implements AutoCloseable {
     this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES);
   }
 
-  /// Runs `setup` on the left host before the engine is opened.
+  /// Creates the fixture, and runs `setup` on the left host before the AF_XDP engine is opened.
   XdpLab(DeviceMode mode, Consumer<VirtualHosts.Host> setup) {
     this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES, setup);
   }
@@ -154,12 +154,14 @@ final class XdpLab implements AutoCloseable {
   void warmUp(PacketPort openXdpPort, Endpoint to) {
     await(
         () -> {
-          send(openXdpPort, "settle", to);
+          send(openXdpPort, "warm-up", to);
           int _ = openXdpPort.flush();
           return openXdpPort.counters().sent() > socketCounters(openXdpPort).sent();
         },
-        "the neighbour is known");
-    await(() -> openXdpPort.queued() == 0 && received.contains("settle"), "all of it arrived");
+        "a datagram is sent through AF_XDP");
+    await(
+        () -> openXdpPort.queued() == 0 && received.contains("warm-up"),
+        "the send queue is empty and a warm-up datagram is received");
   }
 
   /// Returns the counters of an AF_XDP port's kernel socket. The port's own counters include these
@@ -180,7 +182,7 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
-  /// Sends a text and drives the engines until it is received.
+  /// Sends a text and polls the engines until it is received.
   void exchange(PacketPort from, String text, Endpoint to) {
     send(from, text, to);
     await(() -> received.contains(text), text);
@@ -188,7 +190,7 @@ final class XdpLab implements AutoCloseable {
 
   /// Polls all engines until the condition holds.
   ///
-  /// @param what describes the condition, for the failure message after a timeout
+  /// @param description the expected condition, for the failure message after a timeout
   void await(BooleanSupplier until, String what) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {

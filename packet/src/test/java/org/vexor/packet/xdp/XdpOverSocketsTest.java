@@ -11,8 +11,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The socket engine contract must also hold through an AF_XDP engine. The ports are bound to the
-/// loopback, so all traffic uses kernel sockets.
+/// Runs the socket engine contract against an AF_XDP engine. The ports are bound to the loopback
+/// address, so all traffic uses kernel sockets.
 @RequiresRoot
 final class XdpOverSocketsTest extends SocketEngineContract {
   private final VirtualHosts hosts =

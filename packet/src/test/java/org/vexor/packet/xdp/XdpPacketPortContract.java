@@ -15,7 +15,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The port contract with AF_XDP at both ends of a veth pair.
+/// Runs the port contract with AF_XDP at both ends of a veth pair.
 @RequiresRoot
 abstract class XdpPacketPortContract extends PacketPortContract {
   private final VirtualHosts hosts = VirtualHosts.create("packet-xdp");

@@ -18,7 +18,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests multi-queue interfaces.
+/// Tests AF_XDP on interfaces with several receive queues or with jumbo frames.
 @RequiresRoot
 final class XdpQueuesTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;
@@ -94,7 +94,9 @@ final class XdpQueuesTest {
       for (int flow = 0; flow < 16; flow++) {
         XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", underTest.localEndpoint());
       }
-      lab.await(() -> underTest.counters().filteredTooShort() == 16, "all are counted");
+      lab.await(
+          () -> underTest.counters().filteredTooShort() == 16,
+          "all 16 datagrams are counted as too short");
       assertEquals(List.of(), lab.received());
     }
   }

@@ -32,11 +32,15 @@ final class XdpTrafficTest {
       lab.warmUp(xdpPort, peerPort.localEndpoint());
       long viaSocket = lab.socketEngine().counters().sent();
       for (int i = 0; i < 200; i++) {
-        lab.exchange(xdpPort, "forth " + "x".repeat(i * 7) + i, peerPort.localEndpoint());
-        lab.exchange(peerPort, "back " + "y".repeat(i * 7) + i, xdpAddress);
+        lab.exchange(xdpPort, "out " + "x".repeat(i * 7) + i, peerPort.localEndpoint());
+        lab.exchange(peerPort, "in " + "y".repeat(i * 7) + i, xdpAddress);
       }
-      assertEquals(viaSocket, lab.socketEngine().counters().sent(), "datagrams sent by the kernel");
-      assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
+      assertEquals(
+          viaSocket,
+          lab.socketEngine().counters().sent(),
+          "datagrams sent through the kernel socket");
+      assertEquals(
+          0, lab.socketEngine().counters().received(), "datagrams received by kernel sockets");
       assertEquals(200, xdpPort.counters().received());
     }
   }
@@ -74,8 +78,8 @@ final class XdpTrafficTest {
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       lab.warmUp(xdpPort, peerPort.localEndpoint());
       for (int i = 0; i < 50; i++) {
-        lab.exchange(xdpPort, "forth " + i, peerPort.localEndpoint());
-        lab.exchange(peerPort, "back " + i, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+        lab.exchange(xdpPort, "out " + i, peerPort.localEndpoint());
+        lab.exchange(peerPort, "in " + i, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       }
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
     }
@@ -89,19 +93,19 @@ final class XdpTrafficTest {
       PacketPort loopback = lab.openXdpPort("127.0.0.1", 0);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.warmUp(xdpPort, lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
-      lab.exchange(bound, "rings", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+      lab.exchange(bound, "xdp", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
       assertEquals(0, XdpLab.socketCounters(bound).sent());
       long before = XdpLab.socketCounters(xdpPort).sent();
-      lab.exchange(xdpPort, "to an own address", bound.localEndpoint());
+      lab.exchange(xdpPort, "to a local address", bound.localEndpoint());
       lab.exchange(xdpPort, "to the loopback", loopback.localEndpoint());
       lab.exchange(loopback, "from the loopback", loopback.localEndpoint());
       assertEquals(before + 2, XdpLab.socketCounters(xdpPort).sent());
       lab.hosts().left().ip("route", "add", "224.0.0.0/4", "dev", "v0");
       XdpLab.send(xdpPort, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
-      XdpLab.send(xdpPort, "nobody", XdpLab.endpoint("10.77.0.99", 9));
+      XdpLab.send(xdpPort, "unresolved", XdpLab.endpoint("10.77.0.99", 9));
       lab.await(
           () -> XdpLab.socketCounters(xdpPort).sent() == before + 4,
-          "multicast and a dead address");
+          "the multicast and unresolved datagrams use the kernel socket");
       // A datagram above the MTU goes to the kernel, which fragments it.
       lab.hosts().left().ip("link", "set", "v0", "mtu", "600");
       lab.await(
@@ -113,7 +117,7 @@ final class XdpTrafficTest {
                 lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
             return XdpLab.socketCounters(xdpPort).sent() > sent;
           },
-          "what is too large for a frame");
+          "a datagram above the MTU uses the kernel socket");
     }
   }
 
@@ -125,8 +129,8 @@ final class XdpTrafficTest {
       PacketPort wildcardPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort bound = lab.openXdpPort(first, 7000);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
-      lab.exchange(peerPort, "any by first", lab.endpointOf(first, wildcardPort));
-      lab.exchange(peerPort, "bound by first", lab.endpointOf(first, bound));
+      lab.exchange(peerPort, "wildcard, first", lab.endpointOf(first, wildcardPort));
+      lab.exchange(peerPort, "bound, first", lab.endpointOf(first, bound));
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
       try (BatchEngine other =
           lab.register(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
@@ -134,7 +138,7 @@ final class XdpTrafficTest {
         // there.
         PacketPort otherEnginePort =
             XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
-        lab.exchange(peerPort, "others by second", lab.endpointOf(second, otherEnginePort));
+        lab.exchange(peerPort, "other, second", lab.endpointOf(second, otherEnginePort));
         assertEquals(1, otherEnginePort.counters().received());
         lab.await(
             () -> {
@@ -143,13 +147,13 @@ final class XdpTrafficTest {
                       - XdpLab.socketCounters(wildcardPort).received();
               lab.exchange(
                   peerPort,
-                  "any by second " + System.nanoTime(),
+                  "wildcard, second " + System.nanoTime(),
                   lab.endpointOf(second, wildcardPort));
               return wildcardPort.counters().received()
                       - XdpLab.socketCounters(wildcardPort).received()
                   > viaXdp;
             },
-            "the new address is taken");
+            "datagrams to the new address arrive through AF_XDP");
         assertEquals(0, XdpLab.socketCounters(bound).received());
       }
     }
@@ -167,10 +171,11 @@ final class XdpTrafficTest {
         for (int i = 0; i < xdpPort.length; i++) {
           String text = "flow " + flow + " to " + i;
           lab.exchange(peerPort, text, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort[i]));
-          lab.exchange(xdpPort[i], "answer to " + text, peerPort.localEndpoint());
+          lab.exchange(xdpPort[i], "reply to " + text, peerPort.localEndpoint());
         }
       }
-      assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
+      assertEquals(
+          0, lab.socketEngine().counters().received(), "datagrams received by kernel sockets");
       for (PacketPort port : xdpPort) {
         assertEquals(16, port.counters().received());
       }
@@ -198,7 +203,7 @@ final class XdpTrafficTest {
         lab.exchange(
             peerPort, "shared " + flow, lab.endpointOf(lab.hosts().left().ipv4(), firstSharedPort));
         lab.exchange(
-            peerPort, "alone " + flow, lab.endpointOf(lab.hosts().left().ipv4(), unsharedPort));
+            peerPort, "unshared " + flow, lab.endpointOf(lab.hosts().left().ipv4(), unsharedPort));
       }
       assertEquals(
           flows, firstSharedPort.counters().received() + secondSharedPort.counters().received());
@@ -210,7 +215,9 @@ final class XdpTrafficTest {
       // These datagrams arrived on the second engine's queue. That engine does not have the port,
       // so they were passed to the kernel socket.
       long viaSocket = XdpLab.socketCounters(unsharedPort).received();
-      assertTrue(viaSocket > 0 && viaSocket < flows, viaSocket + " of " + flows + " by the kernel");
+      assertTrue(
+          viaSocket > 0 && viaSocket < flows,
+          viaSocket + " of " + flows + " arrived through the socket");
       second.close();
       lab.exchange(
           lab.openPeerPort(lab.hosts().right().ipv4(), 0),
@@ -220,6 +227,8 @@ final class XdpTrafficTest {
     }
   }
 
+  /// Creates a fixture whose interface has two queues, of which the AF_XDP engine uses the given
+  /// ones.
   private static XdpLab queues(List<Integer> queues) {
     return new XdpLab(
         VirtualHosts.Options.standard().withQueues(2),

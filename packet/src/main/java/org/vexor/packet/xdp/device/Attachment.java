@@ -13,8 +13,8 @@ import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.linux.xdp.program.XdpFilter;
 
-/// One generation of the XDP program of an interface. The program is loaded first, and attached
-/// once the AF_XDP sockets are bound.
+/// One loaded instance of the XDP program of an interface, identified by a generation number. The
+/// program is loaded first, and attached once the AF_XDP sockets are bound.
 final class Attachment implements AutoCloseable {
   private final int number;
   private final int interfaceIndex;
@@ -94,7 +94,7 @@ final class Attachment implements AutoCloseable {
   }
 
   /// Adds the packets that the program has dropped since the last call to the drop counts of the
-  /// members' queues. Drops on a queue that no member uses are added to the lowest-numbered queue
+  /// engines' queues. Drops on a queue that no engine uses are added to the lowest-numbered queue
   /// in use.
   void reportDrops(List<Member> members) {
     var queuesByNumber = new TreeMap<Integer, XdpQueue>();

@@ -8,12 +8,14 @@ final class Backoff {
   private static final long INITIAL_DELAY_NS = 50_000_000L;
   private static final long MAX_DELAY_NS = 5_000_000_000L;
 
-  /// The delay is reset after this long without a failure.
+  /// A failure that occurs this long after the last attempt was due resets the delay to its initial
+  /// value.
   private static final long RESET_AFTER_NS = 30_000_000_000L;
 
   private long delayNs = INITIAL_DELAY_NS;
   private long dueNs = System.nanoTime();
 
+  /// Returns whether the next attempt may be made now.
   boolean isDue() {
     return System.nanoTime() - dueNs >= 0;
   }
@@ -36,6 +38,7 @@ final class Backoff {
     }
   }
 
+  /// Returns the nanoseconds until the next attempt is due, or 0 if it is already due.
   long untilDueNs() {
     return Math.max(0, dueNs - System.nanoTime());
   }

@@ -12,6 +12,9 @@ final class DeviceHealthCheck {
   private final long confirmDeadlineNs;
   private volatile boolean confirmed;
   private volatile String stallReason = "";
+
+  /// The reason that was passed to [#disable(String)], or an empty string if AF_XDP is not
+  /// disabled.
   private volatile String disable = "";
 
   /// Creates the check for an interface.
@@ -32,7 +35,7 @@ final class DeviceHealthCheck {
     confirmed = true;
   }
 
-  /// Disables AF_XDP on the device permanently. Thread-safe.
+  /// Disables AF_XDP on the device permanently, because it receives no packets. Thread-safe.
   void disable(String reason) {
     disable = reason;
   }
@@ -95,7 +98,7 @@ final class DeviceHealthCheck {
         return DeviceProblem.none();
       }
     } catch (KernelException e) {
-      // The interface has just been removed; the next snapshot will show that.
+      // The interface has just been removed. The next network snapshot will show the removal.
       return DeviceProblem.fromError(DeviceProblem.Kind.PAUSED, e);
     }
     return new DeviceProblem(

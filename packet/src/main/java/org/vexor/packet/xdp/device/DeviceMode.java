@@ -10,9 +10,11 @@ public enum DeviceMode {
   /// Native mode in which the NIC writes directly into the AF_XDP packet memory (UMEM). Requires
   /// driver support.
   ZERO_COPY,
-  /// The program runs in the driver, before a socket buffer is allocated. Packets are copied once.
+  /// The XDP program runs in the driver, before a socket buffer is allocated. Packets are copied
+  /// once.
   NATIVE,
-  /// The program runs on a socket buffer. Works with every driver, at the cost of another copy.
+  /// The XDP program runs on a socket buffer. This works with every driver, at the cost of another
+  /// copy.
   GENERIC;
 
   /// Returns the name used in configuration: `auto`, `zero-copy`, `native` or `generic`.

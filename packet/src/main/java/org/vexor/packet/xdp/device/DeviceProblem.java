@@ -4,19 +4,21 @@ import org.vexor.linux.KernelException;
 
 /// The reason why AF_XDP is inactive on a device.
 ///
-/// @param kind the required recovery
-/// @param outcome a description
+/// @param kind how the device recovers from the problem
+/// @param outcome a description of the problem
 /// @param remedy a suggested fix, or empty
 record DeviceProblem(Kind kind, String outcome, String remedy) {
   enum Kind {
+    /// The device is healthy.
     NONE,
-    /// The link is down. The sockets and the program are kept.
+    /// The link is down or has no carrier. The sockets and the XDP program are kept.
     PAUSED,
-    /// The program must be reattached. The sockets are kept.
+    /// The XDP program must be reattached. The sockets are kept.
     DETACHED,
-    /// The program and the sockets must be rebuilt.
+    /// The XDP program and the sockets must be recreated.
     LOST,
-    /// The program and the sockets are closed, and AF_XDP is not retried.
+    /// The XDP program and the sockets are closed. AF_XDP is not retried, unless a missed
+    /// confirmation is given later.
     ENDED
   }
 

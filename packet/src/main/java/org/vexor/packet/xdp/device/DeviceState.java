@@ -6,17 +6,19 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.OwnAddress;
 
-/// An immutable snapshot of a device. A new one is published on each change.
+/// An immutable snapshot of a network interface that is used for AF_XDP. A new one is published on
+/// each change.
 ///
 /// @param version incremented with each snapshot
 /// @param network the kernel's links, addresses, routes and neighbors
 /// @param link the interface, as last seen
-/// @param attachment the generation of the XDP program, or 0 for none. AF_XDP sockets of other
-///   generations must be closed
+/// @param attachment the generation number of the XDP program, or 0 for none. AF_XDP sockets of
+///   other generations must be closed
 /// @param allQueues whether this process's engines cover every receive queue
 /// @param carrying whether AF_XDP is active
 /// @param mode the XDP mode, such as `native, copy`
-/// @param since when the device entered this state
+/// @param since when AF_XDP last became active or inactive, or the reason for its inactivity
+///   changed
 /// @param outcome why AF_XDP is inactive, or empty
 /// @param remedy a suggested fix, or empty
 public record DeviceState(
@@ -80,7 +82,7 @@ public record DeviceState(
   }
 
   /// Returns a state in which AF_XDP is inactive, and the sockets of every program generation other
-  /// than `next` must be closed.
+  /// than `nextGeneration` must be closed.
   DeviceState lost(int next, DeviceProblem problem, Instant now) {
     return new DeviceState(
         version + 1,

@@ -45,10 +45,10 @@ final class ModeFallback {
   }
 
   /// Moves to the next mode if the error may be specific to the current one, and wraps around after
-  /// the last mode. Drivers reject a mode with many different errnos, so only known unrelated
-  /// errors are excluded.
+  /// the last mode. Drivers reject a mode with many different errnos, so every error of bind(2) or
+  /// bpf(2) counts, except those known to be unrelated to the mode.
   ///
-  /// @return whether it moved to a mode that has not been tried yet
+  /// @return whether it moved to a later mode; false if it did not move or wrapped around
   boolean fallBack(KernelException failure) {
     if (!mayBeModeSpecific(failure)) {
       return false;

@@ -13,7 +13,7 @@ import org.vexor.packet.BackendReport.Note;
 final class ModeNotes {
   private ModeNotes() {}
 
-  /// Returns the notes about the current mode of `plans`.
+  /// Returns the notes about the mode that is currently selected in `modes`.
   ///
   /// @param isUpperDevice whether the interface receives through other interfaces, as a bond does
   static List<Note> of(ModeFallback plans, Link link, String driver, boolean isUpperDevice) {

@@ -69,8 +69,8 @@ final class ModePolicy {
     return List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
   }
 
-  /// Returns whether the program declares multi-buffer support. It does if native mode needs that
-  /// at the link's MTU, and both the driver and [DriverPolicy] allow it.
+  /// Returns whether to load the XDP program with multi-buffer support. That is the case in native
+  /// copy mode if the link's MTU requires it, and both the driver and [DriverPolicy] allow it.
   static boolean usesMultiBuffer(Link link, String driver, ModePlan plan) {
     return plan.equals(ModePlan.NATIVE_COPY)
         && link.mtu() > DriverPolicy.SINGLE_BUFFER_MTU

@@ -16,12 +16,14 @@ final class NeighbourRefresher implements AutoCloseable {
 
   private record Hop(long high, long low) {}
 
+  /// The next hops that engines have recorded since the last refresh.
   private final Queue<long[]> reports = new ConcurrentLinkedQueue<>();
+
   private final NeighbourResolver resolver = NeighbourResolver.open();
 
   /// Records next hops for the next refresh. Thread-safe.
   ///
-  /// @param hops the addresses, each as its upper and its lower half
+  /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
   /// @param count the number of addresses
   void inUse(long[] hops, int count) {
     reports.add(Arrays.copyOf(hops, 2 * count));

@@ -12,9 +12,9 @@ import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
-/// The control thread of an AF_XDP device. It rereads the network configuration when that changes.
-/// It runs a task after each change, after each call of [#nudge], and when the delay that the task
-/// requested has passed.
+/// The control thread of an AF_XDP device. It rereads the network configuration whenever the
+/// configuration changes. It runs a task after each change, after each call of [#nudge], and when
+/// the delay that the task requested has passed.
 ///
 /// The constructor opens all descriptors, and must run in the device's network namespace. The
 /// control thread inherits the namespace of the thread that starts it.
@@ -67,7 +67,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
     return result;
   }
 
-  /// Makes the task run soon. Thread-safe.
+  /// Wakes the control thread, so that it runs the task. Thread-safe.
   synchronized void nudge() {
     if (!closed) {
       nudge.signal();

@@ -12,6 +12,7 @@ import org.vexor.linux.ethtool.Rings;
 /// @param queues the number of receive queues that are active once the XDP program is attached
 /// @param ringEntries the number of descriptors in each hardware receive ring
 public record NicLayout(int queues, int ringEntries) {
+  /// The receive ring size to assume if the driver does not report one.
   private static final int ASSUMED_RING_ENTRIES = 1024;
 
   /// Queries the driver in the calling thread's network namespace. If the interface does not exist,
@@ -32,7 +33,7 @@ public record NicLayout(int queues, int ringEntries) {
     }
   }
 
-  /// Returns how many of these queues will be active; at least 1.
+  /// Returns how many of these queues are active once the XDP program is attached, but at least 1.
   public int inUse(List<Integer> queueIds) {
     return (int) Math.max(1, queueIds.stream().filter(number -> number < queues).count());
   }

@@ -25,14 +25,14 @@ public final class PacketMemory {
   private final int[] freeTransmitFrames;
   private int freeTransmitCount;
 
-  /// The session whose socket last registered the UMEM with the kernel. The other sessions of the
-  /// same XDP program share that registration.
+  /// The session (AF_XDP socket) that last registered the UMEM with the kernel. The other sessions
+  /// of the same XDP program share that registration.
   private Optional<QueueSession> registered = Optional.empty();
 
   /// Maps the memory, and touches every page on the calling thread.
   ///
   /// @param reserve the number of receive frames that cannot be retained
-  /// @param frameBytes 2048 or 4096
+  /// @param frameBytes the size of a frame, 2048 or 4096
   public PacketMemory(int receiveFrames, int transmitFrames, int reserve, int frameBytes) {
     this.receiveFrames = receiveFrames;
     receive = new FrameLedger(receiveFrames, reserve);
@@ -118,7 +118,7 @@ public final class PacketMemory {
     return (int) (offset >>> frameShift);
   }
 
-  /// Returns the frame size.
+  /// Returns the size of a frame in bytes.
   public int frameBytes() {
     return 1 << frameShift;
   }

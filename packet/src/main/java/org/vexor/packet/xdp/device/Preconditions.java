@@ -10,7 +10,7 @@ import org.vexor.packet.PortException;
 final class Preconditions {
   private Preconditions() {}
 
-  /// Returns the interface in `found`. The interface may be down, because the XDP program can be
+  /// Returns the interface in `link`. The interface may be down, because the XDP program can be
   /// attached before the link comes up.
   ///
   /// @throws PortException if the interface does not exist
@@ -22,8 +22,9 @@ final class Preconditions {
                 "choose an interface that `ip link` lists"));
   }
 
-  /// Checks that a new engine (`member`) can join the engines that already use the interface. Its
-  /// queues must exist and be free, and its frames must be at least as large as theirs.
+  /// Checks that a new engine (`member`) can join the engines that already use the interface
+  /// (`members`). The new engine's queues must exist and be free, and its frames must be at least
+  /// as large as those of the other engines.
   ///
   /// @throws PortException with a suggested fix
   static void check(Link link, List<Member> members, Member member) {

@@ -13,7 +13,8 @@ import org.vexor.linux.netlink.Link;
 final class QueueCount implements AutoCloseable {
   private final Ethtool ethtool = Ethtool.open();
 
-  /// Returns the driver's channel count, or the maximum if the driver does not report one.
+  /// Returns the number of active receive queues, or the interface's maximum if the driver does not
+  /// report that number.
   int of(Link link) {
     try {
       return ethtool

@@ -23,13 +23,13 @@ public final class QueueRings {
   public interface Arrival {
     /// Handles a packet.
     ///
-    /// @param frame its frame, which is recycled after the call unless it is retained
-    /// @param address its offset in the UMEM
+    /// @param frame the packet's frame, which is recycled after the call unless it is retained
+    /// @param address the packet's offset in the packet memory (UMEM)
     void onPacket(int frame, long address, int length);
   }
 
-  /// The minimum refill batch, because each refill moves a cache line between the kernel and this
-  /// thread.
+  /// The minimum number of frames per refill, unless the rings are small. Each refill moves a cache
+  /// line between the kernel and this thread.
   private static final int MIN_REFILL_BATCH = 64;
 
   private static final int MAX_BATCH = 64;
@@ -52,6 +52,8 @@ public final class QueueRings {
   @SuppressWarnings("UnusedVariable")
   private int prefetchSink;
 
+  /// Wraps the rings of a socket.
+  ///
   /// @param targetFilledFrames the number of receive frames to keep with the kernel
   public QueueRings(
       PacketMemory memory,
@@ -107,9 +109,9 @@ public final class QueueRings {
   }
 
   /// Passes up to `limit` packets, and at most 64, to `arrival`, recycling each frame afterwards.
-  /// If it throws, the remaining packets stay on the ring.
+  /// If `arrival` throws, the remaining packets stay on the ring.
   ///
-  /// @return the number of packets
+  /// @return the number of packets passed to `arrival`
   public int receive(int limit, Arrival arrival) {
     int count = receive.available(Math.min(limit, MAX_BATCH));
     prefetch(count);
@@ -134,8 +136,8 @@ public final class QueueRings {
     return delivered;
   }
 
-  /// Reads the descriptors of a batch, and then loads its headers in a tight loop, so that their
-  /// cache misses overlap.
+  /// Reads the descriptors of a batch, and then loads the first byte of each packet in a tight
+  /// loop, so that the cache misses overlap.
   private void prefetch(int count) {
     for (int i = 0; i < count; i++) {
       addresses[i] = receive.address(i);
@@ -174,7 +176,7 @@ public final class QueueRings {
     }
   }
 
-  /// Reserves up to `entryCount` TX ring entries, and returns their number.
+  /// Reserves up to `entryCount` TX ring entries, and returns how many were reserved.
   public int room(int entryCount) {
     return transmit.reserve(entryCount);
   }
@@ -196,9 +198,9 @@ public final class QueueRings {
     return transmit.pending();
   }
 
-  /// Returns the frames on the completion ring to the pool.
+  /// Moves the frames on the completion ring back to the transmit pool.
   ///
-  /// @return their number
+  /// @return the number of frames moved
   public int complete() {
     if (sending == 0) {
       return 0;

@@ -18,7 +18,7 @@ import org.vexor.linux.xdp.program.RedirectCredit;
 ///
 /// The [#state] determines which thread owns the session: the engine's thread in OPENED, BOUND and
 /// CLOSED, and otherwise the device's control thread (or the thread that opens or closes the
-/// engine).
+/// engine). GIVEN_UP means that the engine has stopped using the socket, so that it can be closed.
 public final class QueueSession {
   /// The lifecycle state.
   public enum State {
@@ -29,7 +29,7 @@ public final class QueueSession {
     CLOSED
   }
 
-  /// The kernel's default NAPI budget.
+  /// The maximum number of packets per busy poll. It equals the kernel's default NAPI budget.
   private static final int BUSY_POLL_BUDGET = 64;
 
   /// An upper bound on the packets that the XDP program has redirected but that are not yet visible
@@ -43,7 +43,11 @@ public final class QueueSession {
   private final XdpSocket socket;
   private final QueueRings rings;
   private final boolean busyPoll;
+
+  /// Whether [#kick] must always make a system call, as copy mode requires. In zero-copy mode it
+  /// does so only if the TX ring's need-wakeup flag is set.
   private boolean kickAlways = true;
+
   private Optional<RedirectCredit> credit = Optional.empty();
   private int hostFrames;
   private volatile State state = State.OPENED;
@@ -131,8 +135,8 @@ public final class QueueSession {
     hostFrames = frames;
   }
 
-  /// Limits the packets that the XDP program redirects to this socket to those that [#grantCredit]
-  /// allows.
+  /// Limits the number of packets that the XDP program redirects to this socket to the number that
+  /// [#grantCredit] allows.
   void limitBy(RedirectCredit redirectCredit) {
     credit = Optional.of(redirectCredit);
     grantCredit();
@@ -167,7 +171,8 @@ public final class QueueSession {
     state = State.BOUND;
   }
 
-  /// Passes the session back to the control thread. The engine must not use its rings afterwards.
+  /// Passes the session back to the control thread, which closes it. The engine must not use the
+  /// rings afterwards.
   public void giveUp() {
     state = State.GIVEN_UP;
   }
@@ -178,7 +183,8 @@ public final class QueueSession {
     state = State.CLOSED;
   }
 
-  /// Wakes the driver if the fill ring needs it, or busy-polls the NIC.
+  /// Wakes the NIC driver if the fill ring's need-wakeup flag is set, or busy-polls the NIC if busy
+  /// polling is enabled.
   ///
   /// @return 0, or `-errno`
   public int wakeReceive() {

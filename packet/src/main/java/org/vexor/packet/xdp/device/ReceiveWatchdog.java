@@ -19,13 +19,20 @@ final class ReceiveWatchdog {
   /// because a few may be in flight when the counters are read.
   private static final int MIN_REDIRECTED = 8;
 
-  /// The number of consecutive seconds in which redirected packets must be missing.
+  /// The number of consecutive seconds for which the sockets must have received none of the
+  /// redirected packets before a failure is reported.
   private static final int SILENT_TICKS = 2;
 
   private int attachment;
   private boolean workedBefore;
+
+  /// The number of packets that the program had passed to the kernel at the last tick because their
+  /// checksum was incomplete.
   private long previousPassedCount;
+
   private int silentTicks;
+
+  /// The description that was passed to [#missing(String)] since the last tick, or an empty string.
   private volatile String missing = "";
 
   /// Reports that engines received datagrams through kernel sockets and none through AF_XDP.
@@ -46,7 +53,8 @@ final class ReceiveWatchdog {
     List<XdpQueue> boundQueues =
         members.stream().flatMap(m -> m.activeQueues(current.bindableQueues()).stream()).toList();
     workedBefore |= boundQueues.stream().anyMatch(XdpQueue::wasUsed);
-    // Only queues with a socket count; the others are expected to pass everything to the kernel.
+    // Only queues with a socket are counted. The other queues are expected to pass everything to
+    // the kernel.
     FilterCounts counts =
         boundQueues.stream()
             .map(queue -> current.filter().counts(queue.number()))

@@ -23,7 +23,7 @@ import org.vexor.packet.Subnet;
 /// port does not match service addresses, because the kernel may load-balance them (IPVS). An
 /// address to which another socket is explicitly bound is not redirected.
 final class RedirectRules {
-  /// The length of the IPv4-mapped prefix.
+  /// The length in bits of the IPv4-mapped IPv6 prefix.
   private static final int IPV4_MAPPED_BITS = 96;
 
   private record Rule(Endpoint local, int queue) {}
@@ -39,7 +39,7 @@ final class RedirectRules {
   /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
   private final Set<Integer> sharedPorts = new HashSet<>();
 
-  /// The addresses with one of the [#sharedPorts] to which a socket is explicitly bound. A wildcard
+  /// The specific addresses on which any socket has bound one of the [#sharedPorts]. A wildcard
   /// port does not match them.
   private Set<Endpoint> foreignBindings = Set.of();
 
@@ -50,12 +50,15 @@ final class RedirectRules {
   private final Supplier<DeviceState> device;
   private Optional<XdpFilter> filter = Optional.empty();
 
+  /// Creates an empty set of rules without a filter.
+  ///
   /// @param device supplies the current device state
   RedirectRules(Supplier<DeviceState> device) {
     this.device = device;
   }
 
-  /// Installs the rules in another filter. The previous one may be closed afterwards.
+  /// Installs the rules in another filter, if one is given. The previous filter may be closed
+  /// afterwards.
   synchronized void switchFilter(Optional<XdpFilter> other) {
     if (!other.equals(filter)) {
       filter = other;
@@ -113,6 +116,8 @@ final class RedirectRules {
     sync();
   }
 
+  /// Makes the filter drop datagrams to a port that are too short to be shreds or have another
+  /// shred version. A negative version disables the check.
   synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
     filter.ifPresent(current -> current.requireShreds(port, shredVersion));
@@ -158,6 +163,7 @@ final class RedirectRules {
     return byQueue.values().stream().distinct().count() > 1;
   }
 
+  /// Returns the rules that the filter should have for the current local addresses.
   private Set<Rule> desired(DeviceState now) {
     Set<Rule> desired = new HashSet<>();
     for (OwnAddress own : now.network().addresses()) {

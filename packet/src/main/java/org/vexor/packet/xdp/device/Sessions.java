@@ -28,14 +28,16 @@ final class Sessions {
     }
   }
 
+  /// Closes the sessions of an engine's queues.
   static void stop(Member member, Attachment program) {
     stop(member.queues(), Optional.of(program));
   }
 
-  /// Closes the queues' sessions in any state. Their engine must have stopped using them.
+  /// Closes the queues' sessions in any state, and reclaims their frames. Their engine must have
+  /// stopped using them.
   static void stop(List<XdpQueue> queues, Optional<Attachment> attachment) {
     List<XdpQueue> open = queues.stream().filter(queue -> queue.session().isPresent()).toList();
-    // Remove them from the XSKMAP first, because a closed socket in the map drops packets.
+    // Remove the sockets from the XSKMAP first, because a closed socket in the map drops packets.
     attachment.ifPresent(
         program -> open.forEach(queue -> program.filter().clearSocket(queue.number())));
     close(open);
@@ -71,10 +73,10 @@ final class Sessions {
     }
   }
 
-  /// Closes the sessions that engines have given up, and the unbound ones that were prepared for an
-  /// XDP program that has since been unloaded.
+  /// Closes the sessions that engines have handed back (GIVEN_UP), and the unbound ones that were
+  /// prepared for an XDP program that has since been unloaded.
   ///
-  /// @param current the generation number of the XDP program whose sessions are kept
+  /// @param currentGeneration the generation number of the XDP program whose sessions are kept
   static void closeStale(List<Member> members, int current) {
     for (Member member : members) {
       List<XdpQueue> old = new ArrayList<>();
@@ -94,10 +96,10 @@ final class Sessions {
   }
 
   /// Opens a session on each queue that has none, and binds the sessions whose fill ring the engine
-  /// has populated. An engine that has not given up its old session does not block the others; its
-  /// queue uses the kernel sockets meanwhile.
+  /// has populated. An engine that has not handed back its old session does not block the other
+  /// engines; its queue uses the kernel sockets meanwhile.
   ///
-  /// @return whether any session is bound
+  /// @return whether any session is bound for `program`
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound
   static boolean advance(List<Member> members, Attachment program) {
     boolean bound = false;

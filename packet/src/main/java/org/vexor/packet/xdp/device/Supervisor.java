@@ -116,7 +116,7 @@ final class Supervisor implements AutoCloseable {
     monitor.nudge();
   }
 
-  /// Reports that traffic has stalled, which recreates the program and the sockets.
+  /// Reports a traffic stall, so that the program and the sockets are recreated.
   void reportStall(String reason) {
     healthCheck.reportStall(reason);
     monitor.nudge();

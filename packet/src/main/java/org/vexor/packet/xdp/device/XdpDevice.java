@@ -35,11 +35,12 @@ public final class XdpDevice {
     this.supervisor = supervisor;
   }
 
-  /// Starts using an interface of the calling thread's network namespace. Opens a session on each
-  /// queue, and attaches the program for the first engine.
+  /// Registers an engine with an interface of the calling thread's network namespace. Opens an
+  /// AF_XDP socket ([QueueSession]) on each of its active queues, and attaches the XDP program if
+  /// this is the first engine.
   ///
   /// @param confirmSeconds the program is detached after this timeout unless [#confirm] is called;
-  ///   0 disables it
+  ///   0 disables the timeout
   /// @param wake wakes the engine's thread when the device's state changes
   /// @throws PortException with a suggested fix if the interface cannot be used; nothing stays open
   ///   then
@@ -96,8 +97,8 @@ public final class XdpDevice {
     }
   }
 
-  /// Removes an engine, closing its sessions and reclaiming their frames. Called on the engine's
-  /// thread.
+  /// Removes the engine that uses these queues, closing its sessions and reclaiming their frames.
+  /// Called on the engine's thread.
   public void leave(List<XdpQueue> queues) {
     boolean last;
     synchronized (OPEN_DEVICES) {
@@ -111,7 +112,8 @@ public final class XdpDevice {
     }
   }
 
-  /// Starts redirecting datagrams to a bound address.
+  /// Starts redirecting the datagrams that are addressed to `local` to the AF_XDP sockets of these
+  /// queues.
   ///
   /// @throws KernelException E2BIG if the program's map is full
   public void take(Endpoint local, List<XdpQueue> queues) {
@@ -120,18 +122,19 @@ public final class XdpDevice {
 
   /// Like [#take(Endpoint, List)], with port options.
   ///
-  /// @param options supplies the allowed senders and SO_REUSEADDR. With the latter, addresses that
-  ///   other sockets have bound specifically are not redirected
+  /// @param options supplies the allowed senders and SO_REUSEADDR. With SO_REUSEADDR, an address to
+  ///   which another socket is explicitly bound is not redirected
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     supervisor.redirectRules().add(local, queues, options);
   }
 
-  /// Stops redirecting datagrams to an address.
+  /// Stops redirecting the datagrams that are addressed to `local` on these queues.
   public void spare(Endpoint local, List<XdpQueue> queues) {
     supervisor.redirectRules().remove(local, queues);
   }
 
-  /// See [org.vexor.packet.PacketPort#requireShreds].
+  /// Makes the XDP program drop datagrams to a port that are too short to be shreds or have another
+  /// shred version. See [org.vexor.packet.PacketPort#requireShreds].
   public void requireShreds(int port, int shredVersion) {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }
@@ -169,13 +172,13 @@ public final class XdpDevice {
 
   /// Reports the next hops in use, so that their neighbor entries are refreshed.
   ///
-  /// @param hops the addresses, each as its upper and its lower half
+  /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
   /// @param count the number of addresses
   public void inUse(long[] hops, int count) {
     supervisor.inUse(hops, count);
   }
 
-  /// Returns the number of receive queues that can have a socket, which may change.
+  /// Returns the number of receive queues that can currently have an AF_XDP socket.
   public int queues() {
     return supervisor.queues();
   }
@@ -185,7 +188,7 @@ public final class XdpDevice {
     return supervisor.notes();
   }
 
-  /// Returns the requested mode.
+  /// Returns the XDP mode that was requested in [#join].
   public DeviceMode asked() {
     return asked;
   }

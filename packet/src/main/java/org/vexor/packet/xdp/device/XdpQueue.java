@@ -65,8 +65,9 @@ public final class XdpQueue {
     return session.isPresent() && session.get().state() == expectedState;
   }
 
-  /// Opens, fills and binds a session in one step. This is for an engine that is being opened,
-  /// where the calling thread acts as both the engine's thread and the control thread.
+  /// Opens a session, populates its fill ring and binds it in one step. This is for an engine that
+  /// is being opened, where the calling thread acts as both the engine's thread and the control
+  /// thread.
   void start(Attachment attachment, int queues) {
     open(attachment, queues);
     QueueSession opened = session.orElseThrow();
@@ -94,14 +95,16 @@ public final class XdpQueue {
     session = Optional.of(opened);
   }
 
-  /// Returns whether [#bind] may be called: the session that registered the UMEM is this one, or is
-  /// already bound.
+  /// Returns whether [#bind] may be called: the session that registered the packet memory (UMEM) is
+  /// this queue's session, or is already bound.
   boolean mayBind(Attachment attachment) {
     Optional<QueueSession> umemOwner = memory.registered(attachment.number());
     return umemOwner.isPresent()
         && (umemOwner.equals(session) || umemOwner.get().state() == QueueSession.State.BOUND);
   }
 
+  /// Binds the session, whose fill ring has been populated, and makes the XDP program redirect to
+  /// it.
   void bind(Attachment attachment) {
     QueueSession filled = session.orElseThrow();
     filled.bind(
@@ -117,8 +120,8 @@ public final class XdpQueue {
     filled.markBound();
   }
 
-  /// Returns whether the current session has received a packet, or the kernel has dropped one on
-  /// this queue. Called only by the [Supervisor].
+  /// Returns whether the current session is bound, and either it has received a packet or the
+  /// kernel has dropped one on this queue. Called only by the [Supervisor].
   boolean wasUsed() {
     return is(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()
@@ -130,6 +133,7 @@ public final class XdpQueue {
     sampled = statistics();
   }
 
+  /// Adds to the count of packets that the XDP program has dropped.
   synchronized void addDrops(FilterDrops additionalDrops) {
     drops = drops.plus(additionalDrops);
   }
@@ -139,8 +143,8 @@ public final class XdpQueue {
     return drops;
   }
 
-  /// Returns the number of packets that the program dropped because of their sender, as of the last
-  /// sample. Thread-safe.
+  /// Returns the number of packets that the XDP program dropped because their sender is not
+  /// allowed, as of the last sample. Thread-safe.
   public long refused() {
     return drops.notAllowed();
   }

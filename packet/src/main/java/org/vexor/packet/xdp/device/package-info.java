@@ -2,17 +2,16 @@
 /// control thread. Start with [XdpDevice] and [QueueSession].
 ///
 /// ```
-///   engine thread                                control thread of the device
-///     QueueSession ◀── OPENED, BOUND ──────────── XdpDevice ──▶ XdpFilter, XdpLink (one of each)
-///         │  rings, frames                            │
-///         └── GIVEN_UP (released by the engine) ▶ CLOSED      netlink ──▶ DeviceState (published)
+///   engine thread                          control thread of the device
+///     QueueSession ◀── opens, binds ────── XdpDevice ──▶ XdpFilter, XdpLink (one of each)
+///     (rings, frames)                        ▲   │
+///         └── hands back to be closed ───────┘   └── reads netlink, publishes ──▶ DeviceState
 /// ```
 ///
-/// `OPENED`, `BOUND`, `GIVEN_UP` and `CLOSED` are [QueueSession.State] constants.
-///
 /// A session is owned by one thread at a time, according to its state. Slow operations, such as
-/// recovery, run on the control thread. The sockets of an engine share its UMEM, which the first
-/// one registers. The program is detached when the last engine closes or the process dies.
+/// recovery, run on the control thread. The sockets of an engine share its packet memory (UMEM),
+/// which the first socket registers. The program is detached when the last engine closes or the
+/// process dies.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.device;

@@ -9,14 +9,14 @@ public final class FrameHeader {
   long sourceHigh;
   long sourceLow;
 
-  /// Bytes 0 to 7 of the frame. With the next field, which holds bytes 8 to 15, they form the
-  /// Ethernet header and the start of the IP header.
+  /// Bytes 0 to 7 of the frame. Together with the next field, they form the Ethernet header and the
+  /// start of the IP header.
   long bytes0To7;
 
   long bytes8To15;
 
-  /// The partial Internet checksum of the destination address. The next field is that of the source
-  /// address.
+  /// The partial Internet checksum of the destination address. The next field holds the same sum
+  /// for the source address.
   long targetAddressSum;
 
   long sourceAddressSum;
@@ -39,8 +39,9 @@ public final class FrameHeader {
     sourceHigh = newSourceHigh;
     sourceLow = newSourceLow;
     bytes0To7 = toMac << 16 | fromMac >>> 32;
-    // The rest of the source MAC address, the EtherType, then for IPv4 version 4, IHL 5 and TOS 0.
-    // For IPv6, HeaderWriter overwrites the last two bytes.
+    // These bytes hold the rest of the source MAC address, the EtherType and the first two bytes of
+    // the IP header. For IPv4 those two are version 4, IHL 5 and TOS 0. For IPv6, HeaderWriter
+    // overwrites them.
     bytes8To15 = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
     targetAddressSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
     sourceAddressSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);

@@ -8,7 +8,9 @@ import java.lang.foreign.MemorySegment;
 /// The IPv4 header checksum is always verified. Verifying the UDP checksum is optional, because
 /// frames from a virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
 public final class FrameParser {
+  /// The MF flag and the fragment offset of an IPv4 header. Any of these bits marks a fragment.
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
+
   private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
   private boolean verify;
@@ -22,7 +24,9 @@ public final class FrameParser {
   private long targetLow;
   private int targetPort;
 
-  /// @param verify whether to verify UDP checksums
+  /// Creates a parser.
+  ///
+  /// @param verifyUdpChecksum whether to verify UDP checksums
   public FrameParser(boolean verify) {
     this.verify = verify;
   }
@@ -34,8 +38,9 @@ public final class FrameParser {
 
   /// Parses a frame.
   ///
-  /// @param at the offset of its Ethernet header
-  /// @return whether it is a valid datagram. If so, the accessors describe it until the next call
+  /// @param at the offset of the frame's Ethernet header
+  /// @return whether the frame carries a valid UDP datagram. If so, the accessors describe the
+  ///   datagram until the next call
   public boolean parse(MemorySegment memory, long at, int length) {
     if (length < Wire.ETHERNET_BYTES + Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
@@ -53,6 +58,7 @@ public final class FrameParser {
     return type == Wire.ETH_P_IPV6 && ipv6(memory, ip, end);
   }
 
+  /// Parses an IPv4 packet, and returns whether it carries a valid UDP datagram.
   private boolean ipv4(MemorySegment memory, long ip, long end) {
     if (end - ip < Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
@@ -87,6 +93,7 @@ public final class FrameParser {
     return udp(memory, ip + header, ipLength - header);
   }
 
+  /// Parses an IPv6 packet, and returns whether it carries a valid UDP datagram.
   private boolean ipv6(MemorySegment memory, long ip, long end) {
     if (end - ip < Wire.IPV6_BYTES + Wire.UDP_BYTES) {
       return false;

@@ -21,7 +21,8 @@ public final class HeaderWriter {
   /// Bytes 6 and 7 of the IPv6 header: next header UDP, hop limit 64.
   private static final long IPV6_FIXED_FIELDS = 0x1140L;
 
-  /// The sum of the constant 16-bit words of the IPv4 header.
+  /// The sum of the constant 16-bit words of the IPv4 header: version and IHL, the DF flag, and TTL
+  /// and protocol.
   private static final long IPV4_FIXED_SUM = 0x4500 + 0x4000 + 0x4011;
 
   private final int sourcePort;
@@ -61,8 +62,8 @@ public final class HeaderWriter {
 
   /// Writes the headers into the [#frameBytes] bytes that precede the payload.
   ///
-  /// @param payload the offset of the payload, which must be at least [#HEADROOM_BYTES] into its
-  ///   frame
+  /// @param payloadOffset the offset of the payload, which must be at least [#HEADROOM_BYTES] into
+  ///   its frame
   /// @param length the length of the payload
   public void write(
       MemorySegment memory, long payload, int length, FrameHeader header, int targetPort) {
@@ -87,6 +88,7 @@ public final class HeaderWriter {
     }
   }
 
+  /// Writes the Ethernet and IPv4 headers.
   private void ipv4(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
     int total = udpLength + Wire.IPV4_BYTES;
     long source = (hasFixedSource ? sourceLow : header.sourceLow) & Wire.INT_MASK;
@@ -104,6 +106,7 @@ public final class HeaderWriter {
     memory.set(Wire.LONG, frame + 26, source << 32 | (header.targetLow & Wire.INT_MASK));
   }
 
+  /// Writes the Ethernet and IPv6 headers.
   private void ipv6(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
     long ip = frame + Wire.ETHERNET_BYTES;
     memory.set(Wire.LONG, frame, header.bytes0To7);

@@ -15,7 +15,11 @@ public final class Destination {
   private long fromHigh;
   private long fromLow;
   private int generation;
+
+  /// Whether AF_XDP can send to this destination: the route, the source address and the MAC
+  /// addresses are known.
   private boolean resolved;
+
   private int maxPayloadBytes;
   private long nextHopHigh;
   private long nextHopLow;
@@ -31,7 +35,7 @@ public final class Destination {
   }
 
   /// Returns the generation number of the network snapshot from which this entry was resolved, or 0
-  /// if it is unused.
+  /// if it was never resolved.
   int generation() {
     return generation;
   }

@@ -70,7 +70,7 @@ public final class Destinations {
   }
 
   private static int slot(long high, long low) {
-    // Fibonacci hashing, because consecutive addresses are common.
+    // Use multiplicative (Fibonacci) hashing, because consecutive addresses are common.
     long hash = (low ^ high * 0xC2B2_AE3D_27D4_EB4FL) * 0x9E37_79B9_7F4A_7C15L;
     return (int) (hash >>> 40) & (SLOTS - 1);
   }

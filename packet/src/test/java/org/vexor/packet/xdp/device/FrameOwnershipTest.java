@@ -13,8 +13,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/// No frame is duplicated or leaked under any interleaving of engine, kernel and application steps,
-/// including handlers that throw or retain, socket replacement and index wraparound.
+/// Checks that no frame is duplicated or leaked under any interleaving of engine, kernel and
+/// application steps, including handlers that throw or retain, socket replacement and index
+/// wraparound.
 final class FrameOwnershipTest {
   private static final int RECEIVE_FRAMES = 12;
   private static final int TRANSMIT_FRAMES = 8;
@@ -165,7 +166,7 @@ final class FrameOwnershipTest {
       assertTrue(seen.add(frame), () -> "frame " + frame + " is retained and with the kernel");
     }
     for (int frame : committed) {
-      assertTrue(seen.add(frame), () -> "frame " + frame + " is committed and elsewhere");
+      assertTrue(seen.add(frame), () -> "frame " + frame + " is committed but has another owner");
     }
     assertEquals(receiving, rings.filled());
     assertEquals(sending, rings.sending());
@@ -179,8 +180,8 @@ final class FrameOwnershipTest {
     assertTrue(free.stream().allMatch(seen::add), "a free frame has another owner");
   }
 
-  /// Returns the free receive frames, or else the free transmit frames, by taking them all and
-  /// giving them back.
+  /// Returns the free receive frames if `receive` is true, and otherwise the free transmit frames.
+  /// It finds them by taking them all and giving them back.
   private Set<Integer> free(boolean receive) {
     List<Integer> freeFrames = new ArrayList<>();
     int frame;

@@ -79,7 +79,7 @@ final class ModePolicyTest {
     }
     var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
     var memoryError = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
-    assertFalse(plans.fallBack(memoryError), "no mode needs less memory");
+    assertFalse(plans.fallBack(memoryError), "a memory error must not cause a fallback");
   }
 
   @Test

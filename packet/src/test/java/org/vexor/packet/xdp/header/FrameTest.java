@@ -23,6 +23,8 @@ final class FrameTest {
   private final SplittableRandom random = new SplittableRandom(3);
   private final MemorySegment memory = Arena.ofAuto().allocate(2048, 64);
 
+  /// Returns a test endpoint whose address ends in the given host number. The last argument is the
+  /// port.
   private static Endpoint endpoint(boolean ipv4, int last, int writerSource) {
     return Endpoint.parse(
         (ipv4 ? "10.1.2." + last : "[fd00::1:" + last + "]") + ":" + writerSource);
@@ -30,8 +32,9 @@ final class FrameTest {
 
   /// Writes a frame with a random payload, and returns its offset.
   ///
-  /// @param bound whether the writer supplies the source address, rather than the header template.
-  ///   The other one gets a different address, which must not appear in the frame
+  /// @param writerSuppliesSource whether the writer supplies the source address, rather than the
+  ///   header template. Whichever of the two does not supply it gets a different address, which
+  ///   must not appear in the frame
   private int write(Endpoint from, Endpoint to, boolean bound, int length) {
     for (int i = 0; i < length; i++) {
       memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_OFFSET + i, (byte) random.nextInt());
@@ -70,8 +73,9 @@ final class FrameTest {
     }
   }
 
-  /// Checks that a flipped bit after the Ethernet header is detected, except in IPv6 fields that no
-  /// checksum covers.
+  /// Checks that a flipped bit after the Ethernet header is detected. For IPv6, this is checked
+  /// only for the next header field and from the addresses on, because no checksum covers the other
+  /// fields.
   private void assertBitFlipIsDetected(int flippedOffset, FrameParser parser, int at, int bytes) {
     byte before = memory.get(ValueLayout.JAVA_BYTE, flippedOffset);
     memory.set(ValueLayout.JAVA_BYTE, flippedOffset, (byte) (before ^ (1 << random.nextInt(8))));
@@ -83,7 +87,8 @@ final class FrameTest {
     memory.set(ValueLayout.JAVA_BYTE, flippedOffset, before);
   }
 
-  /// The expected bytes were computed by hand from RFC 791 and 768.
+  /// The expected headers were computed by hand from RFC 791 and 768, except for the UDP checksum,
+  /// which [#referenceChecksum] computes.
   @Test
   void matchesKnownPacket() {
     byte[] payload = {'v', 'e', 'x', 'o', 'r'};
@@ -107,7 +112,9 @@ final class FrameTest {
     assertEquals(expected, HexFormat.of().formatHex(frame));
   }
 
-  /// A reference UDP checksum (RFC 768, 1071) for an IPv4 frame.
+  /// Computes the UDP checksum of an IPv4 frame (RFC 768, 1071) independently of the code under
+  /// test. The IP addresses start at byte 26, the UDP header at byte 34, and its checksum at byte
+  /// 40.
   private static int referenceChecksum(byte[] frame) {
     long sum = 17L + (frame.length - 34);
     for (int i = 26; i < frame.length; i += 2) {
