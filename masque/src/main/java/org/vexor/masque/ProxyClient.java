@@ -48,27 +48,28 @@ public final class ProxyClient implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
 
   private final PacketEngine engine = PacketEngines.local(ENGINE_OPTIONS);
-  private final RateSampler rates = new RateSampler(engine.counters(), System::nanoTime);
+  private final RateSampler rateSampler = new RateSampler(engine.counters(), System::nanoTime);
   private final PortLoops packetLoops;
-  private final EventLoopGroup tcp;
+  private final EventLoopGroup tcpLoops;
   private final MasqueClient client;
 
   private ProxyClient(
       ClientOptions options, Optional<MarkedSockets> markedSockets, ProxyResolver resolver) {
     packetLoops = PortLoops.start("masque-packets", 1, () -> engine);
-    tcp =
+    tcpLoops =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("masque-tcp", true), NioIoHandler.newFactory());
-    DatagramTransport datagrams =
+    DatagramTransport udpTransport =
         markedSockets
             .map(
                 sockets -> proxyTransport().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
             .orElseGet(this::proxyTransport);
-    TcpTransport streams =
+    TcpTransport tcpTransport =
         markedSockets
             .map(sockets -> new TcpTransport(sockets.loop(), sockets::newTcpChannel))
-            .orElse(TcpTransport.nio(tcp));
-    client = MasqueClient.start(options, Optional.of(datagrams), Optional.of(streams), resolver);
+            .orElse(TcpTransport.nio(tcpLoops));
+    client =
+        MasqueClient.start(options, Optional.of(udpTransport), Optional.of(tcpTransport), resolver);
   }
 
   /// Returns the UDP transport for connections to the proxy. It disables IP fragmentation, as path
@@ -117,8 +118,8 @@ public final class ProxyClient implements AutoCloseable {
   ///
   /// @param target `HOST:PORT`; the proxy resolves host names
   /// @param onPayload called with each received payload, which is valid only during the call
-  public UdpTunnel udp(String target, Consumer<ByteBuf> received) {
-    return client.open(UdpTarget.of(target), (_, payload) -> received.accept(payload));
+  public UdpTunnel udp(String target, Consumer<ByteBuf> onPayload) {
+    return client.open(UdpTarget.of(target), (_, payload) -> onPayload.accept(payload));
   }
 
   /// Returns the underlying client, which also offers TCP tunnels, bound ports and status
@@ -140,25 +141,26 @@ public final class ProxyClient implements AutoCloseable {
 
   /// Returns the event loop group of the `masque-tcp` thread, for TCP connections.
   public EventLoopGroup tcpLoops() {
-    return tcp;
+    return tcpLoops;
   }
 
   /// Samples the traffic counters to update the rates that [#engine()] reports. Call it about once
   /// per second.
   public void tick() {
-    boolean _ = rates.sample();
+    boolean _ = rateSampler.sample();
   }
 
   /// Returns the packet engine's status: the backend in use and its traffic rates.
   public EngineStatus engine() {
-    return EngineStatus.of(engine, rates);
+    return EngineStatus.of(engine, rateSampler);
   }
 
   @Override
   public void close() {
     client.close();
     var _ =
-        tcp.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+        tcpLoops
+            .shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .awaitUninterruptibly();
     packetLoops.close();
   }

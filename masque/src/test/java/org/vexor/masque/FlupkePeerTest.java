@@ -139,7 +139,7 @@ final class FlupkePeerTest {
             "connect-udp",
             "https");
 
-    byte[] sent = capsule(RecordedTunnel.bytes(PAYLOAD_BYTES));
+    byte[] sent = encodeCapsule(RecordedTunnel.bytes(PAYLOAD_BYTES));
     OutputStream out = stream.getOutputStream();
     out.write(sent);
     out.flush();
@@ -150,7 +150,7 @@ final class FlupkePeerTest {
   }
 
   /// Wraps a UDP payload in a DATAGRAM capsule.
-  private static byte[] capsule(byte[] payload) {
+  private static byte[] encodeCapsule(byte[] payload) {
     ByteBuf bytes = Unpooled.buffer(CAPSULE_HEADER_BYTES + payload.length);
     bytes.writeByte(0).writeShort(TWO_BYTE_VARINT_PREFIX | (1 + payload.length)).writeByte(0);
     return ByteBufUtil.getBytes(bytes.writeBytes(payload));
@@ -209,9 +209,9 @@ final class FlupkePeerTest {
   private int startFlupkeServer() throws Exception {
     var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     char[] password = {'x'};
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    keys.load(null, password);
-    keys.setKeyEntry(
+    KeyStore keyStore = KeyStore.getInstance("PKCS12");
+    keyStore.load(null, password);
+    keyStore.setKeyEntry(
         "server",
         authority.server().privateKey(),
         password,
@@ -219,7 +219,7 @@ final class FlupkePeerTest {
     ServerConnector server =
         ServerConnector.builder()
             .withSocket(socket)
-            .withKeyStore(keys, "server", password, "secp256r1")
+            .withKeyStore(keyStore, "server", password, "secp256r1")
             .withConfiguration(
                 ServerConnectionConfig.builder()
                     .maxOpenPeerInitiatedBidirectionalStreams(MAX_STREAMS)

@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 /// A TCP relay that adds latency and can limit or pause traffic. Preserves half-closes and resets.
 public final class TcpRelay implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final Channel server;
+  private final Channel listeningChannel;
 
-  private final LinkShaper toServer = new LinkShaper();
-  private final LinkShaper toClient = new LinkShaper();
+  private final LinkShaper toServerShaper = new LinkShaper();
+  private final LinkShaper toClientShaper = new LinkShaper();
 
   private TcpRelay(EventLoopGroup loops, int port, int serverPort, Duration delay) {
-    server = listen(loops, port, serverPort, delay);
+    listeningChannel = listen(loops, port, serverPort, delay);
   }
 
   /// Starts a relay from `port` to `serverPort`, both on loopback.
@@ -45,24 +45,24 @@ public final class TcpRelay implements AutoCloseable {
 
   /// Limits the bandwidth of each direction, shared by all connections.
   public TcpRelay limitBandwidth(long bitsPerSecond) {
-    toServer.setBandwidth(bitsPerSecond);
-    toClient.setBandwidth(bitsPerSecond);
+    toServerShaper.setBandwidth(bitsPerSecond);
+    toClientShaper.setBandwidth(bitsPerSecond);
     return this;
   }
 
   public int port() {
-    return ((InetSocketAddress) server.localAddress()).getPort();
+    return ((InetSocketAddress) listeningChannel.localAddress()).getPort();
   }
 
   /// Pauses the relay if `paused` is true, and resumes it otherwise. Data is delayed rather than
   /// lost, as it is by TCP retransmission during an outage.
   public void setPaused(boolean paused) {
-    connections.forEach(each -> each.config().setAutoRead(!paused));
+    connections.forEach(channel -> channel.config().setAutoRead(!paused));
   }
 
   @Override
   public void close() {
-    server.close().syncUninterruptibly();
+    listeningChannel.close().syncUninterruptibly();
   }
 
   private Channel listen(EventLoopGroup loops, int port, int serverPort, Duration delay) {
@@ -75,15 +75,17 @@ public final class TcpRelay implements AutoCloseable {
                 .group(client.eventLoop())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .handler(new DelayingHandler(client, delay, toClient))
+                .handler(new DelayingHandler(client, delay, toClientShaper))
                 .connect(new InetSocketAddress(MasqueLab.anyPort().getAddress(), serverPort))
                 .addListener(
-                    (ChannelFuture connected) -> {
-                      if (connected.isSuccess()) {
-                        connections.add(connected.channel());
+                    (ChannelFuture connectFuture) -> {
+                      if (connectFuture.isSuccess()) {
+                        connections.add(connectFuture.channel());
                         client
                             .pipeline()
-                            .addLast(new DelayingHandler(connected.channel(), delay, toServer));
+                            .addLast(
+                                new DelayingHandler(
+                                    connectFuture.channel(), delay, toServerShaper));
                         client.config().setAutoRead(true);
                       } else {
                         var _ = client.close();

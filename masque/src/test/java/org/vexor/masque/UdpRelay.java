@@ -23,33 +23,34 @@ public final class UdpRelay implements AutoCloseable {
   private static final long MAX_QUEUE_DELAY_NS = 200_000_000;
 
   private final Selector selector;
-  private final DatagramChannel listener;
-  private final SocketAddress server;
+  private final DatagramChannel listeningChannel;
+  private final SocketAddress serverAddress;
 
   /// For each client address, the channel that forwards its datagrams to the server.
   private final Map<SocketAddress, DatagramChannel> upstreams = new HashMap<>();
 
-  private final Queue<Delayed> inFlight =
-      new PriorityQueue<>(Comparator.comparingLong(Delayed::dueNs));
-  private final LinkShaper toServer = new LinkShaper();
-  private final LinkShaper toClient = new LinkShaper();
+  private final Queue<DelayedDatagram> inFlight =
+      new PriorityQueue<>(Comparator.comparingLong(DelayedDatagram::dueNs));
+  private final LinkShaper toServerShaper = new LinkShaper();
+  private final LinkShaper toClientShaper = new LinkShaper();
   private final Random random = new Random(7);
   private final Thread thread;
   private volatile boolean outage;
   private volatile boolean rebindPending;
   private volatile int maxBytes = MAX_DATAGRAM_BYTES;
   private volatile long delayNs;
-  private volatile double loss;
+  private volatile double dropProbability;
 
-  private record Delayed(DatagramChannel via, SocketAddress to, ByteBuffer bytes, long dueNs) {}
+  private record DelayedDatagram(
+      DatagramChannel channel, SocketAddress to, ByteBuffer bytes, long dueNs) {}
 
   private UdpRelay(int port, int serverPort) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     selector = Selector.open();
-    listener = DatagramChannel.open();
-    listener.bind(new InetSocketAddress(loopback, port)).configureBlocking(false);
-    listener.register(selector, SelectionKey.OP_READ);
-    server = new InetSocketAddress(loopback, serverPort);
+    listeningChannel = DatagramChannel.open();
+    listeningChannel.bind(new InetSocketAddress(loopback, port)).configureBlocking(false);
+    listeningChannel.register(selector, SelectionKey.OP_READ);
+    serverAddress = new InetSocketAddress(loopback, serverPort);
     thread = Thread.ofPlatform().daemon().unstarted(this::run);
   }
 
@@ -79,27 +80,27 @@ public final class UdpRelay implements AutoCloseable {
   /// Adds a one-way delay, and drops each datagram with the given probability, from 0 to 1.
   public UdpRelay impair(Duration delay, double lossProbability) {
     delayNs = delay.toNanos();
-    loss = lossProbability;
+    dropProbability = lossProbability;
     return this;
   }
 
   /// Limits the bandwidth of each direction. Datagrams that would queue for more than 200 ms are
   /// dropped.
   public UdpRelay limitBandwidth(long bitsPerSecond) {
-    toServer.setBandwidth(bitsPerSecond);
-    toClient.setBandwidth(bitsPerSecond);
+    toServerShaper.setBandwidth(bitsPerSecond);
+    toClientShaper.setBandwidth(bitsPerSecond);
     return this;
   }
 
   public int port() throws IOException {
-    return ((InetSocketAddress) listener.getLocalAddress()).getPort();
+    return ((InetSocketAddress) listeningChannel.getLocalAddress()).getPort();
   }
 
   private void run() {
     ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
     try {
-      while (listener.isOpen()) {
-        Delayed next = inFlight.peek();
+      while (listeningChannel.isOpen()) {
+        DelayedDatagram next = inFlight.peek();
         if (next == null) {
           selector.select();
         } else {
@@ -113,10 +114,10 @@ public final class UdpRelay implements AutoCloseable {
           }
         }
         selector.selectedKeys().clear();
-        deliver();
+        deliverDue();
       }
     } catch (IOException | ClosedSelectorException e) {
-      if (listener.isOpen()) {
+      if (listeningChannel.isOpen()) {
         throw new AssertionError("the relay failed", e);
       }
     }
@@ -127,35 +128,35 @@ public final class UdpRelay implements AutoCloseable {
   ///
   /// @param client the client whose upstream channel is read, or null if the listening channel is
   ///   read
-  private void receive(DatagramChannel from, SocketAddress client, ByteBuffer buffer)
+  private void receive(DatagramChannel channel, SocketAddress client, ByteBuffer buffer)
       throws IOException {
-    for (SocketAddress source = from.receive(buffer.clear());
+    for (SocketAddress source = channel.receive(buffer.clear());
         source != null;
-        source = from.receive(buffer.clear())) {
+        source = channel.receive(buffer.clear())) {
       buffer.flip();
-      if (outage || buffer.remaining() > maxBytes || random.nextDouble() < loss) {
+      if (outage || buffer.remaining() > maxBytes || random.nextDouble() < dropProbability) {
         continue;
       }
-      long waitNs = (client == null ? toServer : toClient).transmit(buffer.remaining());
+      long waitNs = (client == null ? toServerShaper : toClientShaper).transmit(buffer.remaining());
       if (waitNs > MAX_QUEUE_DELAY_NS) {
         continue;
       }
       ByteBuffer bytes = ByteBuffer.allocate(buffer.remaining()).put(buffer).flip();
       inFlight.add(
-          new Delayed(
-              client == null ? upstream(source) : listener,
-              client == null ? server : client,
+          new DelayedDatagram(
+              client == null ? upstream(source) : listeningChannel,
+              client == null ? serverAddress : client,
               bytes,
               System.nanoTime() + waitNs + delayNs));
     }
   }
 
-  private void deliver() throws IOException {
+  private void deliverDue() throws IOException {
     long nowNs = System.nanoTime();
-    for (Delayed next = inFlight.peek();
+    for (DelayedDatagram next = inFlight.peek();
         next != null && next.dueNs - nowNs <= 0;
         next = inFlight.peek()) {
-      int _ = next.via.send(next.bytes, next.to);
+      int _ = next.channel.send(next.bytes, next.to);
       inFlight.remove();
     }
   }
@@ -167,7 +168,7 @@ public final class UdpRelay implements AutoCloseable {
         each.close();
       }
       upstreams.clear();
-      inFlight.removeIf(delayed -> !delayed.via.isOpen());
+      inFlight.removeIf(delayed -> !delayed.channel.isOpen());
     }
     DatagramChannel channel = upstreams.get(client);
     if (channel == null) {
@@ -183,7 +184,7 @@ public final class UdpRelay implements AutoCloseable {
   @Override
   public void close() {
     try {
-      listener.close();
+      listeningChannel.close();
       selector.close();
       thread.join();
       for (DatagramChannel each : upstreams.values()) {

@@ -38,15 +38,17 @@ public record Subnet(long high, long low, int bits) {
       throw new IllegalArgumentException(
           "'" + text + "' is not a valid address or network, such as 192.0.2.7 or 10.0.0.0/8", e);
     }
-    Endpoint first = Endpoint.of(address, 0);
-    int maxLength = first.isIpv4() ? ADDRESS_BITS - IPV4_MAPPED_PREFIX_BITS : ADDRESS_BITS;
-    String length = slash < 0 ? Integer.toString(maxLength) : text.substring(slash + 1);
-    if (!length.matches("\\d{1,3}") || Integer.parseInt(length) > maxLength) {
+    Endpoint networkAddress = Endpoint.of(address, 0);
+    int maxLength = networkAddress.isIpv4() ? ADDRESS_BITS - IPV4_MAPPED_PREFIX_BITS : ADDRESS_BITS;
+    String prefixLength = slash < 0 ? Integer.toString(maxLength) : text.substring(slash + 1);
+    if (!prefixLength.matches("\\d{1,3}") || Integer.parseInt(prefixLength) > maxLength) {
       throw new IllegalArgumentException(
           "'" + text + "': the prefix length must be between 0 and " + maxLength);
     }
     return new Subnet(
-        first.high(), first.low(), Integer.parseInt(length) + ADDRESS_BITS - maxLength);
+        networkAddress.high(),
+        networkAddress.low(),
+        Integer.parseInt(prefixLength) + ADDRESS_BITS - maxLength);
   }
 
   /// Returns whether the subnet contains an address that is encoded as in [Endpoint].

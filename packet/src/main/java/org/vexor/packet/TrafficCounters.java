@@ -9,14 +9,14 @@ import java.util.Map;
 /// Counters of received, sent and dropped datagrams. Only the thread that owns the port or engine
 /// writes them. Any thread may read them; each counter is atomic and never decreases.
 public final class TrafficCounters {
-  private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
+  private static final VarHandle COUNTS_HANDLE = MethodHandles.arrayElementVarHandle(long[].class);
   private static final DropReason[] REASONS = DropReason.values();
   // Indexes into `counts`. One counter for each DropReason follows, starting at DROPS.
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
   private static final int SENT = 2;
   private static final int SENT_BYTES = 3;
-  private static final int REFUSED = 4;
+  private static final int SEND_QUEUE_FULL = 4;
   private static final int TOO_SHORT = 5;
   private static final int WRONG_VERSION = 6;
   private static final int DROPS = 7;
@@ -98,7 +98,7 @@ public final class TrafficCounters {
 
   /// Counts a call of [PacketPort#reserve] that failed because the send queue was full.
   public void refused() {
-    add(REFUSED, 1);
+    add(SEND_QUEUE_FULL, 1);
   }
 
   public long received() {
@@ -120,7 +120,7 @@ public final class TrafficCounters {
   /// Returns the number of reservations that failed because the send queue was full. They are not
   /// counted as drops.
   public long refusals() {
-    return get(REFUSED);
+    return get(SEND_QUEUE_FULL);
   }
 
   /// Returns the number of datagrams that were dropped for the given reason.
@@ -158,14 +158,14 @@ public final class TrafficCounters {
   }
 
   private void add(int index, long amount) {
-    COUNT.setRelease(counts, index, counts[index] + amount);
+    COUNTS_HANDLE.setRelease(counts, index, counts[index] + amount);
     for (TrafficCounters parent : parents) {
       parent.add(index, amount);
     }
   }
 
   private long get(int index) {
-    long sum = (long) COUNT.getAcquire(counts, index);
+    long sum = (long) COUNTS_HANDLE.getAcquire(counts, index);
     for (int i = 0; i < parts.size(); i++) {
       sum += parts.get(i).get(index);
     }

@@ -17,7 +17,7 @@ public final class EchoLab implements AutoCloseable {
   private static final int PAYLOAD_BYTES = 200;
 
   private final VirtualHosts hosts;
-  private final PacketEngine near;
+  private final PacketEngine testedEngine;
   private final PacketEngine clientEngine;
 
   /// Opens the engines of both hosts. The engines and the hosts are closed with this fixture.
@@ -25,21 +25,22 @@ public final class EchoLab implements AutoCloseable {
   /// @param engineUnderTest opens the engine under test; it is called in the left host's namespace
   public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> engineUnderTest) {
     this.hosts = hosts;
-    near = in(hosts.left(), engineUnderTest);
+    testedEngine = inNamespace(hosts.left(), engineUnderTest);
     clientEngine =
-        in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
+        inNamespace(
+            hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
   }
 
   /// Runs an action in a host's network namespace.
-  public static <T> T in(VirtualHosts.Host host, Supplier<T> action) {
+  public static <T> T inNamespace(VirtualHosts.Host host, Supplier<T> action) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return action.get();
     }
   }
 
   /// Returns the engine under test.
-  public PacketEngine near() {
-    return near;
+  public PacketEngine testedEngine() {
+    return testedEngine;
   }
 
   /// Opens a port on the left host that echoes every datagram.
@@ -58,11 +59,12 @@ public final class EchoLab implements AutoCloseable {
 
   /// Opens a port on the left host.
   public PacketPort open(String address, DatagramHandler handler) {
-    return in(hosts.left(), () -> near.open(PortOptions.bind(at(address)), handler));
+    return inNamespace(
+        hosts.left(), () -> testedEngine.open(PortOptions.bind(endpoint(address)), handler));
   }
 
   /// Returns the endpoint with the given IP address and [#PORT].
-  public static Endpoint at(String address) {
+  public static Endpoint endpoint(String address) {
     return Endpoint.parse((address.contains(":") ? "[" + address + "]:" : address + ":") + PORT);
   }
 
@@ -70,12 +72,12 @@ public final class EchoLab implements AutoCloseable {
   ///
   /// @param from the address to bind: an address of the right host, or the wildcard
   public PacketPort client(String from, String server) {
-    Endpoint bind = at(from).withPort(0);
-    return in(
+    Endpoint bind = endpoint(from).withPort(0);
+    return inNamespace(
         hosts.right(),
         () -> {
           PacketPort port = clientEngine.open(PortOptions.bind(bind), (_, _) -> {});
-          if (!port.connect(at(server))) {
+          if (!port.connect(endpoint(server))) {
             throw new AssertionError("the client port could not connect");
           }
           return port;
@@ -85,15 +87,15 @@ public final class EchoLab implements AutoCloseable {
   /// Sends requests until one is answered, so that links are up and neighbors are resolved.
   public void warmUp(String server) {
     PacketPort client = client("0.0.0.0", server);
-    long before = client.counters().received();
-    long[] sentNs = {0};
+    long initialCount = client.counters().received();
+    long[] lastSentNs = {0};
     drive(
         () -> {
-          if (System.nanoTime() - sentNs[0] > 100_000_000) {
-            sentNs[0] = System.nanoTime();
+          if (System.nanoTime() - lastSentNs[0] > 100_000_000) {
+            lastSentNs[0] = System.nanoTime();
             send(client, server);
           }
-          return client.counters().received() > before;
+          return client.counters().received() > initialCount;
         },
         "the first reply from " + server);
   }
@@ -112,7 +114,7 @@ public final class EchoLab implements AutoCloseable {
   /// Queues one request to the echo port of `server`.
   public static void send(PacketPort client, String server) {
     if (!client.send(
-        MemorySegment.ofArray(new byte[PAYLOAD_BYTES]), 0, PAYLOAD_BYTES, at(server))) {
+        MemorySegment.ofArray(new byte[PAYLOAD_BYTES]), 0, PAYLOAD_BYTES, endpoint(server))) {
       throw new AssertionError("no send buffer for the request");
     }
   }
@@ -120,26 +122,26 @@ public final class EchoLab implements AutoCloseable {
   /// Polls both engines, from the left host's namespace, until the condition holds.
   ///
   /// @param description describes the condition, for the failure message after a timeout
-  public void drive(BooleanSupplier until, String what) {
+  public void drive(BooleanSupplier condition, String description) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
-      driveInCurrentNamespace(until, what);
+      driveInCurrentNamespace(condition, description);
     }
   }
 
-  private void driveInCurrentNamespace(BooleanSupplier until, String what) {
-    long start = System.nanoTime();
-    while (!until.getAsBoolean()) {
-      if (near.doWork() + clientEngine.doWork() == 0) {
+  private void driveInCurrentNamespace(BooleanSupplier condition, String description) {
+    long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (testedEngine.doWork() + clientEngine.doWork() == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - start > TIMEOUT_NS) {
+      if (System.nanoTime() - startNs > TIMEOUT_NS) {
         throw new AssertionError(
             "timed out: %s; %s; received %d, drops %s; clients received %d, drops %s"
                 .formatted(
-                    what,
-                    near.report().toText(),
-                    near.counters().received(),
-                    near.counters().drops(),
+                    description,
+                    testedEngine.report().toText(),
+                    testedEngine.counters().received(),
+                    testedEngine.counters().drops(),
                     clientEngine.counters().received(),
                     clientEngine.counters().drops()));
       }
@@ -148,7 +150,7 @@ public final class EchoLab implements AutoCloseable {
 
   @Override
   public void close() {
-    near.close();
+    testedEngine.close();
     clientEngine.close();
     hosts.close();
   }

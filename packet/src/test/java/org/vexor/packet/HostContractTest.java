@@ -58,8 +58,8 @@ final class HostContractTest {
 
   /// Creates two hosts that are connected by the veth pair `v0`. The left host has the addresses
   /// 10.77.0.1 and fd77::1.
-  private static VirtualHosts hosts(VirtualHosts.Options link) {
-    return VirtualHosts.create("packet-host", link);
+  private static VirtualHosts hosts(VirtualHosts.Options linkOptions) {
+    return VirtualHosts.create("packet-host", linkOptions);
   }
 
   @ParameterizedTest

@@ -10,7 +10,8 @@ final class ModeratedWaitTest {
   private long nowNs;
   private int awaits;
   private int pauses;
-  private final ModeratedWait wait = new ModeratedWait(_ -> awaits++, _ -> pauses++, () -> nowNs);
+  private final ModeratedWait moderatedWait =
+      new ModeratedWait(_ -> awaits++, _ -> pauses++, () -> nowNs);
 
   @Test
   void neverPausesAtALowAverageRateWithBursts() {
@@ -37,7 +38,7 @@ final class ModeratedWaitTest {
     receive(5_000, 10_000);
     awaits = 0;
     pauses = 0;
-    wait.idle(0, TIMEOUT_NS);
+    moderatedWait.idle(0, TIMEOUT_NS);
     assertEquals(1, awaits);
     receive(10, 100_000_000);
     assertEquals(0, pauses);
@@ -48,8 +49,8 @@ final class ModeratedWaitTest {
   private void receive(int packets, long intervalNs) {
     for (int i = 0; i < packets; i++) {
       nowNs += intervalNs;
-      wait.idle(1, TIMEOUT_NS);
-      wait.idle(0, TIMEOUT_NS);
+      moderatedWait.idle(1, TIMEOUT_NS);
+      moderatedWait.idle(0, TIMEOUT_NS);
     }
   }
 }

@@ -147,8 +147,8 @@ public abstract class PacketPortContract {
   void commitsLessThanReserved() {
     PacketPort receiver = openReceiver();
     PacketPort sender = sender();
-    long at = sender.reserve(500);
-    MemorySegment.copy(MemorySegment.ofArray(bytes(7, 7)), 0, sender.sendSegment(), at, 7);
+    long offset = sender.reserve(500);
+    MemorySegment.copy(MemorySegment.ofArray(bytes(7, 7)), 0, sender.sendSegment(), offset, 7);
     Endpoint to = receiver.localEndpoint();
     sender.commit(7, to.high(), to.low(), to.port());
     drive(() -> received.size() == 1);
@@ -178,10 +178,14 @@ public abstract class PacketPortContract {
         far.open(
             PortOptions.bind(farAddress()),
             (port, datagram) -> {
-              long at = port.reserve(datagram.length());
-              assertTrue(at >= 0);
+              long offset = port.reserve(datagram.length());
+              assertTrue(offset >= 0);
               MemorySegment.copy(
-                  datagram.segment(), datagram.offset(), port.sendSegment(), at, datagram.length());
+                  datagram.segment(),
+                  datagram.offset(),
+                  port.sendSegment(),
+                  offset,
+                  datagram.length());
               port.commit(
                   datagram.length(),
                   datagram.sourceHigh(),
@@ -247,13 +251,14 @@ public abstract class PacketPortContract {
   void dropsDatagramsFromDisallowedSenders() {
     Endpoint client = nearAddress();
     Subnet clientOnly = new Subnet(client.high(), client.low(), 128);
-    Subnet others = Subnet.parse(client.isIpv4() ? "198.51.100.0/24" : "2001:db8::/32");
+    Subnet unrelatedSubnet = Subnet.parse(client.isIpv4() ? "198.51.100.0/24" : "2001:db8::/32");
     PortOptions options = PortOptions.bind(farAddress());
-    PacketPort denyingPort = far.open(options.withSenders(List.of(others)), this::collect);
-    PacketPort open = far.open(options.withSenders(List.of(others, clientOnly)), this::collect);
+    PacketPort denyingPort = far.open(options.withSenders(List.of(unrelatedSubnet)), this::collect);
+    PacketPort allowingPort =
+        far.open(options.withSenders(List.of(unrelatedSubnet, clientOnly)), this::collect);
     PacketPort sender = sender();
     assertTrue(send(sender, bytes(7, 1), denyingPort.localEndpoint()));
-    assertTrue(send(sender, bytes(8, 2), open.localEndpoint()));
+    assertTrue(send(sender, bytes(8, 2), allowingPort.localEndpoint()));
     drive(() -> received.size() == 1);
     assertArrayEquals(bytes(8, 2), received.getFirst());
     drive(() -> far.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED) == 1);
@@ -346,10 +351,10 @@ public abstract class PacketPortContract {
     assertTrue(failedRetains[0] > 0, "some calls of retain must fail");
     assertEquals(total, frames.size() + failedRetains[0]);
     frames.forEach(far::release);
-    int before = failedRetains[0];
+    int failuresBeforeRelease = failedRetains[0];
     assertTrue(send(sender, bytes(20, 0), receiver.localEndpoint()));
     drive(() -> received.size() == total + 1);
-    assertEquals(before, failedRetains[0]);
+    assertEquals(failuresBeforeRelease, failedRetains[0]);
   }
 
   @Test
@@ -370,12 +375,12 @@ public abstract class PacketPortContract {
 
   @Test
   void handlerExceptionLeavesEngineUsable() {
-    var fail = new boolean[] {true};
+    var shouldThrow = new boolean[] {true};
     PacketPort receiver =
         far.open(
             PortOptions.bind(farAddress()),
             (port, datagram) -> {
-              if (fail[0]) {
+              if (shouldThrow[0]) {
                 throw new IllegalArgumentException("simulated handler failure");
               }
               collect(port, datagram);
@@ -383,7 +388,7 @@ public abstract class PacketPortContract {
     PacketPort sender = sender();
     assertTrue(send(sender, bytes(20, 0), receiver.localEndpoint()));
     assertThrows(IllegalArgumentException.class, () -> drive(() -> false));
-    fail[0] = false;
+    shouldThrow[0] = false;
     for (int i = 0; i < 2 * OPTIONS.receiveFrames(); i++) {
       int expected = i + 1;
       assertTrue(send(sender, bytes(21, i), receiver.localEndpoint()));
@@ -457,12 +462,12 @@ public abstract class PacketPortContract {
   @Test
   void wakeupFromAnotherThreadEndsAwait() throws InterruptedException {
     openReceiver();
-    Thread waiting = new Thread(() -> far.await(TIMEOUT_NS));
-    long start = System.nanoTime();
-    waiting.start();
+    Thread waitingThread = new Thread(() -> far.await(TIMEOUT_NS));
+    long startNs = System.nanoTime();
+    waitingThread.start();
     far.wakeup();
-    waiting.join();
-    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return on wakeup");
+    waitingThread.join();
+    assertTrue(System.nanoTime() - startNs < TIMEOUT_NS / 2, "await did not return on wakeup");
   }
 
   @Test
@@ -470,27 +475,31 @@ public abstract class PacketPortContract {
     PacketPort receiver = openReceiver();
     assertTrue(send(sender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
-    long start = System.nanoTime();
-    while (received.isEmpty() && System.nanoTime() - start < TIMEOUT_NS) {
+    long startNs = System.nanoTime();
+    while (received.isEmpty() && System.nanoTime() - startNs < TIMEOUT_NS) {
       far.await(TIMEOUT_NS);
       far.doWork();
     }
     assertTrue(
-        System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return when a datagram arrived");
+        System.nanoTime() - startNs < TIMEOUT_NS / 2,
+        "await did not return when a datagram arrived");
     assertEquals(1, received.size());
   }
 
   @Test
   void countersReconcileAfterRandomTraffic() {
     var random = new SplittableRandom(7);
-    PacketPort a = near.open(PortOptions.bind(nearAddress()), this::collect);
-    PacketPort b = far.open(PortOptions.bind(farAddress()), this::collect);
+    PacketPort nearPort = near.open(PortOptions.bind(nearAddress()), this::collect);
+    PacketPort farPort = far.open(PortOptions.bind(farAddress()), this::collect);
     int committed = 0;
     for (int round = 0; round < 300; round++) {
       for (int burst = random.nextInt(6); burst > 0; burst--) {
         boolean fromNear = random.nextBoolean();
         byte[] payload = bytes(random.nextInt(1400), round);
-        if (send(fromNear ? a : b, payload, (fromNear ? b : a).localEndpoint())) {
+        if (send(
+            fromNear ? nearPort : farPort,
+            payload,
+            (fromNear ? farPort : nearPort).localEndpoint())) {
           committed++;
         }
       }
@@ -499,9 +508,9 @@ public abstract class PacketPortContract {
     }
     int total = committed;
     drive(() -> received.size() == total);
-    long sent = a.counters().sent() + b.counters().sent();
-    assertEquals(total, sent + a.queued() + b.queued());
-    assertEquals(sent, a.counters().received() + b.counters().received());
+    long sent = nearPort.counters().sent() + farPort.counters().sent();
+    assertEquals(total, sent + nearPort.queued() + farPort.queued());
+    assertEquals(sent, nearPort.counters().received() + farPort.counters().received());
   }
 
   @Test
@@ -561,13 +570,13 @@ public abstract class PacketPortContract {
   }
 
   /// Drives both engines until the condition holds, or fails after a timeout.
-  private void drive(BooleanSupplier until) {
-    long start = System.nanoTime();
-    while (!until.getAsBoolean()) {
+  private void drive(BooleanSupplier condition) {
+    long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
       if (near.doWork() + far.doWork() == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - start > TIMEOUT_NS) {
+      if (System.nanoTime() - startNs > TIMEOUT_NS) {
         throw new AssertionError(
             "timed out; received "
                 + received.size()

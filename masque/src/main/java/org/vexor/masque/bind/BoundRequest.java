@@ -28,9 +28,9 @@ public final class BoundRequest {
   /// The name of the field that requests and grants bound UDP. Its value is a Structured Field
   /// boolean, like that of `Capsule-Protocol`, so [CapsuleProtocol] is reused to write and parse
   /// it.
-  private static final String BIND = "connect-udp-bind";
+  private static final String BIND_FIELD = "connect-udp-bind";
 
-  private static final String PUBLIC_ADDRESS = "proxy-public-address";
+  private static final String PUBLIC_ADDRESS_FIELD = "proxy-public-address";
 
   /// The ID of the uncompressed context, which is the only context that the client uses. Context
   /// IDs that a client allocates must be even.
@@ -41,17 +41,17 @@ public final class BoundRequest {
   /// Creates the CONNECT-UDP request that asks the proxy to bind a public port.
   ///
   /// @param extraFields additional header fields, such as credentials
-  public static RequestHead head(UriTemplate template, FieldLines extra) {
+  public static RequestHead head(UriTemplate template, FieldLines extraFields) {
     String path =
         template.expand(Map.of(UriTemplate.TARGET_HOST, ANY, UriTemplate.TARGET_PORT, ANY));
     return RequestHead.connectUdp(
-        template.authority(), path, extra.with(BIND, CapsuleProtocol.VALUE));
+        template.authority(), path, extraFields.with(BIND_FIELD, CapsuleProtocol.VALUE));
   }
 
   /// Returns whether a request is CONNECT-UDP with the `connect-udp-bind` field set. The path is
   /// not checked.
   public static boolean isOne(RequestHead head) {
-    return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND));
+    return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND_FIELD));
   }
 
   /// Creates the proxy's success response.
@@ -59,23 +59,23 @@ public final class BoundRequest {
   /// @param addresses the public addresses that the proxy has bound for the client, at most one per
   ///   IP version
   public static ResponseHead granted(List<Endpoint> addresses) {
-    List<String> texts =
+    List<String> stringItems =
         addresses.stream()
             .map(address -> new BareItem.StringItem(address.toString()).toString())
             .toList();
     return ResponseHead.tunnel(
         FieldLines.EMPTY
-            .with(BIND, CapsuleProtocol.VALUE)
-            .with(PUBLIC_ADDRESS, String.join(", ", texts)));
+            .with(BIND_FIELD, CapsuleProtocol.VALUE)
+            .with(PUBLIC_ADDRESS_FIELD, String.join(", ", stringItems)));
   }
 
   /// Returns the public addresses that a response lists, or an empty list if the response does not
   /// grant bound UDP.
   public static List<Endpoint> publicAddresses(ResponseHead head) {
     var addresses = new ArrayList<Endpoint>();
-    if (head.isSuccess() && CapsuleProtocol.isSet(head.fields().values(BIND))) {
-      String joined = String.join(",", head.fields().values(PUBLIC_ADDRESS));
-      for (FieldItem item : StructuredFields.list(joined).orElse(List.of())) {
+    if (head.isSuccess() && CapsuleProtocol.isSet(head.fields().values(BIND_FIELD))) {
+      String fieldValue = String.join(",", head.fields().values(PUBLIC_ADDRESS_FIELD));
+      for (FieldItem item : StructuredFields.list(fieldValue).orElse(List.of())) {
         address(item).ifPresent(addresses::add);
       }
     }

@@ -16,12 +16,12 @@ public final class PeerHeader {
   static final int IPV6 = 6;
 
   /// The header lengths: the IP version (1 byte), the address (4 or 16) and the port (2).
-  private static final int IPV4_BYTES = 1 + 4 + 2;
+  private static final int IPV4_HEADER_BYTES = 1 + 4 + 2;
 
-  private static final int IPV6_BYTES = 1 + 16 + 2;
+  private static final int IPV6_HEADER_BYTES = 1 + 16 + 2;
 
   /// The maximum length of the header, which is its length for an IPv6 peer.
-  public static final int MAX_BYTES = IPV6_BYTES;
+  public static final int MAX_BYTES = IPV6_HEADER_BYTES;
 
   private long high;
   private long low;
@@ -29,7 +29,7 @@ public final class PeerHeader {
 
   /// Returns the length in bytes of the header for the given address.
   public static int bytes(long high, long low) {
-    return Endpoint.isIpv4(high, low) ? IPV4_BYTES : IPV6_BYTES;
+    return Endpoint.isIpv4(high, low) ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
   }
 
   /// Appends a header to `out`.
@@ -47,10 +47,10 @@ public final class PeerHeader {
   /// @return false if it is malformed; the reader index is then undefined
   public boolean read(ByteBuf in) {
     int version = in.isReadable() ? in.readByte() : NO_ADDRESS;
-    if (version == IPV4 && in.readableBytes() >= IPV4_BYTES - 1) {
+    if (version == IPV4 && in.readableBytes() >= IPV4_HEADER_BYTES - 1) {
       high = 0;
       low = Endpoint.ipv4Low(in.readInt());
-    } else if (version == IPV6 && in.readableBytes() >= IPV6_BYTES - 1) {
+    } else if (version == IPV6 && in.readableBytes() >= IPV6_HEADER_BYTES - 1) {
       high = in.readLong();
       low = in.readLong();
     } else {

@@ -22,7 +22,7 @@ public final class CapsuleParser implements AutoCloseable {
   private long remainingBytes;
 
   /// The buffer in which a fragmented value is being reassembled, or null.
-  private @Nullable ByteBuf value;
+  private @Nullable ByteBuf partialValue;
 
   private enum State {
     HEADER,
@@ -92,47 +92,47 @@ public final class CapsuleParser implements AutoCloseable {
   private void beginCapsule(long newType, long lengthBytes) {
     type = newType;
     remainingBytes = lengthBytes;
-    boolean isAccepted = receiver.wants(newType, lengthBytes);
+    boolean isWanted = receiver.wants(newType, lengthBytes);
     boolean tooLong = lengthBytes > maxValueBytes;
-    if (isAccepted && !tooLong) {
+    if (isWanted && !tooLong) {
       state = State.VALUE;
     } else {
       state = State.SKIP;
       // If the receiver wanted this capsule, it is skipped because it is too long.
-      receiver.skipped(newType, lengthBytes, isAccepted);
+      receiver.skipped(newType, lengthBytes, isWanted);
     }
   }
 
   private void skip(ByteBuf in) {
-    int skipped = (int) Math.min(remainingBytes, in.readableBytes());
-    in.skipBytes(skipped);
-    remainingBytes -= skipped;
+    int skippedBytes = (int) Math.min(remainingBytes, in.readableBytes());
+    in.skipBytes(skippedBytes);
+    remainingBytes -= skippedBytes;
     if (remainingBytes == 0) {
       state = State.HEADER;
     }
   }
 
   private void readValue(ByteBuf in) {
-    ByteBuf partial = value;
-    if (partial == null && in.readableBytes() >= remainingBytes) {
+    ByteBuf buffer = partialValue;
+    if (buffer == null && in.readableBytes() >= remainingBytes) {
       ByteBuf completeValue = in.readSlice((int) remainingBytes);
       remainingBytes = 0;
       deliver(completeValue);
       return;
     }
-    if (partial == null) {
-      partial = allocator.buffer((int) remainingBytes);
-      value = partial;
+    if (buffer == null) {
+      buffer = allocator.buffer((int) remainingBytes);
+      partialValue = buffer;
     }
     int chunkBytes = (int) Math.min(remainingBytes, in.readableBytes());
-    partial.writeBytes(in, chunkBytes);
+    buffer.writeBytes(in, chunkBytes);
     remainingBytes -= chunkBytes;
     if (remainingBytes == 0) {
-      value = null;
+      partialValue = null;
       try {
-        deliver(partial);
+        deliver(buffer);
       } finally {
-        partial.release();
+        buffer.release();
       }
     }
   }
@@ -154,16 +154,16 @@ public final class CapsuleParser implements AutoCloseable {
   /// Returns the capacity in bytes of the buffer that holds an incomplete value, or 0 if there is
   /// no such buffer.
   public int heldBytes() {
-    return value == null ? 0 : value.capacity();
+    return partialValue == null ? 0 : partialValue.capacity();
   }
 
   /// Stops the parser and releases the buffer of an incomplete value. Idempotent.
   @Override
   public void close() {
     state = State.MALFORMED;
-    if (value != null) {
-      value.release();
-      value = null;
+    if (partialValue != null) {
+      partialValue.release();
+      partialValue = null;
     }
   }
 }

@@ -107,10 +107,10 @@ public record ClientOptions(
 
   /// Returns a copy with new queue limits.
   ///
-  /// @param value the new value of [#queue]
+  /// @param newQueue the new value of [#queue]
   /// @param newInitialQueue the new value of [#initialQueue]
-  public ClientOptions withQueues(int value, int newInitialQueue) {
+  public ClientOptions withQueues(int newQueue, int newInitialQueue) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, http3, times, links, value, newInitialQueue);
+        template, tls, credentials, versions, quic, http3, times, links, newQueue, newInitialQueue);
   }
 }

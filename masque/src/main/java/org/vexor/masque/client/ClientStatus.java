@@ -30,7 +30,7 @@ public record ClientStatus(
   /// Returns a summary such as `ready over HTTP/3` or `degraded over HTTP/2: reason`.
   @Override
   public String toString() {
-    String versionSuffix = version.map(used -> " over " + used.label()).orElse("");
+    String versionSuffix = version.map(httpVersion -> " over " + httpVersion.label()).orElse("");
     String phaseName = phase.name().toLowerCase(Locale.ROOT);
     return phaseName + versionSuffix + (reason.isEmpty() ? "" : ": " + reason);
   }

@@ -42,7 +42,7 @@ public record ClientTimes(
           Duration.ofSeconds(2));
 
   public ClientTimes {
-    for (Duration each :
+    for (Duration duration :
         List.of(
             handshake,
             firstPause,
@@ -51,22 +51,23 @@ public record ClientTimes(
             returnInterval,
             probeInterval,
             deadAfter)) {
-      if (each.isNegative() || each.isZero()) {
-        throw new IllegalArgumentException("client timeouts must be positive, got " + each);
+      if (duration.isNegative() || duration.isZero()) {
+        throw new IllegalArgumentException("client timeouts must be positive, got " + duration);
       }
     }
   }
 
   /// Returns a copy with new values for `handshake`, `headStart` and `returnInterval`, which govern
   /// the choice between HTTP versions.
-  public ClientTimes withRace(Duration newHandshake, Duration newHeadStart, Duration newReturn) {
+  public ClientTimes withRace(
+      Duration newHandshake, Duration newHeadStart, Duration newReturnInterval) {
     return new ClientTimes(
         newHandshake,
         newHeadStart,
         firstPause,
         longestPause,
         longestRefusalPause,
-        newReturn,
+        newReturnInterval,
         probeInterval,
         deadAfter);
   }

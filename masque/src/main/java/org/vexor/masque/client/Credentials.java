@@ -25,8 +25,9 @@ public sealed interface Credentials {
 
     @Override
     public FieldLines fields(boolean isExtendedConnect) {
-      byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-      return lines("Basic " + Base64.getEncoder().encodeToString(pair), isExtendedConnect);
+      byte[] userAndPassword = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+      return authorizationFields(
+          "Basic " + Base64.getEncoder().encodeToString(userAndPassword), isExtendedConnect);
     }
 
     @Override
@@ -46,7 +47,7 @@ public sealed interface Credentials {
 
     @Override
     public FieldLines fields(boolean isExtendedConnect) {
-      return lines("Bearer " + token, isExtendedConnect);
+      return authorizationFields("Bearer " + token, isExtendedConnect);
     }
 
     @Override
@@ -64,8 +65,10 @@ public sealed interface Credentials {
   /// @param isExtendedConnect true for Extended CONNECT, false for plain CONNECT
   FieldLines fields(boolean isExtendedConnect);
 
-  private static FieldLines lines(String value, boolean isExtendedConnect) {
-    FieldLines lines = FieldLines.EMPTY.with("proxy-authorization", value);
-    return isExtendedConnect ? lines.with("authorization", value) : lines;
+  private static FieldLines authorizationFields(String value, boolean isExtendedConnect) {
+    FieldLines authorizationFields = FieldLines.EMPTY.with("proxy-authorization", value);
+    return isExtendedConnect
+        ? authorizationFields.with("authorization", value)
+        : authorizationFields;
   }
 }

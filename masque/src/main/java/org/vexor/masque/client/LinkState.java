@@ -36,7 +36,7 @@ final class LinkState {
   private final long createdNs;
   private final List<MovableRequest> movableRequests = new ArrayList<>();
   private long lastProbeNs;
-  private int missedProbes;
+  private int consecutiveMissedProbes;
 
   LinkState(ProxyLink link, long nowNs) {
     this.link = link;
@@ -47,15 +47,17 @@ final class LinkState {
   /// Registers a request that the proxy has responded to, and that can migrate to another
   /// connection. Also removes the registered requests whose streams have closed.
   void addMovable(MovableRequest request) {
-    movableRequests.removeIf(each -> !each.isOpen());
+    movableRequests.removeIf(movableRequest -> !movableRequest.isOpen());
     movableRequests.add(request);
   }
 
   /// Makes the movable requests abandon this connection, so that they are sent again. Does nothing
   /// until `replacement` is older than [#MIGRATION_DELAY_NS].
-  void migrateTo(LinkState other, long nowNs, String reason) {
-    if (nowNs - other.createdNs > MIGRATION_DELAY_NS) {
-      movableRequests.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(reason));
+  void migrateTo(LinkState replacement, long nowNs, String reason) {
+    if (nowNs - replacement.createdNs > MIGRATION_DELAY_NS) {
+      movableRequests.stream()
+          .filter(MovableRequest::isOpen)
+          .forEach(movableRequest -> movableRequest.move(reason));
       movableRequests.clear();
     }
   }
@@ -65,14 +67,14 @@ final class LinkState {
   /// suspended.
   void probe(long nowNs) {
     long idleNs = link.probe(nowNs);
-    missedProbes = idleNs < nowNs - lastProbeNs ? 0 : missedProbes + 1;
+    consecutiveMissedProbes = idleNs < nowNs - lastProbeNs ? 0 : consecutiveMissedProbes + 1;
     lastProbeNs = nowNs;
   }
 
   /// Returns whether the consecutive missed probes, sent once per `interval`, span more than
   /// `timeout`.
   boolean isUnresponsive(Duration interval, Duration timeout) {
-    return missedProbes > timeout.dividedBy(interval);
+    return consecutiveMissedProbes > timeout.dividedBy(interval);
   }
 
   /// Returns whether the connection has been unresponsive for longer than its transport's timeout.

@@ -28,7 +28,7 @@ final class ManagedTunnel implements UdpTunnel {
   private final UdpTarget target;
   private final TunnelListener listener;
   private final ProxyConnections connections;
-  private final int initialQueue;
+  private final int initialQueueSize;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final Runnable drainTask = this::drain;
@@ -37,7 +37,7 @@ final class ManagedTunnel implements UdpTunnel {
   private final AtomicLong queueFullDrops = new AtomicLong();
   private final AtomicLong notOpenDrops = new AtomicLong();
   private final AtomicLong openCount = new AtomicLong();
-  private volatile @Nullable UdpFlow active;
+  private volatile @Nullable UdpFlow activeFlow;
   private volatile int maxPayloadBytes;
   private volatile TunnelState state = new TunnelState.Opening();
 
@@ -56,17 +56,17 @@ final class ManagedTunnel implements UdpTunnel {
   /// Creates a tunnel in the state [TunnelState.Opening].
   ///
   /// @param queue the maximum number of queued payloads while a flow is active
-  /// @param initialQueue the maximum number of queued payloads while no flow is active
+  /// @param initialQueueSize the maximum number of queued payloads while no flow is active
   ManagedTunnel(
       UdpTarget target,
       TunnelListener listener,
       ProxyConnections connections,
       int queue,
-      int initialQueue) {
+      int initialQueueSize) {
     this.target = target;
     this.listener = listener;
     this.connections = connections;
-    this.initialQueue = Math.min(queue, initialQueue);
+    this.initialQueueSize = Math.min(queue, initialQueueSize);
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, queue));
   }
 
@@ -78,15 +78,15 @@ final class ManagedTunnel implements UdpTunnel {
   @Override
   public boolean send(ByteBuf payload) {
     offeredCount.incrementAndGet();
-    UdpFlow flow = active;
-    if (closed || (flow == null && queue.size() >= initialQueue)) {
+    UdpFlow flow = activeFlow;
+    if (closed || (flow == null && queue.size() >= initialQueueSize)) {
       return drop(payload, notOpenDrops);
     }
     if (!queue.offer(payload)) {
       return drop(payload, queueFullDrops);
     }
     if (closed) {
-      discard();
+      discardQueued();
     } else if (flow != null) {
       scheduleDrain(flow.stream().eventLoop());
     } else {
@@ -98,7 +98,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   @Override
   public boolean isWritable() {
-    int limit = active == null ? initialQueue : queue.capacity();
+    int limit = activeFlow == null ? initialQueueSize : queue.capacity();
     return !closed && queue.size() < limit;
   }
 
@@ -109,7 +109,7 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   private void scheduleDrainIfActive() {
-    UdpFlow flow = active;
+    UdpFlow flow = activeFlow;
     if (flow != null) {
       scheduleDrain(flow.stream().eventLoop());
     }
@@ -125,7 +125,7 @@ final class ManagedTunnel implements UdpTunnel {
   /// other than that flow's event loop, it schedules itself on that event loop instead.
   private void drain() {
     drainScheduled.set(false);
-    UdpFlow flow = active;
+    UdpFlow flow = activeFlow;
     if (flow == null) {
       return;
     }
@@ -133,21 +133,21 @@ final class ManagedTunnel implements UdpTunnel {
       scheduleDrain(flow.stream().eventLoop());
       return;
     }
-    int budget = DRAIN_LIMIT;
-    ByteBuf next = queue.poll();
-    while (next != null) {
+    int remainingSends = DRAIN_LIMIT;
+    ByteBuf payload = queue.poll();
+    while (payload != null) {
       try {
-        int length = next.readableBytes();
-        if (flow.send(next) == UdpFlow.Sent.TOO_LARGE) {
+        int length = payload.readableBytes();
+        if (flow.send(payload) == UdpFlow.Sent.TOO_LARGE) {
           listener.tooLarge(this, length, flow.maxPayloadBytes());
         }
       } finally {
-        next.release();
+        payload.release();
       }
-      next = --budget > 0 ? queue.poll() : null;
+      payload = --remainingSends > 0 ? queue.poll() : null;
     }
     flow.flush();
-    if (budget == 0) {
+    if (remainingSends == 0) {
       scheduleDrain(flow.stream().eventLoop());
     }
   }
@@ -167,7 +167,7 @@ final class ManagedTunnel implements UdpTunnel {
     capsulesSentAtOpen = flowCounters.capsulesSent();
     receivedAtOpen = flowCounters.received();
     maxPayloadBytes = flow.maxPayloadBytes();
-    active = flow;
+    activeFlow = flow;
     state(open);
     drain();
   }
@@ -177,10 +177,10 @@ final class ManagedTunnel implements UdpTunnel {
   /// @return whether `flow` was the active flow
   @SuppressWarnings("ReferenceEquality") // compares identity
   boolean deactivate(UdpFlow flow) {
-    if (active != flow) {
+    if (activeFlow != flow) {
       return false;
     }
-    active = null;
+    activeFlow = null;
     maxPayloadBytes = 0;
     return true;
   }
@@ -193,7 +193,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   @Override
   public List<Endpoint> publicAddresses() {
-    return active == null ? List.of() : publicAddresses;
+    return activeFlow == null ? List.of() : publicAddresses;
   }
 
   /// Sets the public addresses of a bound port. Call it on the flow's event loop, before the flow
@@ -213,15 +213,15 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   /// Returns the active flow, or empty while the tunnel is not open.
-  Optional<UdpFlow> active() {
-    return Optional.ofNullable(active);
+  Optional<UdpFlow> activeFlow() {
+    return Optional.ofNullable(activeFlow);
   }
 
   /// Updates the maximum payload size and notifies the listener, if `flow` is the active flow. Call
   /// it on the flow's event loop.
   @SuppressWarnings("ReferenceEquality") // compares identity
   void maxPayloadChanged(UdpFlow flow) {
-    if (active == flow) {
+    if (activeFlow == flow) {
       maxPayloadBytes = flow.maxPayloadBytes();
       listener.maxPayloadChanged(this);
     }
@@ -247,7 +247,7 @@ final class ManagedTunnel implements UdpTunnel {
   /// Reverts [#suspect] after the proxy has responded again. Call it on the client's control event
   /// loop.
   void recover() {
-    if (active != null && state instanceof TunnelState.Lost) {
+    if (activeFlow != null && state instanceof TunnelState.Lost) {
       stateBeforeSuspect.ifPresent(this::state);
     }
     stateBeforeSuspect = Optional.empty();
@@ -259,12 +259,12 @@ final class ManagedTunnel implements UdpTunnel {
 
   /// Drops the queued payloads of a closed tunnel. Any thread may call this: it polls the queue
   /// only when no flow is active, so no event loop is draining the queue at the same time.
-  private synchronized void discard() {
-    if (active == null) {
-      ByteBuf next = queue.poll();
-      while (next != null) {
-        drop(next, notOpenDrops);
-        next = queue.poll();
+  private synchronized void discardQueued() {
+    if (activeFlow == null) {
+      ByteBuf payload = queue.poll();
+      while (payload != null) {
+        drop(payload, notOpenDrops);
+        payload = queue.poll();
       }
     }
   }
@@ -301,7 +301,7 @@ final class ManagedTunnel implements UdpTunnel {
     state(new TunnelState.Closed());
     closed = true;
     connections.closed(this);
-    active()
+    activeFlow()
         .ifPresentOrElse(
             flow ->
                 flow.stream()
@@ -309,9 +309,9 @@ final class ManagedTunnel implements UdpTunnel {
                     .execute(
                         () -> {
                           flow.close();
-                          discard();
+                          discardQueued();
                         }),
-            this::discard);
+            this::discardQueued);
   }
 
   /// Describes why a flow ended.

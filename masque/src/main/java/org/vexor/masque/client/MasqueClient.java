@@ -31,7 +31,7 @@ public final class MasqueClient implements AutoCloseable {
   static final UdpTarget ANY_TARGET = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
 
   private final ClientOptions options;
-  private final Optional<QuicEndpoints> endpoints;
+  private final Optional<QuicEndpoints> quicEndpoints;
   private final Optional<TcpDialer> tcpDialer;
   private final EventLoop controlLoop;
   private final StatusPublisher statusPublisher;
@@ -46,11 +46,11 @@ public final class MasqueClient implements AutoCloseable {
     Destination proxy =
         new Destination(options.template().host(), options.template().port(), resolver);
     var dialers = new ArrayList<Dialer>();
-    endpoints =
+    quicEndpoints =
         options.versions().contains(HttpVersion.HTTP_3)
             ? udp.map(each -> new QuicEndpoints(each, options.tls(), options.quic()))
             : Optional.empty();
-    endpoints.ifPresent(
+    quicEndpoints.ifPresent(
         each ->
             dialers.add(
                 new Http3Dialer(proxy, each::of, options.http3(), options.times().handshake())));
@@ -179,7 +179,7 @@ public final class MasqueClient implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture.runAsync(connections::close, controlLoop).join();
-    endpoints.ifPresent(QuicEndpoints::close);
+    quicEndpoints.ifPresent(QuicEndpoints::close);
     tcpDialer.ifPresent(TcpDialer::close);
   }
 }

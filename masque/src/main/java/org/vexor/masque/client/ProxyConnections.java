@@ -97,7 +97,7 @@ final class ProxyConnections {
       return;
     }
     isDialing = true;
-    var next =
+    var newRace =
         new LinkRace(
             controlLoop,
             dialers,
@@ -132,8 +132,8 @@ final class ProxyConnections {
                         TimeUnit.NANOSECONDS);
               }
             });
-    race = Optional.of(next);
-    next.start();
+    race = Optional.of(newRace);
+    newRace.start();
   }
 
   private void onConnected(ProxyLink link) {
@@ -157,14 +157,14 @@ final class ProxyConnections {
 
   /// Retires the connections whose HTTP version is less preferred than that of the best connection.
   private void retireLessPreferred() {
-    ProxyLink best = activeLinks.getFirst().link;
+    ProxyLink preferred = activeLinks.getFirst().link;
     activeLinks.removeIf(
         linkState -> {
-          boolean worse = linkState.link.version().compareTo(best.version()) > 0;
-          if (worse) {
+          boolean isLessPreferred = linkState.link.version().compareTo(preferred.version()) > 0;
+          if (isLessPreferred) {
             retiredLinks.add(linkState);
           }
-          return worse;
+          return isLessPreferred;
         });
     closeUnused();
   }
@@ -174,11 +174,12 @@ final class ProxyConnections {
   void closeUnused() {
     retiredLinks.removeIf(
         linkState -> {
-          boolean unused = linkState.isUnused() && !(linkState.isSuspect && activeLinks.isEmpty());
-          if (unused) {
+          boolean shouldClose =
+              linkState.isUnused() && !(linkState.isSuspect && activeLinks.isEmpty());
+          if (shouldClose) {
             linkState.link.close("no longer used");
           }
-          return unused;
+          return shouldClose;
         });
   }
 
@@ -275,7 +276,7 @@ final class ProxyConnections {
   private void probe() {
     long nowNs = System.nanoTime();
     Duration interval = options.times().probeInterval();
-    for (LinkState linkState : all()) {
+    for (LinkState linkState : allLinks()) {
       linkState.probe(nowNs);
       boolean isUnresponsive = linkState.isUnresponsive(interval, options.times().deadAfter());
       if (linkState.hasTimedOut(interval)) {
@@ -295,10 +296,10 @@ final class ProxyConnections {
     requests.retryQueued();
   }
 
-  private List<LinkState> all() {
-    var all = new ArrayList<>(activeLinks);
-    all.addAll(retiredLinks);
-    return all;
+  private List<LinkState> allLinks() {
+    var allLinks = new ArrayList<>(activeLinks);
+    allLinks.addAll(retiredLinks);
+    return allLinks;
   }
 
   /// Updates the client's status with whether the proxy appears to ignore DATAGRAM capsules.
@@ -310,10 +311,10 @@ final class ProxyConnections {
 
   /// Tries to connect over the preferred HTTP version, if a fallback version is in use.
   private void tryPreferredVersion() {
-    boolean worse =
+    boolean isLessPreferred =
         !activeLinks.isEmpty()
             && activeLinks.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
-    if (worse && !isDialing) {
+    if (isLessPreferred && !isDialing) {
       dial(dialers.getFirst());
     }
   }
@@ -346,8 +347,8 @@ final class ProxyConnections {
         && activeLinks.size() < options.links()
         && !isDialing) {
       // Use the first dialer if the preferred HTTP version is in use, and else the fallback.
-      boolean best = activeLinks.getFirst().link.version() == options.versions().getFirst();
-      dial(best ? dialers.getFirst() : dialers.getLast());
+      boolean preferred = activeLinks.getFirst().link.version() == options.versions().getFirst();
+      dial(preferred ? dialers.getFirst() : dialers.getLast());
     }
     return available;
   }
@@ -370,10 +371,10 @@ final class ProxyConnections {
     closed = true;
     race.ifPresent(LinkRace::cancel);
     tunnels.close();
-    List<LinkState> all = all();
+    List<LinkState> allLinks = allLinks();
     activeLinks.clear();
     retiredLinks.clear();
-    all.forEach(linkState -> linkState.link.close("the client was closed"));
+    allLinks.forEach(linkState -> linkState.link.close("the client was closed"));
     status.closed();
     requests.retryQueued();
   }

@@ -29,7 +29,7 @@ final class RequestDispatcher {
 
   private final ProxyConnections connections;
   private final StatusPublisher statusPublisher;
-  private final Queue<PendingRequest> waiting = new ArrayDeque<>();
+  private final Queue<PendingRequest> queuedRequests = new ArrayDeque<>();
 
   RequestDispatcher(ProxyConnections connections, StatusPublisher statusPublisher) {
     this.connections = connections;
@@ -42,9 +42,9 @@ final class RequestDispatcher {
 
   /// Retries the queued requests.
   void retryQueued() {
-    var all = new ArrayList<>(waiting);
-    waiting.clear();
-    all.forEach(PendingRequest::send);
+    var requestsToRetry = new ArrayList<>(queuedRequests);
+    queuedRequests.clear();
+    requestsToRetry.forEach(PendingRequest::send);
   }
 
   /// A request that has no response yet. It intercepts failures in order to retry the request.
@@ -53,7 +53,7 @@ final class RequestDispatcher {
     private final ResponseHandler handler;
     private final long createdNs = System.nanoTime();
     private Optional<LinkState> linkState = Optional.empty();
-    private int attempts;
+    private int failedAttempts;
 
     private PendingRequest(RequestHead head, ResponseHandler handler) {
       this.head = head;
@@ -70,7 +70,7 @@ final class RequestDispatcher {
       long waitedNs = System.nanoTime() - createdNs;
       if (waitedNs < (isConnected ? STREAM_WAIT_NS : CONNECTION_WAIT_NS)
           && !connections.isClosed()) {
-        waiting.add(this);
+        queuedRequests.add(this);
       } else if (isConnected) {
         handler.failed(
             new RequestFailure(
@@ -105,8 +105,8 @@ final class RequestDispatcher {
     private void retry(RequestFailure failure) {
       boolean isAtStreamLimit = failure.kind() == RequestFailure.Kind.NO_STREAM;
       linkState.ifPresent(link -> link.isAtStreamLimit |= isAtStreamLimit);
-      attempts++;
-      if (isAtStreamLimit || attempts < MAX_ATTEMPTS) {
+      failedAttempts++;
+      if (isAtStreamLimit || failedAttempts < MAX_ATTEMPTS) {
         send();
       } else {
         handler.failed(failure);

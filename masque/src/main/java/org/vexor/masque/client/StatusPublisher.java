@@ -20,7 +20,7 @@ final class StatusPublisher {
       "QUIC datagrams were not negotiated and capsules get no response; the proxy may not "
           + "support them";
 
-  private final String proxy;
+  private final String proxyAuthority;
   private final HttpVersion preferredVersion;
   private final List<Consumer<ClientStatus>> listeners = new CopyOnWriteArrayList<>();
 
@@ -30,8 +30,8 @@ final class StatusPublisher {
   private volatile ClientStatus status =
       new ClientStatus(Phase.CONNECTING, Optional.empty(), "", Instant.now());
 
-  StatusPublisher(String proxy, HttpVersion preferredVersion) {
-    this.proxy = proxy;
+  StatusPublisher(String proxyAuthority, HttpVersion preferredVersion) {
+    this.proxyAuthority = proxyAuthority;
     this.preferredVersion = preferredVersion;
   }
 
@@ -47,55 +47,55 @@ final class StatusPublisher {
   void dialFailed(String dialerName, String cause) {
     dialFailures.put(dialerName, cause);
     if (status.phase() == Phase.DEGRADED && status.reason().isEmpty()) {
-      change(Phase.DEGRADED, status.version(), dialerName + ": " + cause);
+      updateStatus(Phase.DEGRADED, status.version(), dialerName + ": " + cause);
     }
   }
 
   void connected(HttpVersion version) {
     if (version == preferredVersion) {
       dialFailures.clear();
-      change(Phase.READY, Optional.of(version), "");
+      updateStatus(Phase.READY, Optional.of(version), "");
     } else {
       String cause =
           Optional.ofNullable(dialFailures.get(preferredVersion.label()))
               .map(reason -> preferredVersion.label() + ": " + reason)
               .orElse(preferredVersion.label() + ": no response yet");
-      change(Phase.DEGRADED, Optional.of(version), cause);
+      updateStatus(Phase.DEGRADED, Optional.of(version), cause);
     }
   }
 
   /// Sets whether the proxy appears to ignore DATAGRAM capsules. While it does, a connection that
   /// would be ready is reported as degraded.
-  void setCapsulesIgnored(boolean now) {
-    boolean isReported = status.reason().equals(CAPSULES_IGNORED);
-    if (now && status.phase() == Phase.READY) {
-      change(Phase.DEGRADED, status.version(), CAPSULES_IGNORED);
-    } else if (!now && isReported) {
-      change(Phase.READY, status.version(), "");
+  void setCapsulesIgnored(boolean newValue) {
+    boolean isReportedAsIgnored = status.reason().equals(CAPSULES_IGNORED);
+    if (newValue && status.phase() == Phase.READY) {
+      updateStatus(Phase.DEGRADED, status.version(), CAPSULES_IGNORED);
+    } else if (!newValue && isReportedAsIgnored) {
+      updateStatus(Phase.READY, status.version(), "");
     }
   }
 
   void unreachable(String cause) {
-    change(Phase.UNREACHABLE, Optional.empty(), cause);
+    updateStatus(Phase.UNREACHABLE, Optional.empty(), cause);
   }
 
   void closed() {
-    change(Phase.CLOSED, Optional.empty(), "");
+    updateStatus(Phase.CLOSED, Optional.empty(), "");
   }
 
-  private void change(Phase phase, Optional<HttpVersion> version, String reason) {
-    ClientStatus before = status;
-    boolean isSamePhaseAndVersion = before.phase() == phase && before.version().equals(version);
-    if (isSamePhaseAndVersion && before.reason().equals(reason)) {
+  private void updateStatus(Phase phase, Optional<HttpVersion> version, String reason) {
+    ClientStatus oldValue = status;
+    boolean isSamePhaseAndVersion = oldValue.phase() == phase && oldValue.version().equals(version);
+    if (isSamePhaseAndVersion && oldValue.reason().equals(reason)) {
       return;
     }
-    ClientStatus now =
+    ClientStatus newValue =
         new ClientStatus(
-            phase, version, reason, isSamePhaseAndVersion ? before.since() : Instant.now());
-    status = now;
+            phase, version, reason, isSamePhaseAndVersion ? oldValue.since() : Instant.now());
+    status = newValue;
     if (!isSamePhaseAndVersion && phase != Phase.CLOSED) {
-      LOG.log(System.Logger.Level.INFO, () -> "proxy " + proxy + ": " + now);
+      LOG.log(System.Logger.Level.INFO, () -> "proxy " + proxyAuthority + ": " + newValue);
     }
-    listeners.forEach(listener -> listener.accept(now));
+    listeners.forEach(listener -> listener.accept(newValue));
   }
 }

@@ -58,25 +58,25 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
       return flow;
     }
     currentFlow = Optional.of(flow);
-    Optional<UdpFlow> previous = tunnel.active();
-    if (previous.isEmpty()) {
+    Optional<UdpFlow> previousFlow = tunnel.activeFlow();
+    if (previousFlow.isEmpty()) {
       activate(flow, head);
     } else {
-      replace(previous.get(), flow, head);
+      replaceFlow(previousFlow.get(), flow, head);
     }
     return flow;
   }
 
   /// Migrates the tunnel: deactivates and closes `previousFlow` on its event loop, and then
   /// activates `flow` on the event loop of `flow`.
-  private void replace(UdpFlow previous, UdpFlow flow, ResponseHead head) {
+  private void replaceFlow(UdpFlow previousFlow, UdpFlow flow, ResponseHead head) {
     EventLoop loop = flow.stream().eventLoop();
-    previous.stream()
+    previousFlow.stream()
         .eventLoop()
         .execute(
             () -> {
-              boolean _ = tunnel.deactivate(previous);
-              previous.close();
+              boolean _ = tunnel.deactivate(previousFlow);
+              previousFlow.close();
               loop.execute(() -> activate(flow, head));
             });
   }

@@ -10,11 +10,11 @@ final class TunnelEntry {
   Optional<LinkState> link = Optional.empty();
 
   /// Whether the tunnel's request is waiting for the proxy's response.
-  boolean opening;
+  boolean isOpening;
 
   /// The number of times that the tunnel was retried after a refusal or a failure, which determines
   /// the retry backoff. [TunnelOpener] resets it after the tunnel has stayed open for a while.
-  int failures;
+  int failureCount;
 
   /// The `System.nanoTime` at which the tunnel last opened.
   long openedNs;
@@ -24,19 +24,19 @@ final class TunnelEntry {
   }
 
   /// Assigns the tunnel to another connection, and updates both connections' tunnel counts.
-  void moveTo(LinkState next) {
+  void moveTo(LinkState newLink) {
     detach();
-    link = Optional.of(next);
-    next.tunnelCount++;
+    link = Optional.of(newLink);
+    newLink.tunnelCount++;
   }
 
   /// Removes the tunnel from its connection, if it has one.
   void detach() {
     link.ifPresent(
-        current -> {
-          current.tunnelCount--;
+        oldLink -> {
+          oldLink.tunnelCount--;
           // Detaching frees the tunnel's stream, so the connection can accept another request.
-          current.isAtStreamLimit = false;
+          oldLink.isAtStreamLimit = false;
         });
     link = Optional.empty();
   }

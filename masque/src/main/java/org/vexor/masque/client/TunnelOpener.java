@@ -34,7 +34,7 @@ final class TunnelOpener {
   private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
 
   /// The tunnels that are waiting for a connection with a free stream.
-  private final Set<TunnelEntry> waiting = new LinkedHashSet<>();
+  private final Set<TunnelEntry> queuedEntries = new LinkedHashSet<>();
 
   TunnelOpener(ProxyConnections connections, ClientOptions options) {
     this.connections = connections;
@@ -58,21 +58,21 @@ final class TunnelOpener {
   /// Opens a tunnel on an available connection, or queues the tunnel if there is none. Does nothing
   /// if the tunnel was removed or is already being opened.
   private void open(TunnelEntry entry) {
-    if (!isRegistered(entry) || entry.opening) {
+    if (!isRegistered(entry) || entry.isOpening) {
       return;
     }
     Optional<LinkState> available = connections.availableLink();
     if (available.isPresent()) {
       openOn(entry, available.get());
     } else {
-      waiting.add(entry);
+      queuedEntries.add(entry);
     }
   }
 
   private void openOn(TunnelEntry entry, LinkState linkState) {
-    waiting.remove(entry);
+    queuedEntries.remove(entry);
     entry.moveTo(linkState);
-    entry.opening = true;
+    entry.isOpening = true;
     FieldLines credentials = options.credentials().fields(true);
     RequestHead head =
         entry.tunnel.isBound()
@@ -88,12 +88,12 @@ final class TunnelOpener {
   /// Called when a new connection is active. Opens the queued tunnels, and reopens those that are
   /// not on an active connection.
   void onConnected() {
-    List<TunnelEntry> all = new ArrayList<>(waiting);
-    waiting.clear();
+    List<TunnelEntry> all = new ArrayList<>(queuedEntries);
+    queuedEntries.clear();
     all.forEach(this::open);
     for (TunnelEntry entry : List.copyOf(entries.values())) {
       boolean needsConnection = entry.link.filter(connections::isActive).isEmpty();
-      if (needsConnection && !entry.opening && !waiting.contains(entry)) {
+      if (needsConnection && !entry.isOpening && !queuedEntries.contains(entry)) {
         open(entry);
       }
     }
@@ -101,16 +101,18 @@ final class TunnelOpener {
 
   /// Tries to open the first queued tunnel. When that tunnel has opened, the next one is tried.
   void openNextQueued() {
-    waiting.stream().findFirst().ifPresent(this::open);
+    queuedEntries.stream().findFirst().ifPresent(this::open);
   }
 
   private void retryLater(TunnelEntry entry, Backoff backoff) {
-    entry.failures++;
+    entry.failureCount++;
     var _ =
         connections
             .controlLoop()
             .schedule(
-                () -> open(entry), backoff.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
+                () -> open(entry),
+                backoff.pause(entry.failureCount).toNanos(),
+                TimeUnit.NANOSECONDS);
   }
 
   /// Detaches a tunnel from its connection, which may free a stream for a queued tunnel.
@@ -140,7 +142,7 @@ final class TunnelOpener {
   void remove(ManagedTunnel tunnel) {
     TunnelEntry entry = entries.remove(tunnel);
     if (entry != null) {
-      waiting.remove(entry);
+      queuedEntries.remove(entry);
       detach(entry);
     }
   }
@@ -163,7 +165,7 @@ final class TunnelOpener {
     public void opened() {
       runOnControlLoop(
           () -> {
-            entry.opening = false;
+            entry.isOpening = false;
             entry.openedNs = System.nanoTime();
             connections.closeUnused();
             // If the connection was retired while the request was pending, migrate the tunnel.
@@ -178,9 +180,9 @@ final class TunnelOpener {
     public void refused(ResponseHead head) {
       runOnControlLoop(
           () -> {
-            entry.opening = false;
+            entry.isOpening = false;
             detach(entry);
-            if (entry.tunnel.active().isEmpty()) {
+            if (entry.tunnel.activeFlow().isEmpty()) {
               entry.tunnel.state(new TunnelState.Refused(head.status(), head.proxyStatus()));
             }
             retryLater(entry, refusalBackoff);
@@ -191,7 +193,7 @@ final class TunnelOpener {
     public void failed(RequestFailure failure) {
       runOnControlLoop(
           () -> {
-            entry.opening = false;
+            entry.isOpening = false;
             if (failure.kind() == RequestFailure.Kind.NO_STREAM) {
               entry.detach();
               linkState.isAtStreamLimit = true;
@@ -209,9 +211,9 @@ final class TunnelOpener {
           () -> {
             long lifetimeNs = System.nanoTime() - entry.openedNs;
             if (lifetimeNs > options.times().longestPause().toNanos()) {
-              entry.failures = 0;
+              entry.failureCount = 0;
             }
-            entry.opening = false;
+            entry.isOpening = false;
             detach(entry);
             reopen(ManagedTunnel.reason(end), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
           });
@@ -226,7 +228,7 @@ final class TunnelOpener {
       if (!isRegistered(entry)) {
         return;
       }
-      if (entry.tunnel.active().isEmpty()) {
+      if (entry.tunnel.activeFlow().isEmpty()) {
         entry.tunnel.state(new TunnelState.Lost(reason));
       }
       if (isConnectionFailure && !connections.isActive(linkState)) {
@@ -270,9 +272,9 @@ final class TunnelOpener {
   }
 
   void close() {
-    List<ManagedTunnel> open = all();
+    List<ManagedTunnel> tunnels = all();
     entries.clear();
-    waiting.clear();
-    open.forEach(ManagedTunnel::close);
+    queuedEntries.clear();
+    tunnels.forEach(ManagedTunnel::close);
   }
 }

@@ -38,10 +38,10 @@ public sealed interface TunnelState {
     /// Describes the refusal, with the proxy's reason if it gave one.
     public String reason() {
       var text = new StringBuilder("the proxy answered ").append(status);
-      for (ProxyStatus member : proxyStatus) {
-        member.error().ifPresent(error -> text.append(", ").append(error));
-        member.rcode().ifPresent(code -> text.append(' ').append(code));
-        member.details().ifPresent(details -> text.append(" (").append(details).append(')'));
+      for (ProxyStatus entry : proxyStatus) {
+        entry.error().ifPresent(error -> text.append(", ").append(error));
+        entry.rcode().ifPresent(code -> text.append(' ').append(code));
+        entry.details().ifPresent(details -> text.append(" (").append(details).append(')'));
       }
       return text.toString();
     }

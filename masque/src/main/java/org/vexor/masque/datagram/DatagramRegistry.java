@@ -35,7 +35,7 @@ public final class DatagramRegistry implements AutoCloseable {
   private final Deque<EarlyDatagram> earlyDatagrams = new ArrayDeque<>();
   private int earlyBytes;
   private final List<DatagramReceiver> batchReceivers = new ArrayList<>();
-  private final AtomicLongArray counts = new AtomicLongArray(DatagramFate.values().length);
+  private final AtomicLongArray outcomeCounts = new AtomicLongArray(DatagramFate.values().length);
 
   /// A datagram that arrived before its request.
   private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}
@@ -69,11 +69,11 @@ public final class DatagramRegistry implements AutoCloseable {
     var buffered = new ArrayList<ByteBuf>();
     Iterator<EarlyDatagram> iterator = earlyDatagrams.iterator();
     while (iterator.hasNext()) {
-      EarlyDatagram next = iterator.next();
-      if (next.quarterId() == quarterId) {
+      EarlyDatagram early = iterator.next();
+      if (early.quarterId() == quarterId) {
         iterator.remove();
-        earlyBytes -= next.payload().readableBytes();
-        buffered.add(next.payload());
+        earlyBytes -= early.payload().readableBytes();
+        buffered.add(early.payload());
       }
     }
     for (ByteBuf payload : buffered) {
@@ -120,10 +120,11 @@ public final class DatagramRegistry implements AutoCloseable {
     }
     DatagramReceiver receiver = open.get(quarterId);
     if (receiver == null) {
-      return count(isFinished(quarterId) ? DatagramFate.FINISHED : hold(quarterId, datagram));
+      return count(
+          isFinished(quarterId) ? DatagramFate.FINISHED : bufferEarly(quarterId, datagram));
     }
-    if (receiver instanceof AbortingReceiver refusal) {
-      refusal.abort().run();
+    if (receiver instanceof AbortingReceiver abortingReceiver) {
+      abortingReceiver.abort().run();
       return count(DatagramFate.NOT_ALLOWED);
     }
     count(DatagramFate.DELIVERED);
@@ -162,7 +163,7 @@ public final class DatagramRegistry implements AutoCloseable {
     return false;
   }
 
-  private DatagramFate hold(long quarterId, ByteBuf payload) {
+  private DatagramFate bufferEarly(long quarterId, ByteBuf payload) {
     long nowNs = clockNs.getAsLong();
     expire(nowNs);
     int length = payload.readableBytes();
@@ -196,13 +197,13 @@ public final class DatagramRegistry implements AutoCloseable {
 
   private DatagramFate count(DatagramFate fate) {
     int index = fate.ordinal();
-    counts.setRelease(index, counts.getPlain(index) + 1);
+    outcomeCounts.setRelease(index, outcomeCounts.getPlain(index) + 1);
     return fate;
   }
 
   /// The number of datagrams with this outcome. Thread-safe.
   public long total(DatagramFate fate) {
-    return counts.getAcquire(fate.ordinal());
+    return outcomeCounts.getAcquire(fate.ordinal());
   }
 
   /// Drops the buffered datagrams, and unregisters all requests.

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 public final class AddressRace<A, T> {
   private static final long ATTEMPT_DELAY_MS = 250;
 
-  private final Queue<A> remaining;
+  private final Queue<A> untriedAddresses;
   private final Function<A, CompletionStage<T>> attempt;
   private final Consumer<T> closeSurplus;
   private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -29,7 +29,7 @@ public final class AddressRace<A, T> {
 
   private AddressRace(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
-    this.remaining = new ArrayDeque<>(addresses);
+    this.untriedAddresses = new ArrayDeque<>(addresses);
     this.attempt = attempt;
     this.closeSurplus = closeSurplus;
   }
@@ -43,7 +43,7 @@ public final class AddressRace<A, T> {
   public static <A, T> CompletionStage<T> run(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
     var race = new AddressRace<>(addresses, attempt, closeSurplus);
-    race.next();
+    race.startNextAttempt();
     return race.result;
   }
 
@@ -55,9 +55,9 @@ public final class AddressRace<A, T> {
     }
     boolean isFirstIpv4 = isIpv4.test(addresses.getFirst());
     List<A> firstFamily =
-        addresses.stream().filter(each -> isIpv4.test(each) == isFirstIpv4).toList();
+        addresses.stream().filter(address -> isIpv4.test(address) == isFirstIpv4).toList();
     List<A> otherFamily =
-        addresses.stream().filter(each -> isIpv4.test(each) != isFirstIpv4).toList();
+        addresses.stream().filter(address -> isIpv4.test(address) != isFirstIpv4).toList();
     var interleaved = new ArrayList<A>();
     for (int i = 0; i < Math.max(firstFamily.size(), otherFamily.size()); i++) {
       if (i < firstFamily.size()) {
@@ -70,32 +70,32 @@ public final class AddressRace<A, T> {
     return interleaved;
   }
 
-  private void next() {
+  private void startNextAttempt() {
     A address;
-    int sequence;
+    int attemptNumber;
     synchronized (this) {
-      address = remaining.poll();
+      address = untriedAddresses.poll();
       if (address == null || result.isDone()) {
         return;
       }
       pendingCount++;
       startedCount++;
-      sequence = startedCount;
+      attemptNumber = startedCount;
     }
     var _ = attempt.apply(address).whenComplete(this::onAttemptComplete);
     CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
-        .execute(() -> nextAfter(sequence));
+        .execute(() -> onAttemptDelayElapsed(attemptNumber));
   }
 
   /// Starts the next attempt, unless another has already started since attempt number
   /// `attemptNumber`.
-  private void nextAfter(int sequence) {
-    boolean due;
+  private void onAttemptDelayElapsed(int attemptNumber) {
+    boolean isLatestAttempt;
     synchronized (this) {
-      due = startedCount == sequence;
+      isLatestAttempt = startedCount == attemptNumber;
     }
-    if (due) {
-      next();
+    if (isLatestAttempt) {
+      startNextAttempt();
     }
   }
 
@@ -109,13 +109,13 @@ public final class AddressRace<A, T> {
     boolean allFailed;
     synchronized (this) {
       pendingCount--;
-      allFailed = pendingCount == 0 && remaining.isEmpty();
+      allFailed = pendingCount == 0 && untriedAddresses.isEmpty();
     }
     if (allFailed) {
-      boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;
-      boolean _ = result.completeExceptionally(wrapped ? failure.getCause() : failure);
+      boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
+      boolean _ = result.completeExceptionally(isWrapped ? failure.getCause() : failure);
     } else {
-      next();
+      startNextAttempt();
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// are rejected, since no MASQUE field uses them.
 public final class StructuredFields {
   private static final int MAX_INTEGER_DIGITS = 15;
-  private static final int MAX_DECIMAL_DIGITS = 12;
+  private static final int MAX_DIGITS_BEFORE_POINT = 12;
   private static final int MAX_FRACTION_DIGITS = 3;
   private static final String TOKEN_SYMBOLS = "!#$%&'*+-.^_`|~";
 
@@ -110,35 +110,35 @@ public final class StructuredFields {
   }
 
   private BareItem number() throws Malformed {
-    int begin = position;
+    int start = position;
     if (peek() == '-') {
       position++;
     }
-    int integerDigits = digits();
+    int integerDigits = skipDigits();
     if (isAtEnd() || peek() != '.') {
       if (integerDigits == 0 || integerDigits > MAX_INTEGER_DIGITS) {
         throw new Malformed();
       }
-      return new BareItem.IntegerItem(Long.parseLong(text.substring(begin, position)));
+      return new BareItem.IntegerItem(Long.parseLong(text.substring(start, position)));
     }
     position++;
-    int fractionDigits = digits();
+    int fractionDigits = skipDigits();
     if (integerDigits == 0
-        || integerDigits > MAX_DECIMAL_DIGITS
+        || integerDigits > MAX_DIGITS_BEFORE_POINT
         || fractionDigits == 0
         || fractionDigits > MAX_FRACTION_DIGITS) {
       throw new Malformed();
     }
-    return new BareItem.DecimalItem(new BigDecimal(text.substring(begin, position)));
+    return new BareItem.DecimalItem(new BigDecimal(text.substring(start, position)));
   }
 
   /// Advances past consecutive digits, and returns their number.
-  private int digits() {
-    int begin = position;
+  private int skipDigits() {
+    int start = position;
     while (!isAtEnd() && isDigit(text.charAt(position))) {
       position++;
     }
-    return position - begin;
+    return position - start;
   }
 
   private BareItem string() throws Malformed {
@@ -163,11 +163,11 @@ public final class StructuredFields {
   }
 
   private BareItem token() {
-    int begin = position++;
+    int start = position++;
     while (!isAtEnd() && isTokenCharacter(text.charAt(position))) {
       position++;
     }
-    return new BareItem.TokenItem(text.substring(begin, position));
+    return new BareItem.TokenItem(text.substring(start, position));
   }
 
   private BareItem bytes() throws Malformed {
@@ -176,7 +176,7 @@ public final class StructuredFields {
       throw new Malformed();
     }
     String base64 = text.substring(position + 1, end);
-    if (!base64.chars().allMatch(StructuredFields::isBase64)) {
+    if (!base64.chars().allMatch(StructuredFields::isBase64Character)) {
       throw new Malformed();
     }
     position = end + 1;
@@ -193,7 +193,7 @@ public final class StructuredFields {
   }
 
   private String key() throws Malformed {
-    int begin = position;
+    int start = position;
     char first = nextChar();
     if (first != '*' && !isLowerCase(first)) {
       throw new Malformed();
@@ -201,7 +201,7 @@ public final class StructuredFields {
     while (!isAtEnd() && isKeyCharacter(text.charAt(position))) {
       position++;
     }
-    return text.substring(begin, position);
+    return text.substring(start, position);
   }
 
   private void expect(char expected) throws Malformed {
@@ -259,7 +259,7 @@ public final class StructuredFields {
     return isLowerCase(c) || isDigit(c) || c == '_' || c == '-' || c == '.' || c == '*';
   }
 
-  private static boolean isBase64(int c) {
+  private static boolean isBase64Character(int c) {
     return isLetter(c) || isDigit(c) || c == '+' || c == '/' || c == '=';
   }
 }

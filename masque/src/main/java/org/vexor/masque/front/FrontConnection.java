@@ -85,20 +85,20 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
 
   /// Sends `successResponse` to the local client, starts `relay`, passes it the bytes in
   /// [#earlyData], and removes this handler and the codecs from the pipeline.
-  final void begin(ChannelHandlerContext context, TcpRelay relay, Object success) {
+  final void startRelay(ChannelHandlerContext context, TcpRelay relay, Object successResponse) {
     if (!context.channel().isActive()) {
       relay.begin();
       return;
     }
-    var _ = context.writeAndFlush(success);
+    var _ = context.writeAndFlush(successResponse);
     relay.begin();
     while (!earlyData.isEmpty()) {
       context.fireChannelRead(earlyData.remove());
     }
     // Removing the decoder forwards the bytes that it has buffered.
-    for (String codec : new String[] {DECODER, ENCODER}) {
-      if (context.pipeline().get(codec) != null) {
-        context.pipeline().remove(codec);
+    for (String codecName : new String[] {DECODER, ENCODER}) {
+      if (context.pipeline().get(codecName) != null) {
+        context.pipeline().remove(codecName);
       }
     }
     context.fireChannelReadComplete();

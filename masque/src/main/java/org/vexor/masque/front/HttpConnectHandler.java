@@ -23,7 +23,7 @@ final class HttpConnectHandler extends FrontConnection {
   }
 
   /// Installs the HTTP decoder and this handler on a new connection.
-  static void begin(ChannelPipeline pipeline, SocksServices services) {
+  static void install(ChannelPipeline pipeline, SocksServices services) {
     pipeline
         .addLast(DECODER, new HttpRequestDecoder(Http1Connection.decoderConfig()))
         .addLast(new HttpConnectHandler(services));
@@ -44,7 +44,7 @@ final class HttpConnectHandler extends FrontConnection {
     // Bytes after the request head are tunnel data, and must not be parsed as HTTP.
     context.pipeline().remove(DECODER);
     String target = request.uri();
-    if (request.decoderResult().isFailure() || !HttpRequests.isTarget(target)) {
+    if (request.decoderResult().isFailure() || !HttpRequests.isHostAndPort(target)) {
       services.counters().malformed.increment();
       refuse(context, Http1Connection.rejection(request));
       return;
@@ -57,13 +57,13 @@ final class HttpConnectHandler extends FrontConnection {
         new SocksConnect.Outcome() {
           @Override
           public void granted(TcpRelay relay) {
-            begin(context, relay, text("HTTP/1.1 200 granted\r\n\r\n"));
+            startRelay(context, relay, text("HTTP/1.1 200 granted\r\n\r\n"));
           }
 
           @Override
           public void refused(Socks5CommandStatus status) {
             services.counters().requestsFailed.increment();
-            refuse(context, HttpRequests.status(status));
+            refuse(context, HttpRequests.toHttpStatus(status));
           }
         };
 

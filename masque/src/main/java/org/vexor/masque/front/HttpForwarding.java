@@ -54,7 +54,7 @@ final class HttpForwarding implements RequestHandler {
   }
 
   /// Starts serving a forwarded request on a new connection.
-  static void begin(Channel channel, SocksServices services) {
+  static void install(Channel channel, SocksServices services) {
     Http1Connection.server(channel, new HttpForwarding(channel, services));
   }
 
@@ -69,7 +69,9 @@ final class HttpForwarding implements RequestHandler {
           FieldLines.EMPTY.with("proxy-authenticate", HttpRequests.CHALLENGE));
     }
     String target = PageUrl.target(head.authority());
-    if (!head.isPage() || !HttpRequests.isTarget(target) || OriginHead.obstacle(head).isPresent()) {
+    if (!head.isPage()
+        || !HttpRequests.isHostAndPort(target)
+        || OriginHead.obstacle(head).isPresent()) {
       services.counters().malformed.increment();
       return reject(stream, HttpResponseStatus.BAD_REQUEST, FieldLines.EMPTY);
     }
@@ -77,11 +79,11 @@ final class HttpForwarding implements RequestHandler {
     var tunnel = new Tunnel(pageStream);
     pageStream.setReading(false);
     StreamListener requestListener = pageStream.begin(tunnel);
-    var connect =
+    var connectHandler =
         new SocksConnect(
             channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
     // Deferred, because the stream gets its listener only when this method returns.
-    channel.eventLoop().execute(() -> services.client().connectTcp(target, connect));
+    channel.eventLoop().execute(() -> services.client().connectTcp(target, connectHandler));
     return requestListener;
   }
 
@@ -96,8 +98,8 @@ final class HttpForwarding implements RequestHandler {
   private final class Tunnel implements StreamListener {
     private final PageStream pageStream;
     private final Queue<ByteBuf> earlyData = new ArrayDeque<>();
-    private StreamListener relay = Unheard.STREAM;
-    private @Nullable RequestStream origin;
+    private StreamListener relayListener = Unheard.STREAM;
+    private @Nullable RequestStream tunnelStream;
     private boolean isClosed;
 
     private Tunnel(PageStream pageStream) {
@@ -112,31 +114,31 @@ final class HttpForwarding implements RequestHandler {
       return streamRelay.far();
     }
 
-    private void attach(RequestStream originStream, StreamListener clientSide) {
+    private void attach(RequestStream originStream, StreamListener clientSideListener) {
       if (isClosed) {
-        clientSide.closed();
+        clientSideListener.closed();
         return;
       }
-      origin = originStream;
-      relay = clientSide;
+      tunnelStream = originStream;
+      relayListener = clientSideListener;
       while (!earlyData.isEmpty()) {
         ByteBuf bytes = earlyData.remove();
-        clientSide.data(bytes);
+        clientSideListener.data(bytes);
         bytes.release();
       }
       pageStream.setReading(true);
-      clientSide.dataRead();
+      clientSideListener.dataRead();
     }
 
     private void onRefused(Socks5CommandStatus failure) {
       services.counters().requestsFailed.increment();
       if (!isClosed) {
-        discard();
-        var _ = reject(pageStream, HttpRequests.status(failure), FieldLines.EMPTY);
+        closeAndDiscard();
+        var _ = reject(pageStream, HttpRequests.toHttpStatus(failure), FieldLines.EMPTY);
       }
     }
 
-    private void discard() {
+    private void closeAndDiscard() {
       isClosed = true;
       earlyData.forEach(ByteBuf::release);
       earlyData.clear();
@@ -144,8 +146,8 @@ final class HttpForwarding implements RequestHandler {
 
     @Override
     public void data(ByteBuf bytes) {
-      if (origin != null) {
-        relay.data(bytes);
+      if (tunnelStream != null) {
+        relayListener.data(bytes);
       } else if (!isClosed) {
         earlyData.add(bytes.retainedSlice());
       }
@@ -153,35 +155,35 @@ final class HttpForwarding implements RequestHandler {
 
     @Override
     public void dataRead() {
-      relay.dataRead();
+      relayListener.dataRead();
     }
 
     @Override
     public void writable() {
-      relay.writable();
+      relayListener.writable();
     }
 
     @Override
     public void finished() {
-      relay.finished();
+      relayListener.finished();
     }
 
     @Override
     public void stopped() {
-      relay.stopped();
+      relayListener.stopped();
     }
 
     @Override
     public void aborted(long code) {
-      discard();
-      relay.aborted(code);
+      closeAndDiscard();
+      relayListener.aborted(code);
     }
 
     @Override
     public void closed() {
-      discard();
-      relay.closed();
-      RequestStream stream = origin;
+      closeAndDiscard();
+      relayListener.closed();
+      RequestStream stream = tunnelStream;
       if (stream != null && !stream.eventLoop().isShuttingDown()) {
         var _ =
             stream

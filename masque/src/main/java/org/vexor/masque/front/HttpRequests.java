@@ -20,7 +20,9 @@ final class HttpRequests {
     boolean isAuthenticated =
         services.login().isEmpty()
             || parseBasic(authorization)
-                .filter(given -> services.login().get().matches(given.user(), given.password()))
+                .filter(
+                    credentials ->
+                        services.login().get().matches(credentials.user(), credentials.password()))
                 .isPresent();
     if (!isAuthenticated) {
       services.counters().authenticationFailures.increment();
@@ -28,13 +30,13 @@ final class HttpRequests {
     return isAuthenticated;
   }
 
-  private static Optional<SocksLogin> parseBasic(String field) {
-    if (!field.regionMatches(true, 0, "Basic ", 0, 6)) {
+  private static Optional<SocksLogin> parseBasic(String fieldValue) {
+    if (!fieldValue.regionMatches(true, 0, "Basic ", 0, 6)) {
       return Optional.empty();
     }
     try {
-      byte[] pair = Base64.getDecoder().decode(field.substring(6).strip());
-      String[] parts = new String(pair, StandardCharsets.UTF_8).split(":", 2);
+      byte[] userAndPassword = Base64.getDecoder().decode(fieldValue.substring(6).strip());
+      String[] parts = new String(userAndPassword, StandardCharsets.UTF_8).split(":", 2);
       return parts.length < 2 ? Optional.empty() : Optional.of(new SocksLogin(parts[0], parts[1]));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
@@ -43,7 +45,7 @@ final class HttpRequests {
 
   /// Returns whether `text` has the form `HOST:PORT`. Only the allowed characters are checked; the
   /// proxy validates the host and port.
-  static boolean isTarget(String text) {
+  static boolean isHostAndPort(String text) {
     int colon = text.lastIndexOf(':');
     return colon > 0
         && colon < text.length() - 1
@@ -51,7 +53,7 @@ final class HttpRequests {
   }
 
   /// Maps the SOCKS reply code of a tunnel that could not be opened to an HTTP status.
-  static HttpResponseStatus status(Socks5CommandStatus failure) {
+  static HttpResponseStatus toHttpStatus(Socks5CommandStatus failure) {
     if (failure.equals(Socks5CommandStatus.FORBIDDEN)) {
       return HttpResponseStatus.FORBIDDEN;
     }

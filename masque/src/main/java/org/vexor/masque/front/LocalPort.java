@@ -16,7 +16,8 @@ import org.vexor.quic.DatagramTransport;
 final class LocalPort {
   /// The channel becomes unwritable when 512 KiB of replies are queued, which is a few hundred
   /// full-size datagrams. It becomes writable again below 128 KiB.
-  static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 512 << 10);
+  static final WriteBufferWaterMark WRITE_WATER_MARK =
+      new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private LocalPort() {}
 
@@ -27,16 +28,16 @@ final class LocalPort {
         new Bootstrap()
             .group(transport.loops())
             .channelFactory(transport.channels())
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_WATER_MARK)
             .handler(handler);
     for (Map.Entry<ChannelOption<?>, Object> option : transport.options().entrySet()) {
-      set(bootstrap, option.getKey(), option.getValue());
+      setOption(bootstrap, option.getKey(), option.getValue());
     }
     return bootstrap.bind(address);
   }
 
   @SuppressWarnings("unchecked") // the transport checked the type of each option value
-  private static <T> void set(Bootstrap bootstrap, ChannelOption<T> option, Object value) {
+  private static <T> void setOption(Bootstrap bootstrap, ChannelOption<T> option, Object value) {
     bootstrap.option(option, (T) value);
   }
 
@@ -53,10 +54,11 @@ final class LocalPort {
 
   /// Queues a reply without flushing, or drops it if the channel is not writable. Takes ownership
   /// of `payload`. Thread-safe.
-  static void send(Channel channel, ByteBuf payload, InetSocketAddress to, FrontCounters counters) {
+  static void send(
+      Channel channel, ByteBuf payload, InetSocketAddress recipient, FrontCounters counters) {
     if (channel.isWritable()) {
       counters.payloadsIn.increment();
-      var _ = channel.write(new DatagramPacket(payload, to));
+      var _ = channel.write(new DatagramPacket(payload, recipient));
     } else {
       payload.release();
       counters.droppedIn.increment();

@@ -12,7 +12,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// tunnel. Runs on the MASQUE client's event loop.
 class LocalReplies implements TunnelListener {
   private final Channel channel;
-  private final InetSocketAddress sender;
+  private final InetSocketAddress applicationAddress;
   private final UdpTarget target;
   private final FrontCounters counters;
   private final FrontListener listener;
@@ -20,15 +20,15 @@ class LocalReplies implements TunnelListener {
   /// Creates the listener for one tunnel.
   ///
   /// @param channel the local UDP channel from which replies are sent
-  /// @param sender the address of the local application, to which replies are sent
+  /// @param applicationAddress the address of the local application, to which replies are sent
   LocalReplies(
       Channel channel,
-      InetSocketAddress sender,
+      InetSocketAddress applicationAddress,
       UdpTarget target,
       FrontCounters counters,
       FrontListener listener) {
     this.channel = channel;
-    this.sender = sender;
+    this.applicationAddress = applicationAddress;
     this.target = target;
     this.counters = counters;
     this.listener = listener;
@@ -36,7 +36,7 @@ class LocalReplies implements TunnelListener {
 
   @Override
   public void payload(UdpTunnel tunnel, ByteBuf payload) {
-    LocalPort.send(channel, LocalPort.copy(channel, payload), sender, counters);
+    LocalPort.send(channel, LocalPort.copy(channel, payload), applicationAddress, counters);
   }
 
   @Override

@@ -26,11 +26,11 @@ final class OriginalTarget {
   /// directly to the listening socket. With TPROXY, the destination is the socket's local address.
   /// With REDIRECT, it is read from the kernel's connection tracking.
   static Optional<InetSocketAddress> of(Channel accepted) {
-    var local = (InetSocketAddress) accepted.localAddress();
-    if (!local.equals(accepted.parent().localAddress())) {
-      return Optional.of(local);
+    var localAddress = (InetSocketAddress) accepted.localAddress();
+    if (!localAddress.equals(accepted.parent().localAddress())) {
+      return Optional.of(localAddress);
     }
-    boolean ipv4 = local.getAddress().getAddress().length == 4;
+    boolean isIpv4 = localAddress.getAddress().getAddress().length == 4;
     try {
       ByteBuffer sockaddr =
           accepted
@@ -38,12 +38,12 @@ final class OriginalTarget {
               .getOption(
                   new RawUnixChannelOption(
                       "SO_ORIGINAL_DST",
-                      ipv4 ? SOL_IP : SOL_IPV6,
+                      isIpv4 ? SOL_IP : SOL_IPV6,
                       SO_ORIGINAL_DST,
-                      ipv4 ? SOCKADDR_IN_BYTES : SOCKADDR_IN6_BYTES));
+                      isIpv4 ? SOCKADDR_IN_BYTES : SOCKADDR_IN6_BYTES));
       return Optional.ofNullable(sockaddr)
-          .map(bytes -> read(bytes, ipv4))
-          .filter(target -> !target.equals(local));
+          .map(bytes -> decodeSockaddr(bytes, isIpv4))
+          .filter(target -> !target.equals(localAddress));
     } catch (ChannelException _) {
       return Optional.empty(); // the connection was not redirected
     }
@@ -51,9 +51,9 @@ final class OriginalTarget {
 
   /// Decodes a `sockaddr_in` or `sockaddr_in6`. The port is at offset 2 in both. The address is at
   /// offset 4 in the former and at offset 8 in the latter.
-  private static InetSocketAddress read(ByteBuffer sockaddr, boolean ipv4) {
-    byte[] address = new byte[ipv4 ? 4 : 16];
-    sockaddr.get(ipv4 ? 4 : 8, address);
+  private static InetSocketAddress decodeSockaddr(ByteBuffer sockaddr, boolean isIpv4) {
+    byte[] address = new byte[isIpv4 ? 4 : 16];
+    sockaddr.get(isIpv4 ? 4 : 8, address);
     try {
       return new InetSocketAddress(
           InetAddress.getByAddress(address), sockaddr.getShort(2) & 0xffff);

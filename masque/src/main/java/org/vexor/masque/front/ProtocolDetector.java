@@ -9,7 +9,7 @@ import java.util.List;
 
 /// Selects the protocol from a connection's first bytes: SOCKS, HTTP CONNECT or HTTP forwarding.
 final class ProtocolDetector extends ByteToMessageDecoder {
-  private static final String CONNECT = "CONNECT ";
+  private static final String CONNECT_PREFIX = "CONNECT ";
 
   private final SocksServices services;
 
@@ -19,23 +19,23 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-    byte first = bytes.getByte(bytes.readerIndex());
+    byte firstByte = bytes.getByte(bytes.readerIndex());
     ChannelPipeline pipeline = context.pipeline();
     // An HTTP request starts with a capital letter. For any other first byte, the SOCKS handlers
     // that are already in the pipeline handle the connection.
-    if (first >= 'A' && first <= 'Z') {
-      if (bytes.readableBytes() < CONNECT.length()) {
+    if (firstByte >= 'A' && firstByte <= 'Z') {
+      if (bytes.readableBytes() < CONNECT_PREFIX.length()) {
         return;
       }
       pipeline.remove(FrontConnection.DECODER);
       pipeline.remove(FrontConnection.ENCODER);
       pipeline.remove(SocksConnection.class);
-      String start =
-          bytes.toString(bytes.readerIndex(), CONNECT.length(), StandardCharsets.US_ASCII);
-      if (start.equals(CONNECT)) {
-        HttpConnectHandler.begin(pipeline, services);
+      String prefix =
+          bytes.toString(bytes.readerIndex(), CONNECT_PREFIX.length(), StandardCharsets.US_ASCII);
+      if (prefix.equals(CONNECT_PREFIX)) {
+        HttpConnectHandler.install(pipeline, services);
       } else {
-        HttpForwarding.begin(context.channel(), services);
+        HttpForwarding.install(context.channel(), services);
       }
     }
     pipeline.remove(this);

@@ -48,11 +48,11 @@ final class RawReplies implements AutoCloseable {
   /// @param source the source address of the replies, which is the application's original
   ///   destination
   /// @param destination the application's address
-  TunnelListener listener(UdpTarget target, Endpoint from, Endpoint to) {
+  TunnelListener listener(UdpTarget target, Endpoint source, Endpoint destination) {
     return new TunnelListener() {
       @Override
       public void payload(UdpTunnel tunnel, ByteBuf payload) {
-        (send(from, to, payload) ? counters.payloadsIn : counters.droppedIn).increment();
+        (send(source, destination, payload) ? counters.payloadsIn : counters.droppedIn).increment();
       }
 
       @Override
@@ -70,13 +70,20 @@ final class RawReplies implements AutoCloseable {
 
   /// Sends one reply and returns whether that succeeded. The lock is contended only while tunnels
   /// migrate between the event loops of HTTP/3 and HTTP/2.
-  private synchronized boolean send(Endpoint from, Endpoint to, ByteBuf payload) {
+  private synchronized boolean send(Endpoint source, Endpoint destination, ByteBuf payload) {
     ByteBuffer bytes =
         payload.nioBufferCount() == 1
             ? payload.internalNioBuffer(payload.readerIndex(), payload.readableBytes())
             : payload.nioBuffer();
     return !closed
-        && socket.send(from.high(), from.low(), from.port(), to.high(), to.low(), to.port(), bytes)
+        && socket.send(
+                source.high(),
+                source.low(),
+                source.port(),
+                destination.high(),
+                destination.low(),
+                destination.port(),
+                bytes)
             >= 0;
   }
 

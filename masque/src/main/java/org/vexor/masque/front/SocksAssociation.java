@@ -41,28 +41,31 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   /// @param callback called on the UDP port's event loop with the bound address, or with empty if
   ///   binding failed
   static void open(
-      SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> callback) {
-    var peer = (InetSocketAddress) control.remoteAddress();
-    var local = (InetSocketAddress) control.localAddress();
-    var association = new SocksAssociation(services, peer.getAddress());
-    LocalPort.bind(services.udp(), new InetSocketAddress(local.getAddress(), 0), association)
+      SocksServices services,
+      Channel controlChannel,
+      Consumer<Optional<InetSocketAddress>> callback) {
+    var remoteAddress = (InetSocketAddress) controlChannel.remoteAddress();
+    var localAddress = (InetSocketAddress) controlChannel.localAddress();
+    var association = new SocksAssociation(services, remoteAddress.getAddress());
+    LocalPort.bind(services.udp(), new InetSocketAddress(localAddress.getAddress(), 0), association)
         .addListener(
-            (ChannelFuture bound) -> {
-              if (bound.isSuccess()) {
-                closeWith(control, bound.channel());
-                callback.accept(Optional.of((InetSocketAddress) bound.channel().localAddress()));
+            (ChannelFuture bindFuture) -> {
+              if (bindFuture.isSuccess()) {
+                closeOnDisconnect(controlChannel, bindFuture.channel());
+                callback.accept(
+                    Optional.of((InetSocketAddress) bindFuture.channel().localAddress()));
               } else {
                 callback.accept(Optional.empty());
               }
             });
   }
 
-  private static void closeWith(Channel control, Channel port) {
-    control
+  private static void closeOnDisconnect(Channel controlChannel, Channel udpChannel) {
+    controlChannel
         .closeFuture()
         .addListener(
             _ -> {
-              var _ = port.close();
+              var _ = udpChannel.close();
             });
   }
 
@@ -94,14 +97,14 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     send(context.channel(), new Flow(sender, target.get()), packet.content());
   }
 
-  private void send(Channel port, Flow flow, ByteBuf payload) {
+  private void send(Channel udpChannel, Flow flow, ByteBuf payload) {
     if (tunnels == null) {
-      tunnels = new TunnelTable<>(port.eventLoop(), services.limits(), services.counters());
+      tunnels = new TunnelTable<>(udpChannel.eventLoop(), services.limits(), services.counters());
     }
     tunnels.send(
         flow,
-        () -> services.client().open(flow.target(), new Replies(port, flow)),
-        LocalPort.copy(port, payload));
+        () -> services.client().open(flow.target(), new Replies(udpChannel, flow)),
+        LocalPort.copy(udpChannel, payload));
   }
 
   /// Counts a reply as dropped. On this channel, an exception means that sending a reply caused an
@@ -113,12 +116,12 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
 
   /// Sends a tunnel's replies to the client, each prefixed with the SOCKS UDP header.
   private final class Replies implements TunnelListener {
-    private final Channel port;
+    private final Channel udpChannel;
     private final Flow flow;
     private final byte[] header;
 
-    private Replies(Channel port, Flow flow) {
-      this.port = port;
+    private Replies(Channel udpChannel, Flow flow) {
+      this.udpChannel = udpChannel;
       this.flow = flow;
       this.header = SocksDatagram.header(flow.target());
     }
@@ -127,16 +130,17 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     public void payload(UdpTunnel tunnel, ByteBuf payload) {
       int length = payload.readableBytes();
       ByteBuf datagram =
-          port.alloc()
+          udpChannel
+              .alloc()
               .directBuffer(header.length + length)
               .writeBytes(header)
               .writeBytes(payload, payload.readerIndex(), length);
-      LocalPort.send(port, datagram, flow.sender(), services.counters());
+      LocalPort.send(udpChannel, datagram, flow.sender(), services.counters());
     }
 
     @Override
     public void payloadsRead(UdpTunnel tunnel) {
-      var _ = port.flush();
+      var _ = udpChannel.flush();
     }
 
     @Override

@@ -43,7 +43,7 @@ final class SocksConnect implements ResponseHandler {
     void granted(TcpRelay relay);
 
     /// Called when the tunnel could not be opened, with the SOCKS reply code for the cause.
-    void refused(Socks5CommandStatus status);
+    void refused(Socks5CommandStatus replyCode);
   }
 
   /// Creates a handler that relays the tunnel directly to and from `channel`.
@@ -95,7 +95,7 @@ final class SocksConnect implements ResponseHandler {
       if (head.status() == UNAUTHORIZED || head.status() == PROXY_UNAUTHORIZED) {
         reportUnauthorized(head);
       }
-      runOn(channel.eventLoop(), () -> onRefused.accept(status(head)));
+      runOn(channel.eventLoop(), () -> onRefused.accept(replyCode(head)));
       return Unheard.STREAM;
     }
     return onGranted.apply(stream);
@@ -103,7 +103,11 @@ final class SocksConnect implements ResponseHandler {
 
   private static TcpRelay relay(RequestStream stream, Channel channel, Outcome outcome) {
     var relay =
-        new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnection, out, in) -> {});
+        new TcpRelay(
+            stream,
+            channel,
+            StreamError.CANCELLED,
+            (reason, connectionFailed, toConnectionBytes, toStreamBytes) -> {});
     runOn(channel.eventLoop(), () -> outcome.granted(relay));
     return relay;
   }
@@ -130,9 +134,9 @@ final class SocksConnect implements ResponseHandler {
   }
 
   /// Maps the proxy's response to a SOCKS reply code (RFC 1928 §6, RFC 9209 §2.3).
-  static Socks5CommandStatus status(ResponseHead head) {
-    for (ProxyStatus member : head.proxyStatus()) {
-      ProxyError error = member.error().flatMap(ProxyError::of).orElse(null);
+  static Socks5CommandStatus replyCode(ResponseHead head) {
+    for (ProxyStatus entry : head.proxyStatus()) {
+      ProxyError error = entry.error().flatMap(ProxyError::of).orElse(null);
       if (error != null) {
         return switch (error) {
           case DESTINATION_IP_PROHIBITED, HTTP_REQUEST_DENIED -> Socks5CommandStatus.FORBIDDEN;

@@ -32,7 +32,7 @@ final class SocksConnection extends FrontConnection {
 
   /// Installs the SOCKS handlers on a new connection. [ProtocolDetector] replaces them if the
   /// client turns out to use HTTP.
-  static void begin(Channel channel, SocksServices services) {
+  static void install(Channel channel, SocksServices services) {
     channel
         .pipeline()
         .addLast(new ProtocolDetector(services))
@@ -53,17 +53,17 @@ final class SocksConnection extends FrontConnection {
       return;
     }
     switch (message) {
-      case Socks5InitialRequest initial -> negotiateMethod(context, initial);
-      case Socks5PasswordAuthRequest login -> authenticate(context, login);
+      case Socks5InitialRequest initialRequest -> negotiateMethod(context, initialRequest);
+      case Socks5PasswordAuthRequest authRequest -> authenticate(context, authRequest);
       case Socks5CommandRequest command -> command(context, command);
       default -> close(context);
     }
   }
 
-  private void negotiateMethod(ChannelHandlerContext context, Socks5InitialRequest initial) {
+  private void negotiateMethod(ChannelHandlerContext context, Socks5InitialRequest initialRequest) {
     Socks5AuthMethod requiredMethod =
         services.login().isPresent() ? Socks5AuthMethod.PASSWORD : Socks5AuthMethod.NO_AUTH;
-    if (!initial.authMethods().contains(requiredMethod)) {
+    if (!initialRequest.authMethods().contains(requiredMethod)) {
       services.counters().authenticationFailures.increment();
       respondAndClose(context, new DefaultSocks5InitialResponse(Socks5AuthMethod.UNACCEPTED));
       return;
@@ -79,11 +79,11 @@ final class SocksConnection extends FrontConnection {
                 : new Socks5CommandRequestDecoder());
   }
 
-  private void authenticate(ChannelHandlerContext context, Socks5PasswordAuthRequest login) {
+  private void authenticate(ChannelHandlerContext context, Socks5PasswordAuthRequest authRequest) {
     boolean isValid =
         services
             .login()
-            .filter(expected -> expected.matches(login.username(), login.password()))
+            .filter(expected -> expected.matches(authRequest.username(), authRequest.password()))
             .isPresent();
     if (!isValid) {
       services.counters().authenticationFailures.increment();
@@ -150,7 +150,7 @@ final class SocksConnection extends FrontConnection {
         new SocksConnect.Outcome() {
           @Override
           public void granted(TcpRelay relay) {
-            begin(context, relay, response(Socks5CommandStatus.SUCCESS));
+            startRelay(context, relay, response(Socks5CommandStatus.SUCCESS));
           }
 
           @Override

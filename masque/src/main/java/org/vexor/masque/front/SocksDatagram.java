@@ -31,19 +31,19 @@ final class SocksDatagram {
     }
     int reserved = datagram.readShort();
     int fragment = datagram.readByte();
-    boolean isUnfragmented = reserved == 0 && fragment == 0;
+    boolean isSupported = reserved == 0 && fragment == 0;
     int addressType = datagram.readByte();
-    int length =
+    int addressBytes =
         switch (addressType) {
           case IPV4 -> IPV4_BYTES;
           case IPV6 -> IPV6_BYTES;
           case DOMAIN_NAME -> datagram.readUnsignedByte();
           default -> -1;
         };
-    if (!isUnfragmented || length < 1 || datagram.readableBytes() < length + PORT_BYTES) {
+    if (!isSupported || addressBytes < 1 || datagram.readableBytes() < addressBytes + PORT_BYTES) {
       return Optional.empty();
     }
-    byte[] address = new byte[length];
+    byte[] address = new byte[addressBytes];
     datagram.readBytes(address);
     int port = datagram.readUnsignedShort();
     if (port == 0) {
@@ -73,12 +73,13 @@ final class SocksDatagram {
   }
 
   /// Encodes the header for a reply that came from `source`.
-  static byte[] header(UdpTarget from) {
+  static byte[] header(UdpTarget source) {
     byte[] address =
-        from.address()
+        source
+            .address()
             .map(InetAddress::getAddress)
-            .orElseGet(() -> from.host().getBytes(StandardCharsets.ISO_8859_1));
-    boolean isHostName = from.address().isEmpty();
+            .orElseGet(() -> source.host().getBytes(StandardCharsets.ISO_8859_1));
+    boolean isHostName = source.address().isEmpty();
     int addressType = isHostName ? DOMAIN_NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
     byte[] header = new byte[FIXED_BYTES + (isHostName ? 1 : 0) + address.length + PORT_BYTES];
     header[FIXED_BYTES - 1] = (byte) addressType;
@@ -87,8 +88,8 @@ final class SocksDatagram {
       header[offset++] = (byte) address.length;
     }
     System.arraycopy(address, 0, header, offset, address.length);
-    header[offset + address.length] = (byte) (from.port() >> 8);
-    header[offset + address.length + 1] = (byte) from.port();
+    header[offset + address.length] = (byte) (source.port() >> 8);
+    header[offset + address.length + 1] = (byte) source.port();
     return header;
   }
 }

@@ -21,55 +21,56 @@ import org.vexor.quic.DatagramTransport;
 public final class SocksFront implements AutoCloseable {
   private final FrontCounters counters = new FrontCounters();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final Channel server;
+  private final Channel serverChannel;
 
   /// Binds the port and starts serving.
   ///
   /// @param loops [io.netty.channel.nio.NioIoHandler] event loops, for TCP
   /// @param udp the transport for UDP associations
   /// @param client the MASQUE client, which [#close] does not close
-  /// @param listen the address to bind
+  /// @param listenAddress the address to bind
   /// @param login the required credentials; empty disables authentication
   /// @throws IllegalStateException if the address cannot be bound
   public static SocksFront start(
       EventLoopGroup loops,
       DatagramTransport udp,
       MasqueClient client,
-      InetSocketAddress listen,
+      InetSocketAddress listenAddress,
       FrontLimits limits,
       Optional<SocksLogin> login,
       FrontListener listener) {
-    return new SocksFront(loops, udp, client, listen, limits, login, listener);
+    return new SocksFront(loops, udp, client, listenAddress, limits, login, listener);
   }
 
   private SocksFront(
       EventLoopGroup loops,
       DatagramTransport udp,
       MasqueClient client,
-      InetSocketAddress listen,
+      InetSocketAddress listenAddress,
       FrontLimits limits,
       Optional<SocksLogin> login,
       FrontListener listener) {
     var services = new SocksServices(client, udp, limits, login, listener, counters);
-    ChannelFuture bound =
+    ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
             .channel(NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(new Acceptor(services))
-            .bind(listen)
+            .bind(listenAddress)
             .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind " + listen + ": " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + listenAddress + ": " + bindFuture.cause().getMessage(),
+          bindFuture.cause());
     }
-    server = bound.channel();
+    serverChannel = bindFuture.channel();
   }
 
   /// The bound address, with the actual port if 0 was requested.
   public InetSocketAddress address() {
-    return (InetSocketAddress) server.localAddress();
+    return (InetSocketAddress) serverChannel.localAddress();
   }
 
   public FrontCounters counters() {
@@ -78,7 +79,7 @@ public final class SocksFront implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = server.close().awaitUninterruptibly();
+    var _ = serverChannel.close().awaitUninterruptibly();
     var _ = connections.close().awaitUninterruptibly();
   }
 
@@ -99,7 +100,7 @@ public final class SocksFront implements AutoCloseable {
       counters.connectionsOpened.increment();
       channel.closeFuture().addListener(_ -> counters.connectionsClosed.increment());
       connections.add(channel);
-      SocksConnection.begin(channel, services);
+      SocksConnection.install(channel, services);
     }
   }
 }

@@ -34,7 +34,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final Deque<ByteBuf> earlyData = new ArrayDeque<>();
 
   private boolean isInputShutdown;
-  private boolean relaying;
+  private boolean isRelaying;
 
   /// Creates the handler for an intercepted connection.
   ///
@@ -55,7 +55,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (relaying) {
+    if (isRelaying) {
       context.fireChannelRead(message);
     } else {
       earlyData.add((ByteBuf) message);
@@ -65,14 +65,14 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     isInputShutdown |= event instanceof ChannelInputShutdownEvent;
-    if (relaying) {
+    if (isRelaying) {
       context.fireUserEventTriggered(event);
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (relaying) {
+    if (isRelaying) {
       context.fireExceptionCaught(cause);
     } else {
       var _ = context.close(); // there is no relay to notify yet
@@ -85,8 +85,8 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     earlyData.clear();
   }
 
-  private void begin(TcpRelay relay) {
-    relaying = true;
+  private void startRelay(TcpRelay relay) {
+    isRelaying = true;
     relay.begin();
     ChannelHandlerContext context = connection.pipeline().context(this);
     if (context == null) {
@@ -101,7 +101,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void refuse() {
+  private void resetConnection() {
     counters.requestsFailed.increment();
     if (connection.isOpen()) {
       boolean _ = connection.config().setOption(ChannelOption.SO_LINGER, 0);
@@ -123,16 +123,20 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     public StreamListener response(RequestStream stream, ResponseHead head) {
       if (head.isSuccess() && connection.isActive()) {
         var relay =
-            new TcpRelay(stream, connection, StreamError.CANCELLED, (how, lost, out, in) -> {});
+            new TcpRelay(
+                stream,
+                connection,
+                StreamError.CANCELLED,
+                (reason, connectionFailed, toConnectionBytes, toStreamBytes) -> {});
         listener.state(target, new TunnelState.Open(stream.version(), false, head.proxyStatus()));
-        runOnConnectionLoop(() -> begin(relay));
+        runOnConnectionLoop(() -> startRelay(relay));
         return relay;
       }
       stream.abort(StreamError.CANCELLED);
       if (!head.isSuccess()) {
         listener.state(target, new TunnelState.Refused(head.status(), head.proxyStatus()));
       }
-      runOnConnectionLoop(TransparentConnection.this::refuse);
+      runOnConnectionLoop(TransparentConnection.this::resetConnection);
       return Unheard.STREAM;
     }
 
@@ -141,7 +145,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
       if (failure.kind() != RequestFailure.Kind.CONNECTION) {
         listener.state(target, new TunnelState.Lost(failure.toString()));
       }
-      runOnConnectionLoop(TransparentConnection.this::refuse);
+      runOnConnectionLoop(TransparentConnection.this::resetConnection);
     }
   }
 }

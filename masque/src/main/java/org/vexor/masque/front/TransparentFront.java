@@ -95,7 +95,7 @@ public final class TransparentFront implements AutoCloseable {
 
   private void listen(Endpoint address) {
     udpListeners.add(new TransparentUdp(address, loops.next(), client, limits, counters, listener));
-    ChannelFuture bound =
+    ChannelFuture bindFuture =
         new ServerBootstrap()
             .group(loops)
             .channel(EpollServerSocketChannel.class)
@@ -106,18 +106,18 @@ public final class TransparentFront implements AutoCloseable {
             .childHandler(new Acceptor())
             .bind(address.toSocketAddress())
             .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind " + address + ": " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + address + ": " + bindFuture.cause().getMessage(), bindFuture.cause());
     }
-    tcpListeners.add(bound.channel());
+    tcpListeners.add(bindFuture.channel());
   }
 
   /// Returns the listening addresses to which the kernel must redirect TCP connections, one per IP
   /// version.
   public List<Endpoint> tcp() {
     return tcpListeners.stream()
-        .map(each -> Endpoint.of((InetSocketAddress) each.localAddress()))
+        .map(serverChannel -> Endpoint.of((InetSocketAddress) serverChannel.localAddress()))
         .toList();
   }
 
@@ -133,7 +133,7 @@ public final class TransparentFront implements AutoCloseable {
 
   @Override
   public void close() {
-    tcpListeners.forEach(each -> each.close().awaitUninterruptibly());
+    tcpListeners.forEach(serverChannel -> serverChannel.close().awaitUninterruptibly());
     udpListeners.forEach(TransparentUdp::close);
     var _ = connections.close().awaitUninterruptibly();
     var _ =

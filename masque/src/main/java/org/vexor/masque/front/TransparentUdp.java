@@ -68,11 +68,11 @@ final class TransparentUdp implements AutoCloseable {
       FrontLimits limits,
       FrontCounters counters,
       FrontListener listener) {
-    boolean ipv4 = Endpoint.isIpv4(address.high(), address.low());
-    socket = UdpSocket.open(ipv4 ? AddressFamily.INET : AddressFamily.INET6);
+    boolean isIpv4 = Endpoint.isIpv4(address.high(), address.low());
+    socket = UdpSocket.open(isIpv4 ? AddressFamily.INET : AddressFamily.INET6);
     try {
       socket.set(SocketOption.IP_TRANSPARENT, 1);
-      socket.set(ipv4 ? SocketOption.IP_RECVORIGDSTADDR : SocketOption.IPV6_RECVORIGDSTADDR, 1);
+      socket.set(isIpv4 ? SocketOption.IP_RECVORIGDSTADDR : SocketOption.IPV6_RECVORIGDSTADDR, 1);
       socket.bind(address.high(), address.low(), 0);
       localAddress = new Endpoint(address.high(), address.low(), socket.localPort());
     } catch (RuntimeException e) {
@@ -94,11 +94,11 @@ final class TransparentUdp implements AutoCloseable {
   }
 
   private void pollLoop() {
-    try (var ready = new PollSet(2)) {
-      int _ = ready.add(socket.descriptor(), PollSet.POLLIN);
-      int _ = ready.add(wakeup.file(), PollSet.POLLIN);
+    try (var pollSet = new PollSet(2)) {
+      int _ = pollSet.add(socket.descriptor(), PollSet.POLLIN);
+      int _ = pollSet.add(wakeup.file(), PollSet.POLLIN);
       while (!closed) {
-        if (ready.await(-1) > 0 && !closed) {
+        if (pollSet.await(-1) > 0 && !closed) {
           // Wait until the event loop has read the batch. Under overload, datagrams then queue up
           // and are dropped in the kernel, rather than in this process.
           var _ = loop.submit(this::receive).awaitUninterruptibly();
@@ -111,33 +111,33 @@ final class TransparentUdp implements AutoCloseable {
 
   private void receive() {
     int count = batch.receive(socket.number());
-    for (int i = 0; i < count; i++) {
-      Optional<InetSocketAddress> target = batch.originalTarget(i);
+    for (int index = 0; index < count; index++) {
+      Optional<InetSocketAddress> target = batch.originalTarget(index);
       if (target.isEmpty()
           || Endpoint.of(target.get()).equals(localAddress)
           || target.get().getPort() == 0) {
         counters.unexpectedSenders.increment(); // not intercepted, or sent to port 0
       } else {
-        send(i, new Flow(sender(i), target.get()));
+        send(index, new Flow(sender(index), target.get()));
       }
     }
   }
 
-  private InetSocketAddress sender(int i) {
-    return new Endpoint(batch.sourceHigh(i), batch.sourceLow(i), batch.sourcePort(i))
+  private InetSocketAddress sender(int index) {
+    return new Endpoint(batch.sourceHigh(index), batch.sourceLow(index), batch.sourcePort(index))
         .toSocketAddress();
   }
 
-  private void send(int i, Flow flow) {
-    int length = batch.length(i);
+  private void send(int index, Flow flow) {
+    int length = batch.length(index);
     ByteBuf payload =
         PooledByteBufAllocator.DEFAULT
             .directBuffer(Math.max(1, length))
-            .writeBytes(batch.payload().asSlice(batch.offset(i), length).asByteBuffer());
-    tunnels.send(flow, () -> open(flow), payload);
+            .writeBytes(batch.payload().asSlice(batch.offset(index), length).asByteBuffer());
+    tunnels.send(flow, () -> openTunnel(flow), payload);
   }
 
-  private UdpTunnel open(Flow flow) {
+  private UdpTunnel openTunnel(Flow flow) {
     UdpTarget target = UdpTarget.of(flow.target().getAddress(), flow.target().getPort());
     if (rawReplies.isPresent()) {
       return client.open(
@@ -153,7 +153,7 @@ final class TransparentUdp implements AutoCloseable {
             .option(EpollChannelOption.IP_TRANSPARENT, true)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.AUTO_READ, false)
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, LocalPort.WRITE_BUFFER)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, LocalPort.WRITE_WATER_MARK)
             .handler(new ChannelInboundHandlerAdapter())
             .bind(flow.target())
             .channel();

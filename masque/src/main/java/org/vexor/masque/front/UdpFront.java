@@ -24,18 +24,20 @@ public final class UdpFront implements AutoCloseable {
       DatagramTransport transport,
       MasqueClient client,
       UdpTarget target,
-      InetSocketAddress listen,
+      InetSocketAddress listenAddress,
       FrontLimits limits,
       FrontListener listener) {
     this.target = target;
     this.client = client;
     this.listener = listener;
-    var bound = LocalPort.bind(transport, listen, new LocalHandler()).awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    var bindFuture =
+        LocalPort.bind(transport, listenAddress, new LocalHandler()).awaitUninterruptibly();
+    if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind " + listen + ": " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + listenAddress + ": " + bindFuture.cause().getMessage(),
+          bindFuture.cause());
     }
-    channel = bound.channel();
+    channel = bindFuture.channel();
     tunnels = new TunnelTable<>(channel.eventLoop(), limits, counters);
     channel.config().setAutoRead(true);
   }
@@ -44,20 +46,20 @@ public final class UdpFront implements AutoCloseable {
   ///
   /// @param transport the transport for the local port
   /// @param client the MASQUE client, which [#close] does not close
-  /// @param listen the address to bind
+  /// @param listenAddress the address to bind
   /// @throws IllegalStateException if the address cannot be bound
   public static UdpFront start(
       DatagramTransport transport,
       MasqueClient client,
       UdpTarget target,
-      InetSocketAddress listen,
+      InetSocketAddress listenAddress,
       FrontLimits limits,
       FrontListener listener) {
     return new UdpFront(
         transport.withOption(ChannelOption.AUTO_READ, false),
         client,
         target,
-        listen,
+        listenAddress,
         limits,
         listener);
   }
@@ -75,7 +77,7 @@ public final class UdpFront implements AutoCloseable {
     return counters;
   }
 
-  private void received(DatagramPacket packet) {
+  private void forward(DatagramPacket packet) {
     InetSocketAddress sender = packet.sender();
     tunnels.send(
         sender,
@@ -92,7 +94,7 @@ public final class UdpFront implements AutoCloseable {
   private final class LocalHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
-      received(packet);
+      forward(packet);
     }
 
     /// Counts a reply as dropped. On this channel, an exception means that sending a reply caused

@@ -19,9 +19,9 @@ public final class FieldLines {
 
   /// Copies name-value pairs, converting the names to lower case.
   public static FieldLines of(List<Map.Entry<String, String>> lines) {
-    var lower = new ArrayList<Map.Entry<String, String>>(lines.size());
-    lines.forEach(line -> lower.add(Map.entry(lowerCase(line.getKey()), line.getValue())));
-    return new FieldLines(List.copyOf(lower));
+    var lowerCaseLines = new ArrayList<Map.Entry<String, String>>(lines.size());
+    lines.forEach(line -> lowerCaseLines.add(Map.entry(lowerCase(line.getKey()), line.getValue())));
+    return new FieldLines(List.copyOf(lowerCaseLines));
   }
 
   private static String lowerCase(String name) {
@@ -30,9 +30,9 @@ public final class FieldLines {
 
   /// Returns a copy with one more field line at the end. The name is converted to lower case.
   public FieldLines with(String name, String value) {
-    var more = new ArrayList<>(lines);
-    more.add(Map.entry(lowerCase(name), value));
-    return new FieldLines(List.copyOf(more));
+    var extendedLines = new ArrayList<>(lines);
+    extendedLines.add(Map.entry(lowerCase(name), value));
+    return new FieldLines(List.copyOf(extendedLines));
   }
 
   /// Returns a copy without the field lines that have this name.

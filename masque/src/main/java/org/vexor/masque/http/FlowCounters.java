@@ -9,16 +9,16 @@ import java.util.Map;
 /// the counters, but any thread may read them. The counts never decrease.
 public final class FlowCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
-  private static final FlowDrop[] DROPS = FlowDrop.values();
+  private static final FlowDrop[] DROP_REASONS = FlowDrop.values();
   // Indexes into `counts`. The drop counts come last, in the order of the FlowDrop constants.
   private static final int SENT = 0;
   private static final int SENT_BYTES = 1;
   private static final int RECEIVED = 2;
   private static final int RECEIVED_BYTES = 3;
   private static final int CAPSULES_SENT = 4;
-  private static final int FIRST_DROP = 5;
+  private static final int FIRST_DROP_INDEX = 5;
 
-  private final long[] counts = new long[FIRST_DROP + DROPS.length];
+  private final long[] counts = new long[FIRST_DROP_INDEX + DROP_REASONS.length];
   private final FlowCounters[] parents;
 
   /// Creates counters that start at zero.
@@ -30,10 +30,10 @@ public final class FlowCounters {
   }
 
   /// Counts a payload that was queued for sending.
-  void sent(int bytes, boolean capsule) {
+  void sent(int bytes, boolean asCapsule) {
     add(SENT, 1);
     add(SENT_BYTES, bytes);
-    if (capsule) {
+    if (asCapsule) {
       add(CAPSULES_SENT, 1);
     }
   }
@@ -46,7 +46,7 @@ public final class FlowCounters {
 
   /// Counts a dropped payload. Call it on the event loop that updates these counters.
   public void dropped(FlowDrop reason) {
-    add(FIRST_DROP + reason.ordinal(), 1);
+    add(FIRST_DROP_INDEX + reason.ordinal(), 1);
   }
 
   /// Returns the number of payloads that were queued for sending, as QUIC datagrams or as capsules.
@@ -74,13 +74,13 @@ public final class FlowCounters {
 
   /// Returns the number of payloads that were dropped for this reason.
   public long total(FlowDrop reason) {
-    return get(FIRST_DROP + reason.ordinal());
+    return get(FIRST_DROP_INDEX + reason.ordinal());
   }
 
   /// Returns the number of dropped payloads by reason, omitting reasons whose count is zero.
   public Map<FlowDrop, Long> drops() {
     var drops = new EnumMap<FlowDrop, Long>(FlowDrop.class);
-    for (FlowDrop reason : DROPS) {
+    for (FlowDrop reason : DROP_REASONS) {
       long count = total(reason);
       if (count > 0) {
         drops.put(reason, count);

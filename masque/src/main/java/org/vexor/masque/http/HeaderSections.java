@@ -49,32 +49,32 @@ public final class HeaderSections {
   /// `:path` becomes an empty string.
   public static RequestHead request(Headers<CharSequence, CharSequence, ?> headers) {
     return new RequestHead(
-        text(headers.get(METHOD)),
+        stringOrEmpty(headers.get(METHOD)),
         Optional.ofNullable(headers.get(PROTOCOL)).map(CharSequence::toString),
-        text(headers.get(SCHEME)),
-        text(headers.get(AUTHORITY)),
-        text(headers.get(PATH)),
+        stringOrEmpty(headers.get(SCHEME)),
+        stringOrEmpty(headers.get(AUTHORITY)),
+        stringOrEmpty(headers.get(PATH)),
         fields(headers));
   }
 
   /// Converts Netty's headers to a response head. Returns empty if `:status` is missing or invalid.
   public static Optional<ResponseHead> response(Headers<CharSequence, CharSequence, ?> headers) {
-    String status = text(headers.get(STATUS));
+    String status = stringOrEmpty(headers.get(STATUS));
     return status.matches("[1-9][0-9][0-9]")
         ? Optional.of(new ResponseHead(Integer.parseInt(status), fields(headers)))
         : Optional.empty();
   }
 
-  private static String text(@Nullable CharSequence value) {
+  private static String stringOrEmpty(@Nullable CharSequence value) {
     return value == null ? "" : value.toString();
   }
 
   private static FieldLines fields(Headers<CharSequence, CharSequence, ?> headers) {
     List<Map.Entry<String, String>> lines = new ArrayList<>(headers.size());
-    for (Map.Entry<CharSequence, CharSequence> each : headers) {
-      String name = each.getKey().toString();
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      String name = header.getKey().toString();
       if (!name.startsWith(":")) {
-        lines.add(Map.entry(name, each.getValue().toString()));
+        lines.add(Map.entry(name, header.getValue().toString()));
       }
     }
     return FieldLines.of(lines);

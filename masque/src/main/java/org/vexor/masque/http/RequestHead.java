@@ -32,35 +32,35 @@ public record RequestHead(
 
   /// Creates a CONNECT-UDP request.
   ///
-  /// @param extra additional header fields, such as credentials
-  public static RequestHead connectUdp(String authority, String path, FieldLines extra) {
-    return extendedConnect(CONNECT_UDP, authority, path, extra);
+  /// @param extraFields additional header fields, such as credentials
+  public static RequestHead connectUdp(String authority, String path, FieldLines extraFields) {
+    return extendedConnect(CONNECT_UDP, authority, path, extraFields);
   }
 
   /// Creates a CONNECT-IP request.
   ///
-  /// @param extra additional header fields, such as credentials
-  public static RequestHead connectIp(String authority, String path, FieldLines extra) {
-    return extendedConnect(CONNECT_IP, authority, path, extra);
+  /// @param extraFields additional header fields, such as credentials
+  public static RequestHead connectIp(String authority, String path, FieldLines extraFields) {
+    return extendedConnect(CONNECT_IP, authority, path, extraFields);
   }
 
   private static RequestHead extendedConnect(
-      String protocol, String authority, String path, FieldLines extra) {
+      String protocol, String authority, String path, FieldLines extraFields) {
     return new RequestHead(
         CONNECT,
         Optional.of(protocol),
         "https",
         authority,
         path,
-        extra.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
+        extraFields.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
   }
 
   /// Creates a plain CONNECT request, which opens a TCP tunnel (RFC 9110 §9.3.6).
   ///
   /// @param target the destination, as `HOST:PORT`
-  /// @param extra additional header fields, such as credentials
-  public static RequestHead connectTcp(String target, FieldLines extra) {
-    return new RequestHead(CONNECT, Optional.empty(), "", target, "", extra);
+  /// @param extraFields additional header fields, such as credentials
+  public static RequestHead connectTcp(String target, FieldLines extraFields) {
+    return new RequestHead(CONNECT, Optional.empty(), "", target, "", extraFields);
   }
 
   public boolean isConnectUdp() {

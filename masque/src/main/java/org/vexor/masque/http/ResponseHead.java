@@ -12,7 +12,7 @@ import org.vexor.masque.field.ProxyStatus;
 /// @param fields the regular header fields
 public record ResponseHead(int status, FieldLines fields) {
   private static final int OK = 200;
-  private static final int FIRST_REDIRECT = 300;
+  private static final int FIRST_REDIRECT_STATUS = 300;
 
   /// Statuses that the Capsule Protocol forbids (RFC 9297 §3.2).
   private static final Set<Integer> FORBIDDEN_WITH_CAPSULES = Set.of(204, 205, 206);
@@ -22,13 +22,13 @@ public record ResponseHead(int status, FieldLines fields) {
       Set.of("content-length", "content-type", "transfer-encoding");
 
   /// Creates the 200 response that accepts a tunnel request and enables the Capsule Protocol.
-  public static ResponseHead tunnel(FieldLines extra) {
-    return new ResponseHead(OK, extra.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
+  public static ResponseHead tunnel(FieldLines extraFields) {
+    return new ResponseHead(OK, extraFields.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
   }
 
   /// Whether the status is 2xx.
   public boolean isSuccess() {
-    return status >= OK && status < FIRST_REDIRECT;
+    return status >= OK && status < FIRST_REDIRECT_STATUS;
   }
 
   /// Whether the status is 1xx.

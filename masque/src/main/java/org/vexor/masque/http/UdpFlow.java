@@ -70,8 +70,8 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   }
 
   /// Sets the default context ID for sending and receiving, which is initially 0 (RFC 9298 §4).
-  public void useContext(long id) {
-    defaultContextId = id;
+  public void useContext(long contextId) {
+    defaultContextId = contextId;
   }
 
   /// Sends a payload with the default context ID.
@@ -84,17 +84,21 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// Sends a payload with the given context ID.
   ///
   /// @param payload the payload, whose readable bytes are consumed; the caller must release it
-  public Sent send(long id, ByteBuf payload) {
+  public Sent send(long contextId, ByteBuf payload) {
     int length = payload.readableBytes();
-    int contextBytes = Varint.length(id);
+    int contextIdBytes = Varint.length(contextId);
     if (isClosed) {
       return drop(payload, FlowDrop.SEND_CLOSED, Sent.CLOSED);
     }
-    if (length > maxPayloadBytes(contextBytes) && !stream.holdsDatagram(contextBytes + length)) {
+    if (length > maxPayloadBytes(contextIdBytes)
+        && !stream.holdsDatagram(contextIdBytes + length)) {
       return drop(payload, FlowDrop.SEND_TOO_LARGE, Sent.TOO_LARGE);
     }
     boolean datagram = stream.hasDatagrams();
-    boolean queued = datagram ? stream.sendDatagram(id, payload) : sendCapsule(id, payload, length);
+    boolean queued =
+        datagram
+            ? stream.sendDatagram(contextId, payload)
+            : sendCapsule(contextId, payload, length);
     if (!queued) {
       awaitsWritable = true;
       return drop(payload, FlowDrop.SEND_QUEUE_FULL, Sent.QUEUE_FULL);
@@ -109,15 +113,15 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return outcome;
   }
 
-  private boolean sendCapsule(long id, ByteBuf payload, int length) {
+  private boolean sendCapsule(long contextId, ByteBuf payload, int length) {
     if (!stream.isWritable()) {
       return false;
     }
-    int valueBytes = Varint.length(id) + length;
+    int valueBytes = Varint.length(contextId) + length;
     int headerBytes = CapsuleWriter.headerBytes(CapsuleType.DATAGRAM, valueBytes);
     ByteBuf capsule = stream.allocator().directBuffer(headerBytes + valueBytes);
     CapsuleWriter.writeHeader(capsule, CapsuleType.DATAGRAM, valueBytes);
-    Varint.write(capsule, id);
+    Varint.write(capsule, contextId);
     capsule.writeBytes(payload);
     stream.write(capsule);
     return true;
@@ -134,9 +138,9 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return maxPayloadBytes(Varint.length(defaultContextId));
   }
 
-  private int maxPayloadBytes(int contextBytes) {
+  private int maxPayloadBytes(int contextIdBytes) {
     return stream.hasDatagrams()
-        ? Math.max(0, stream.maxDatagramBytes() - contextBytes)
+        ? Math.max(0, stream.maxDatagramBytes() - contextIdBytes)
         : MAX_UDP_PAYLOAD_BYTES;
   }
 
@@ -218,17 +222,17 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   }
 
   private void receive(ByteBuf httpDatagram) {
-    long id = Varint.read(httpDatagram);
+    long contextId = Varint.read(httpDatagram);
     int length = httpDatagram.readableBytes();
-    if (id == Varint.INCOMPLETE) {
+    if (contextId == Varint.INCOMPLETE) {
       counters.dropped(FlowDrop.RECEIVE_MALFORMED);
-    } else if (id == DatagramHeader.UDP_PAYLOAD && length > MAX_UDP_PAYLOAD_BYTES) {
+    } else if (contextId == DatagramHeader.UDP_PAYLOAD && length > MAX_UDP_PAYLOAD_BYTES) {
       abortAsMalformed(StreamError.MESSAGE, "a UDP payload of more than 65527 bytes");
-    } else if (id == defaultContextId) {
+    } else if (contextId == defaultContextId) {
       counters.received(length);
       readCompletePending = true;
       handler.payload(httpDatagram);
-    } else if (handler.payload(id, httpDatagram)) {
+    } else if (handler.payload(contextId, httpDatagram)) {
       counters.received(length);
       readCompletePending = true;
     } else {

@@ -12,7 +12,7 @@ public interface UdpFlowHandler {
   /// valid only during the call.
   ///
   /// @return false if the context ID is unknown, in which case the payload is counted as dropped
-  default boolean payload(long context, ByteBuf payload) {
+  default boolean payload(long contextId, ByteBuf payload) {
     return false;
   }
 

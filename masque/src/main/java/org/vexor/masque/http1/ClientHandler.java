@@ -32,12 +32,15 @@ final class ClientHandler extends TunnelHandler {
   private ByteBuf earlyBytes = Unpooled.EMPTY_BUFFER;
 
   ClientHandler(
-      HttpClientCodec codec, Http1Stream stream, RequestHead head, ResponseHandler responses) {
+      HttpClientCodec codec,
+      Http1Stream stream,
+      RequestHead head,
+      ResponseHandler responseHandler) {
     super(stream);
     this.codec = codec;
     this.stream = stream;
     this.head = head;
-    this.expectation = new ResponseExpectation(responses);
+    this.expectation = new ResponseExpectation(responseHandler);
   }
 
   /// Sends the request and starts the response timeout.
@@ -55,7 +58,7 @@ final class ClientHandler extends TunnelHandler {
         boolean interim = status < FIRST_FINAL_STATUS && status != SWITCHING_PROTOCOLS;
         response = interim ? Optional.empty() : Optional.of(httpResponse);
         if (response.isPresent() && !httpResponse.decoderResult().isSuccess()) {
-          malformed("malformed HTTP response");
+          failAsMalformed("malformed HTTP response");
         } else if (response.isPresent() && !establishesTunnel(httpResponse)) {
           // A response that does not establish a tunnel is reported at once, without waiting for
           // its body.
@@ -83,7 +86,7 @@ final class ClientHandler extends TunnelHandler {
   ///   invalid
   private void finalResponse(Optional<ResponseHead> finalResponse) {
     if (finalResponse.isEmpty()) {
-      malformed("the response to the Upgrade request does not switch protocols");
+      failAsMalformed("the response to the Upgrade request does not switch protocols");
       return;
     }
     boolean isTunnelEstablished = finalResponse.get().isSuccess();
@@ -98,7 +101,7 @@ final class ClientHandler extends TunnelHandler {
     Optional<StreamListener> listener = expectation.received(stream, finalResponse);
     listener.ifPresent(stream::listener);
     try {
-      listener.ifPresent(each -> each.data(earlyBytes));
+      listener.ifPresent(streamListener -> streamListener.data(earlyBytes));
     } finally {
       earlyBytes.release();
       earlyBytes = Unpooled.EMPTY_BUFFER;
@@ -113,7 +116,7 @@ final class ClientHandler extends TunnelHandler {
     earlyBytes = earlyBytes.isReadable() ? Unpooled.wrappedBuffer(earlyBytes, bytes) : bytes;
   }
 
-  private void malformed(String reason) {
+  private void failAsMalformed(String reason) {
     expectation.ended(stream, RequestFailure.Kind.MALFORMED, 0, reason);
   }
 

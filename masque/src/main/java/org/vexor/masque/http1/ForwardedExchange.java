@@ -22,7 +22,7 @@ import org.vexor.masque.http.StreamListener;
 /// keeps the HTTP codec in the pipeline.
 final class ForwardedExchange {
   /// The statuses whose responses have no body: No Content and Not Modified.
-  private static final Set<Integer> WITHOUT_BODY = Set.of(204, 304);
+  private static final Set<Integer> STATUSES_WITHOUT_BODY = Set.of(204, 304);
 
   /// How long closing is delayed while the client is still sending its request. Closing at once
   /// would cause a TCP reset, which could discard the response before the client has read it.
@@ -30,7 +30,7 @@ final class ForwardedExchange {
 
   private final Http1Stream stream;
   private final HttpVersion version;
-  private boolean requestRead;
+  private boolean isRequestEnded;
   private boolean responded;
 
   /// The last write of the response; empty until [#closeAfter] is called.
@@ -43,29 +43,31 @@ final class ForwardedExchange {
 
   /// Handles a part of the request body. Anything after the end of the request, such as a pipelined
   /// request, is ignored.
-  void received(Object message) {
-    if (requestRead || !(message instanceof HttpContent part)) {
+  void onRequestContent(Object message) {
+    if (isRequestEnded || !(message instanceof HttpContent part)) {
       return;
     }
     Optional<StreamListener> listener = stream.listener();
     if (part.decoderResult().isFailure()) {
-      listener.ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
-      onRequestRead();
+      listener.ifPresent(streamListener -> streamListener.aborted(StreamError.MESSAGE.http3()));
+      onRequestEnded();
       return;
     }
-    listener.ifPresent(each -> each.data(part.content()));
+    listener.ifPresent(streamListener -> streamListener.data(part.content()));
     if (part instanceof LastHttpContent) {
       listener.ifPresent(StreamListener::finished);
-      onRequestRead();
+      onRequestEnded();
     }
   }
 
   /// Called when the client has closed its sending direction. If the request is still incomplete,
   /// the listener is told that the stream was aborted.
-  void finished() {
-    if (!requestRead) {
-      stream.listener().ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
-      onRequestRead();
+  void onInputClosed() {
+    if (!isRequestEnded) {
+      stream
+          .listener()
+          .ifPresent(streamListener -> streamListener.aborted(StreamError.MESSAGE.http3()));
+      onRequestEnded();
     }
   }
 
@@ -88,7 +90,7 @@ final class ForwardedExchange {
     boolean chunked =
         version.equals(HttpVersion.HTTP_1_1)
             && !head.fields().contains("content-length")
-            && !WITHOUT_BODY.contains(head.status());
+            && !STATUSES_WITHOUT_BODY.contains(head.status());
     if (chunked) {
       response.headers().set("transfer-encoding", "chunked");
     }
@@ -111,7 +113,7 @@ final class ForwardedExchange {
   /// request has not ended after [#LINGER_SECONDS], the connection is closed anyway.
   void closeAfter(ChannelFuture finalWrite) {
     finalWriteFuture = Optional.of(finalWrite);
-    if (requestRead) {
+    if (isRequestEnded) {
       finalWrite.addListener(ChannelFutureListener.CLOSE);
     } else {
       Channel channel = stream.channel();
@@ -128,8 +130,8 @@ final class ForwardedExchange {
     }
   }
 
-  private void onRequestRead() {
-    requestRead = true;
+  private void onRequestEnded() {
+    isRequestEnded = true;
     finalWriteFuture.ifPresent(finalWrite -> finalWrite.addListener(ChannelFutureListener.CLOSE));
   }
 }

@@ -28,11 +28,13 @@ final class Heads {
 
   /// Converts a [RequestHead] to Netty's request. Extended CONNECT becomes a GET with `Upgrade`.
   static HttpRequest of(RequestHead head) {
-    boolean tcp = head.isConnectTcp();
+    boolean isConnectTcp = head.isConnectTcp();
     String method = head.protocol().isPresent() ? HttpMethod.GET.name() : head.method();
     var request =
         new DefaultHttpRequest(
-            HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), tcp ? head.authority() : head.path());
+            HttpVersion.HTTP_1_1,
+            HttpMethod.valueOf(method),
+            isConnectTcp ? head.authority() : head.path());
     request.headers().set("host", head.authority());
     head.protocol()
         .ifPresent(
@@ -71,18 +73,19 @@ final class Heads {
   static Optional<RequestHead> request(HttpRequest request) {
     FieldLines fields = fields(request.headers());
     Optional<String> host = fields.single("host");
-    boolean connect = request.method().equals(HttpMethod.CONNECT);
+    boolean isConnect = request.method().equals(HttpMethod.CONNECT);
     // HTTP/1.0 is accepted for CONNECT and for absolute URLs, because many clients send such proxy
     // requests. Only HTTP/1.1 requires a Host field (RFC 9112 §3.2).
     Optional<PageUrl> absoluteUrl = PageUrl.parse(request.uri());
-    boolean isHttp10 =
-        (connect || absoluteUrl.isPresent())
+    boolean isHttp10ProxyRequest =
+        (isConnect || absoluteUrl.isPresent())
             && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-    boolean isHttp11 = request.protocolVersion().equals(HttpVersion.HTTP_1_1) && host.isPresent();
-    if (!(isHttp10 || isHttp11) || !request.decoderResult().isSuccess()) {
+    boolean isHttp11WithHost =
+        request.protocolVersion().equals(HttpVersion.HTTP_1_1) && host.isPresent();
+    if (!(isHttp10ProxyRequest || isHttp11WithHost) || !request.decoderResult().isSuccess()) {
       return Optional.empty();
     }
-    if (connect) {
+    if (isConnect) {
       return Optional.of(
           new RequestHead(
               RequestHead.CONNECT,
@@ -97,8 +100,8 @@ final class Heads {
                 && containsToken(fields, "connection", Http1Connection.UPGRADE)
             ? protocol(fields)
             : Optional.empty();
-    boolean tunnel = protocol.filter(RequestHead::isTunnelProtocol).isPresent();
-    if (absoluteUrl.isPresent() && (isHttp10 || !tunnel)) {
+    boolean isTunnelUpgrade = protocol.filter(RequestHead::isTunnelProtocol).isPresent();
+    if (absoluteUrl.isPresent() && (isHttp10ProxyRequest || !isTunnelUpgrade)) {
       return Optional.of(
           new RequestHead(
               request.method().name(),
@@ -132,11 +135,11 @@ final class Heads {
   /// Returns the path and query of a request target, which is either a path or an absolute URL (RFC
   /// 9112 §3.2).
   private static String path(String uri) {
-    int scheme = uri.indexOf("://");
-    if (uri.startsWith("/") || scheme < 0) {
+    int schemeEnd = uri.indexOf("://");
+    if (uri.startsWith("/") || schemeEnd < 0) {
       return uri;
     }
-    int path = uri.indexOf('/', scheme + 3);
+    int path = uri.indexOf('/', schemeEnd + 3);
     return path < 0 ? "/" : uri.substring(path);
   }
 

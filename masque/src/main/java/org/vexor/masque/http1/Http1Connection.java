@@ -30,16 +30,16 @@ public final class Http1Connection {
   /// loop. The connection is closed when the tunnel ends, or if the response is not a success.
   public static void request(Channel channel, RequestHead head, ResponseHandler handler) {
     var codec = new HttpClientCodec();
-    var client = new ClientHandler(codec, new Http1Stream(channel), head, handler);
-    channel.pipeline().addLast(codec, client);
-    client.send();
+    var clientHandler = new ClientHandler(codec, new Http1Stream(channel), head, handler);
+    channel.pipeline().addLast(codec, clientHandler);
+    clientHandler.send();
   }
 
   /// Sets up a channel to serve one request. The channel either does not use TLS, or has completed
   /// its TLS handshake.
-  public static void server(Channel channel, RequestHandler requests) {
+  public static void server(Channel channel, RequestHandler requestHandler) {
     var codec = new HttpServerCodec(decoderConfig());
-    channel.pipeline().addLast(codec, new ServerHandler(codec, channel, requests));
+    channel.pipeline().addLast(codec, new ServerHandler(codec, channel, requestHandler));
   }
 
   /// Returns the decoder configuration for requests: size limits, and strict parsing to prevent

@@ -22,8 +22,8 @@ import org.vexor.masque.http.StreamListener;
 class Http1Stream implements RequestStream {
   private final Channel channel;
   private Optional<StreamListener> listener = Optional.empty();
-  private boolean sending = true;
-  private boolean receiving = true;
+  private boolean isOutputOpen = true;
+  private boolean isInputOpen = true;
   private boolean allowsHalfClosure;
 
   Http1Stream(Channel channel) {
@@ -53,8 +53,8 @@ class Http1Stream implements RequestStream {
   /// Called when the peer has closed its sending direction cleanly. Closes the connection if this
   /// side has finished sending too.
   final void onInputClosed() {
-    receiving = false;
-    if (!sending) {
+    isInputOpen = false;
+    if (!isOutputOpen) {
       closeWhenSent();
     }
   }
@@ -81,7 +81,7 @@ class Http1Stream implements RequestStream {
 
   @Override
   public final void write(ByteBuf bytes) {
-    if (sending) {
+    if (isOutputOpen) {
       var _ = channel.write(bytes);
     } else {
       bytes.release();
@@ -95,7 +95,7 @@ class Http1Stream implements RequestStream {
 
   @Override
   public final boolean isWritable() {
-    return sending && channel.isWritable();
+    return isOutputOpen && channel.isWritable();
   }
 
   @Override
@@ -110,12 +110,12 @@ class Http1Stream implements RequestStream {
 
   @Override
   public final void finish() {
-    if (!sending) {
+    if (!isOutputOpen) {
       return;
     }
-    sending = false;
+    isOutputOpen = false;
     SslHandler tls = channel.pipeline().get(SslHandler.class);
-    if (!allowsHalfClosure || !receiving || tls == null) {
+    if (!allowsHalfClosure || !isInputOpen || tls == null) {
       closeWhenSent();
       return;
     }
@@ -124,7 +124,7 @@ class Http1Stream implements RequestStream {
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(
             _ -> {
-              if (receiving) {
+              if (isInputOpen) {
                 var _ = tls.closeOutbound();
               } else {
                 var _ = channel.close();
@@ -134,7 +134,7 @@ class Http1Stream implements RequestStream {
 
   @Override
   public final void abort(StreamError error) {
-    sending = false;
+    isOutputOpen = false;
     ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
     if (channel.isOpen()) {
       // Close with a TCP reset, so that a truncated message does not look complete.
@@ -147,7 +147,7 @@ class Http1Stream implements RequestStream {
   /// Closes the connection after the pending writes, without waiting for the peer's `close_notify`.
   @Override
   public final void stopReceiving(StreamError error) {
-    receiving = false;
+    isInputOpen = false;
     closeWhenSent();
   }
 

@@ -23,7 +23,7 @@ import org.vexor.masque.http.StreamListener;
 final class ServerHandler extends TunnelHandler {
 
   private final ResponseStream stream;
-  private final RequestHandler requests;
+  private final RequestHandler requestHandler;
   private Optional<HttpRequest> request = Optional.empty();
 
   /// The version-independent form of the request. It is empty until the request arrives, and stays
@@ -32,25 +32,26 @@ final class ServerHandler extends TunnelHandler {
 
   private boolean isRequestComplete;
 
-  ServerHandler(HttpServerCodec codec, Channel channel, RequestHandler requests) {
+  ServerHandler(HttpServerCodec codec, Channel channel, RequestHandler requestHandler) {
     var stream = new ResponseStream(channel, codec);
     super(stream);
     this.stream = stream;
-    this.requests = requests;
+    this.requestHandler = requestHandler;
   }
 
   @Override
   void message(Object message) {
     try {
       if (stream.forwardedExchange.isPresent()) {
-        stream.forwardedExchange.get().received(message);
+        stream.forwardedExchange.get().onRequestContent(message);
       } else if (isRequestComplete) {
         // A client must not send anything between a tunnel request and its response.
         var _ = stream.channel().close();
       } else if (message instanceof HttpRequest httpRequest) {
         request = Optional.of(httpRequest);
         head = Heads.request(httpRequest);
-        head.filter(RequestHead::isPage).ifPresent(parsed -> startForwarding(httpRequest, parsed));
+        head.filter(RequestHead::isPage)
+            .ifPresent(requestHead -> startForwarding(httpRequest, requestHead));
       }
       // A malformed request head also ends the request, because the decoder emits nothing after it.
       boolean last =
@@ -66,17 +67,17 @@ final class ServerHandler extends TunnelHandler {
     }
   }
 
-  private void startForwarding(HttpRequest httpRequest, RequestHead parsed) {
+  private void startForwarding(HttpRequest httpRequest, RequestHead requestHead) {
     var exchange = new ForwardedExchange(stream, httpRequest.protocolVersion());
     stream.forwardedExchange = Optional.of(exchange);
-    stream.listener(requests.request(stream, parsed));
+    stream.listener(requestHandler.request(stream, requestHead));
   }
 
   /// Handles the end of the client's input. A forwarded request that is still incomplete is
   /// aborted.
   @Override
   void finished(StreamListener listener) {
-    stream.forwardedExchange.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
+    stream.forwardedExchange.ifPresentOrElse(ForwardedExchange::onInputClosed, listener::finished);
   }
 
   /// Passes a completely received request to the request handler, or rejects it if it is malformed
@@ -86,8 +87,9 @@ final class ServerHandler extends TunnelHandler {
     boolean hasBody =
         headers.contains("transfer-encoding")
             || headers.getAll("content-length").stream().anyMatch(length -> !length.equals("0"));
-    boolean tunnel = head.filter(each -> each.method().equals(RequestHead.CONNECT)).isPresent();
-    if (head.isEmpty() || (tunnel && hasBody)) {
+    boolean isTunnelRequest =
+        head.filter(requestHead -> requestHead.method().equals(RequestHead.CONNECT)).isPresent();
+    if (head.isEmpty() || (isTunnelRequest && hasBody)) {
       stream.respond(
           new ResponseHead(Http1Connection.rejection(httpRequest).code(), FieldLines.EMPTY), true);
       return;
@@ -96,7 +98,7 @@ final class ServerHandler extends TunnelHandler {
     // Pause reading until the response is sent, so that bytes that the client sends too early
     // cannot be mistaken for tunnel data.
     stream.setReading(false);
-    stream.listener(requests.request(stream, head.get()));
+    stream.listener(requestHandler.request(stream, head.get()));
     stream.resumeReadingIfReady();
   }
 
@@ -123,7 +125,7 @@ final class ServerHandler extends TunnelHandler {
     private Optional<ForwardedExchange> forwardedExchange = Optional.empty();
 
     private boolean responded;
-    private boolean granted;
+    private boolean isTunnelAccepted;
 
     private ResponseStream(Channel channel, HttpServerCodec codec) {
       super(channel);
@@ -141,14 +143,14 @@ final class ServerHandler extends TunnelHandler {
         return;
       }
       HttpResponse response = Heads.of(head, protocol);
-      granted = head.isSuccess() && !last;
-      if (!granted) {
+      isTunnelAccepted = head.isSuccess() && !last;
+      if (!isTunnelAccepted) {
         response.headers().set("connection", "close");
         response.headers().set("content-length", "0");
       }
       var _ = channel().write(response);
-      var written = channel().writeAndFlush(new DefaultLastHttpContent());
-      if (granted) {
+      var writeFuture = channel().writeAndFlush(new DefaultLastHttpContent());
+      if (isTunnelAccepted) {
         // Remove the codec at once, because the next bytes to be written belong to the tunnel.
         channel().pipeline().remove(codec);
         if (protocol.isEmpty()) {
@@ -157,8 +159,8 @@ final class ServerHandler extends TunnelHandler {
         resumeReadingIfReady();
       } else {
         forwardedExchange.ifPresentOrElse(
-            exchange -> exchange.closeAfter(written),
-            () -> written.addListener(ChannelFutureListener.CLOSE));
+            exchange -> exchange.closeAfter(writeFuture),
+            () -> writeFuture.addListener(ChannelFutureListener.CLOSE));
       }
     }
 
@@ -174,7 +176,7 @@ final class ServerHandler extends TunnelHandler {
 
     /// Resumes reading if the tunnel request has been accepted and the stream has a listener.
     private void resumeReadingIfReady() {
-      if (granted && listener().isPresent()) {
+      if (isTunnelAccepted && listener().isPresent()) {
         setReading(true);
       }
     }

@@ -62,13 +62,13 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   /// without it closes the connection, because the data may have been truncated.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    boolean isEnd =
-        event instanceof SslCloseCompletionEvent close
-            ? close.isSuccess()
+    boolean isCleanEnd =
+        event instanceof SslCloseCompletionEvent closeEvent
+            ? closeEvent.isSuccess()
             : event instanceof ChannelInputShutdownEvent
                 && context.pipeline().get(SslHandler.class) == null
                 && stream.listener().isPresent();
-    if (isEnd && !isInputClosed) {
+    if (isCleanEnd && !isInputClosed) {
       isInputClosed = true;
       stream.onInputClosed();
       stream.listener().ifPresentOrElse(this::finished, this::onClosedWithoutListener);

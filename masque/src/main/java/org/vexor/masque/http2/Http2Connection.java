@@ -45,7 +45,7 @@ public final class Http2Connection {
   private static final int RESET_WINDOW_SECONDS = 10;
 
   /// Closes any stream that a server opens, because the client disables server push.
-  private static final ChannelHandler NO_PUSHED_STREAMS =
+  private static final ChannelHandler PUSHED_STREAM_CLOSER =
       new ChannelInitializer<>() {
         @Override
         protected void initChannel(Channel channel) {
@@ -70,13 +70,13 @@ public final class Http2Connection {
     return installHandlers(
         channel,
         Http2FrameCodecBuilder.forClient().initialSettings(localSettings),
-        NO_PUSHED_STREAMS,
+        PUSHED_STREAM_CLOSER,
         options);
   }
 
   /// Sets up the server side on a channel whose TLS handshake selected the ALPN protocol `h2`.
   public static Http2Connection server(
-      Channel channel, Http2Options options, RequestHandler requests) {
+      Channel channel, Http2Options options, RequestHandler requestHandler) {
     Http2Settings localSettings =
         settings(options)
             .connectProtocolEnabled(options.extendedConnect())
@@ -86,7 +86,7 @@ public final class Http2Connection {
         new ChannelInitializer<Http2StreamChannel>() {
           @Override
           protected void initChannel(Http2StreamChannel stream) {
-            stream.pipeline().addLast(StreamHandler.server(connection, stream, requests));
+            stream.pipeline().addLast(StreamHandler.server(connection, stream, requestHandler));
           }
         };
     connection.installHandlers(
@@ -128,10 +128,10 @@ public final class Http2Connection {
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
-            (peer, failure) -> {
+            (peerSettings, failure) -> {
               if (failure != null || !channel.isActive()) {
                 fail(handler, RequestFailure.Kind.CONNECTION, "the connection is closed");
-              } else if (head.protocol().isPresent() && !peer.extendedConnect()) {
+              } else if (head.protocol().isPresent() && !peerSettings.extendedConnect()) {
                 fail(
                     handler,
                     RequestFailure.Kind.UNSUPPORTED,
@@ -144,17 +144,17 @@ public final class Http2Connection {
               } else if (openStreams.get() >= peerMaxStreams) {
                 fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy's stream limit is reached");
               } else {
-                open(head, handler);
+                openStream(head, handler);
               }
             },
             channel.eventLoop());
   }
 
-  private static void fail(ResponseHandler handler, RequestFailure.Kind kind, String text) {
-    handler.failed(new RequestFailure(kind, 0, text));
+  private static void fail(ResponseHandler handler, RequestFailure.Kind kind, String reason) {
+    handler.failed(new RequestFailure(kind, 0, reason));
   }
 
-  private void open(RequestHead head, ResponseHandler handler) {
+  private void openStream(RequestHead head, ResponseHandler handler) {
     var initializer =
         new ChannelInitializer<Http2StreamChannel>() {
           @Override

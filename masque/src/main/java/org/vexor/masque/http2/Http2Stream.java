@@ -23,16 +23,16 @@ import org.vexor.masque.http.StreamListener;
 final class Http2Stream implements ServerStream {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
-  private boolean sending = true;
-  private boolean reset;
+  private boolean isOutputOpen = true;
+  private boolean isResetRequested;
   private boolean responded;
 
   /// The write of the END_STREAM frame by [#finish], or an already completed future before that.
-  private ChannelFuture lastWrite;
+  private ChannelFuture endStreamWrite;
 
   Http2Stream(Http2StreamChannel channel) {
     this.channel = channel;
-    this.lastWrite = channel.newSucceededFuture();
+    this.endStreamWrite = channel.newSucceededFuture();
   }
 
   void listener(StreamListener newListener) {
@@ -64,8 +64,8 @@ final class Http2Stream implements ServerStream {
       throw new IllegalStateException("the response was already sent");
     }
     responded = true;
-    if (sending && channel.isActive()) {
-      sending = !last;
+    if (isOutputOpen && channel.isActive()) {
+      isOutputOpen = !last;
       var _ =
           channel.writeAndFlush(
               new DefaultHttp2HeadersFrame(
@@ -75,7 +75,7 @@ final class Http2Stream implements ServerStream {
 
   @Override
   public void write(ByteBuf bytes) {
-    if (sending && channel.isActive()) {
+    if (isOutputOpen && channel.isActive()) {
       var _ = channel.write(new DefaultHttp2DataFrame(bytes));
     } else {
       bytes.release();
@@ -89,7 +89,7 @@ final class Http2Stream implements ServerStream {
 
   @Override
   public boolean isWritable() {
-    return sending && channel.isWritable();
+    return isOutputOpen && channel.isWritable();
   }
 
   @Override
@@ -104,17 +104,18 @@ final class Http2Stream implements ServerStream {
 
   @Override
   public void finish() {
-    if (sending && channel.isActive()) {
-      sending = false;
-      lastWrite = channel.writeAndFlush(new DefaultHttp2DataFrame(Unpooled.EMPTY_BUFFER, true));
+    if (isOutputOpen && channel.isActive()) {
+      isOutputOpen = false;
+      endStreamWrite =
+          channel.writeAndFlush(new DefaultHttp2DataFrame(Unpooled.EMPTY_BUFFER, true));
     }
   }
 
   @Override
   public void abort(StreamError error) {
-    if (!reset && channel.isActive()) {
-      reset = true;
-      sending = false;
+    if (!isResetRequested && channel.isActive()) {
+      isResetRequested = true;
+      isOutputOpen = false;
       var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error.http2()));
     }
   }
@@ -124,10 +125,10 @@ final class Http2Stream implements ServerStream {
   /// lost (RFC 9113 §8.1).
   @Override
   public void stopReceiving(StreamError error) {
-    if (!reset && channel.isActive()) {
-      reset = true;
+    if (!isResetRequested && channel.isActive()) {
+      isResetRequested = true;
       var _ =
-          lastWrite.addListener(
+          endStreamWrite.addListener(
               _ -> {
                 var _ = channel.writeAndFlush(new DefaultHttp2ResetFrame(error.http2()));
               });

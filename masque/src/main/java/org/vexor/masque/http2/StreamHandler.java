@@ -33,11 +33,12 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   /// Creates the handler for a stream that a client opened, which passes on the client's request.
   static StreamHandler server(
-      Http2Connection connection, Http2StreamChannel channel, RequestHandler requests) {
+      Http2Connection connection, Http2StreamChannel channel, RequestHandler requestHandler) {
     return new StreamHandler(connection, channel) {
       @Override
       void headers(Http2HeadersFrame frame) {
-        stream().listener(requests.request(stream(), HeaderSections.request(frame.headers())));
+        stream()
+            .listener(requestHandler.request(stream(), HeaderSections.request(frame.headers())));
       }
 
       @Override
@@ -52,9 +53,9 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       Http2Connection connection,
       Http2StreamChannel channel,
       RequestHead head,
-      ResponseHandler responses) {
+      ResponseHandler responseHandler) {
     return new StreamHandler(connection, channel) {
-      private final ResponseExpectation expectation = new ResponseExpectation(responses);
+      private final ResponseExpectation expectation = new ResponseExpectation(responseHandler);
 
       @Override
       public void channelActive(ChannelHandlerContext context) throws Exception {
@@ -131,7 +132,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
             onInputClosed();
           }
         }
-        case Http2ResetFrame reset -> aborted(reset.errorCode());
+        case Http2ResetFrame reset -> onReset(reset.errorCode());
         default -> {
           // Other frame types need no handling.
         }
@@ -152,7 +153,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void aborted(long code) {
+  private void onReset(long code) {
     if (!isInputClosed) {
       isInputClosed = true;
       stream
@@ -172,7 +173,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof Http2ResetFrame reset) {
-      aborted(reset.errorCode());
+      onReset(reset.errorCode());
     } else if (event instanceof Http2GoAwayFrame) {
       onGoAway();
     }

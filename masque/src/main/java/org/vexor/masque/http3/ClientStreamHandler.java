@@ -16,10 +16,13 @@ final class ClientStreamHandler extends StreamHandler {
   private final ResponseExpectation expectation;
 
   ClientStreamHandler(
-      Http3Connection connection, Http3Stream stream, RequestHead head, ResponseHandler responses) {
+      Http3Connection connection,
+      Http3Stream stream,
+      RequestHead head,
+      ResponseHandler responseHandler) {
     super(connection, stream);
     this.head = head;
-    this.expectation = new ResponseExpectation(responses);
+    this.expectation = new ResponseExpectation(responseHandler);
   }
 
   @Override

@@ -71,7 +71,7 @@ public final class Http3Connection {
 
   /// On a server, the next request stream ID after the highest one seen so far; these IDs increase
   /// in steps of 4. GOAWAY carries this ID as the first that will not be processed.
-  private long nextRequestId;
+  private long nextRequestStreamId;
 
   private volatile int openStreams;
 
@@ -84,14 +84,14 @@ public final class Http3Connection {
 
   private static Http3Connection of(QuicConnection quic, Http3Options options) {
     var connection = new Http3Connection(quic, options);
-    var _ = quic.closed().thenAccept(_ -> connection.closed());
+    var _ = quic.closed().thenAccept(_ -> connection.onClosed());
     return connection;
   }
 
   /// Returns the HTTP/3 client application to use in a [org.vexor.quic.ConnectRequest].
   ///
-  /// @param opened called with each new connection, before the connection's handshake
-  public static Application client(Http3Options options, Consumer<Http3Connection> opened) {
+  /// @param onConnection called with each new connection, before the connection's handshake
+  public static Application client(Http3Options options, Consumer<Http3Connection> onConnection) {
     return new Application.Handlers(
         (quic, channel) -> {
           Http3Connection connection = of(quic, options);
@@ -105,20 +105,20 @@ public final class Http3Connection {
                       connection.localSettings(),
                       true),
                   connection.datagramHandler());
-          opened.accept(connection);
+          onConnection.accept(connection);
         });
   }
 
   /// Returns the HTTP/3 server application to use in a [org.vexor.quic.QuicServer].
   ///
-  /// @param requests called with each new connection, before the connection's handshake, to create
-  ///   its request handler
+  /// @param handlerFactory called with each new connection, before the connection's handshake, to
+  ///   create its request handler
   public static Application server(
-      Http3Options options, Function<Http3Connection, RequestHandler> requests) {
+      Http3Options options, Function<Http3Connection, RequestHandler> handlerFactory) {
     return new Application.Handlers(
         (quic, channel) -> {
           Http3Connection connection = of(quic, options);
-          RequestHandler handler = requests.apply(connection);
+          RequestHandler handler = handlerFactory.apply(connection);
           channel
               .pipeline()
               .addLast(
@@ -152,7 +152,7 @@ public final class Http3Connection {
     return new ChannelInitializer<QuicStreamChannel>() {
       @Override
       protected void initChannel(QuicStreamChannel channel) {
-        nextRequestId = Math.max(nextRequestId, channel.streamId() + 4);
+        nextRequestStreamId = Math.max(nextRequestStreamId, channel.streamId() + 4);
         var stream = new Http3Stream(Http3Connection.this, channel);
         channel
             .pipeline()
@@ -167,10 +167,10 @@ public final class Http3Connection {
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
-            (peer, failure) -> {
+            (peerSettings, failure) -> {
               if (failure != null || !quic.isOpen()) {
                 fail(handler, RequestFailure.Kind.CONNECTION, "the connection is closed");
-              } else if (head.protocol().isPresent() && !peer.extendedConnect()) {
+              } else if (head.protocol().isPresent() && !peerSettings.extendedConnect()) {
                 fail(
                     handler,
                     RequestFailure.Kind.UNSUPPORTED,
@@ -189,8 +189,8 @@ public final class Http3Connection {
             quic.channel().eventLoop());
   }
 
-  private static void fail(ResponseHandler handler, RequestFailure.Kind kind, String text) {
-    handler.failed(new RequestFailure(kind, 0, text));
+  private static void fail(ResponseHandler handler, RequestFailure.Kind kind, String reason) {
+    handler.failed(new RequestFailure(kind, 0, reason));
   }
 
   private void open(RequestHead head, ResponseHandler handler) {
@@ -218,9 +218,9 @@ public final class Http3Connection {
             });
   }
 
-  void settingsReceived(PeerSettings peer) {
-    datagramsNegotiated = options.datagrams() && peer.datagrams();
-    settings.complete(peer);
+  void settingsReceived(PeerSettings peerSettings) {
+    datagramsNegotiated = options.datagrams() && peerSettings.datagrams();
+    settings.complete(peerSettings);
   }
 
   /// Handles the peer's GOAWAY by failing the pending requests whose stream ID is `id` or higher.
@@ -252,10 +252,10 @@ public final class Http3Connection {
         .eventLoop()
         .execute(
             () -> {
-              QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
-              if (control != null) {
-                control
-                    .writeAndFlush(new DefaultHttp3GoAwayFrame(nextRequestId))
+              QuicStreamChannel controlStream = Http3.getLocalControlStream(quic.channel());
+              if (controlStream != null) {
+                controlStream
+                    .writeAndFlush(new DefaultHttp3GoAwayFrame(nextRequestStreamId))
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
               }
             });
@@ -266,13 +266,13 @@ public final class Http3Connection {
     boolean _ =
         quic.execute(
             () -> {
-              QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
-              if (control == null || !control.isActive()) {
+              QuicStreamChannel controlStream = Http3.getLocalControlStream(quic.channel());
+              if (controlStream == null || !controlStream.isActive()) {
                 return;
               }
-              if (quic.hasRoom(control, RESERVED_FRAME_BYTES)) {
+              if (quic.hasRoom(controlStream, RESERVED_FRAME_BYTES)) {
                 var _ =
-                    control.writeAndFlush(
+                    controlStream.writeAndFlush(
                         new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
               } else {
                 // The control stream has no flow control credit, for example because the peer has
@@ -344,7 +344,7 @@ public final class Http3Connection {
     }
   }
 
-  private void closed() {
+  private void onClosed() {
     if (!settings.isDone()) {
       settings.completeExceptionally(
           new IllegalStateException("the connection closed before the peer sent SETTINGS"));

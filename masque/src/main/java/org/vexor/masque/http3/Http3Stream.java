@@ -23,7 +23,7 @@ import org.vexor.masque.http.StreamListener;
 /// An HTTP/3 request stream, on either the client or the server side.
 final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
-  private static final int EMPTY_DATA_BYTES = 2;
+  private static final int EMPTY_DATA_FRAME_BYTES = 2;
 
   private final Http3Connection connection;
   private final QuicStreamChannel channel;
@@ -38,8 +38,8 @@ final class Http3Stream implements ServerStream {
   private final byte[] udpPrefix;
 
   private Optional<StreamListener> listener = Optional.empty();
-  private boolean sending = true;
-  private boolean receiving = true;
+  private boolean isOutputOpen = true;
+  private boolean isInputOpen = true;
   private boolean responded;
 
   /// Whether the channel has been handed to the [StreamReaper].
@@ -103,11 +103,11 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void write(ByteBuf bytes) {
-    if (sending) {
+    if (isOutputOpen) {
       // Netty's codec ignores the reader index and sends from index 0, so slice off any bytes that
       // were already read.
-      ByteBuf unread = bytes.readerIndex() == 0 ? bytes : bytes.slice();
-      var _ = channel.write(new DefaultHttp3DataFrame(unread), channel.voidPromise());
+      ByteBuf readableSlice = bytes.readerIndex() == 0 ? bytes : bytes.slice();
+      var _ = channel.write(new DefaultHttp3DataFrame(readableSlice), channel.voidPromise());
     } else {
       bytes.release();
     }
@@ -120,7 +120,7 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public boolean isWritable() {
-    return sending && channel.isWritable();
+    return isOutputOpen && channel.isWritable();
   }
 
   @Override
@@ -130,8 +130,8 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void finish() {
-    if (sending) {
-      sending = false;
+    if (isOutputOpen) {
+      isOutputOpen = false;
       // The FIN is sent in a way that avoids three problems. It is sent in a separate task, because
       // Netty 4.2.18 sometimes loses a FIN that is written while Netty reads the peer's FIN. It is
       // sent with a write, because a shutdown call would overtake queued data. It accompanies an
@@ -143,7 +143,7 @@ final class Http3Stream implements ServerStream {
               () -> {
                 ChannelHandlerContext firstContext = channel.pipeline().firstContext();
                 if (firstContext != null) {
-                  ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_BYTES).writeShort(0);
+                  ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_FRAME_BYTES).writeShort(0);
                   var _ = firstContext.writeAndFlush(new DefaultQuicStreamFrame(last, true));
                 }
                 reapIfClosed();
@@ -153,8 +153,8 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void abort(StreamError error) {
-    if (channel.isOpen() && (sending || receiving)) {
-      sending = false;
+    if (channel.isOpen() && (isOutputOpen || isInputOpen)) {
+      isOutputOpen = false;
       onInputClosed();
       var _ = channel.shutdown(error.http3(), channel.newPromise());
       channel.eventLoop().execute(this::reapIfClosed);
@@ -163,7 +163,7 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void stopReceiving(StreamError error) {
-    if (channel.isOpen() && receiving) {
+    if (channel.isOpen() && isInputOpen) {
       onInputClosed();
       var _ = channel.shutdownInput(error.http3());
     }
@@ -171,8 +171,8 @@ final class Http3Stream implements ServerStream {
 
   /// Marks the receiving direction as closed.
   void onInputClosed() {
-    if (receiving) {
-      receiving = false;
+    if (isInputOpen) {
+      isInputOpen = false;
       connection.registry().finish(quarterId);
       // Run in a separate task, so that the channel is not closed in the middle of a read.
       channel.eventLoop().execute(this::reapIfClosed);
@@ -181,7 +181,7 @@ final class Http3Stream implements ServerStream {
 
   /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
-    if (!sending && !receiving && !isReaped) {
+    if (!isOutputOpen && !isInputOpen && !isReaped) {
       isReaped = true;
       connection.reaper().add(channel);
     }
@@ -211,14 +211,14 @@ final class Http3Stream implements ServerStream {
 
   @Override
   public void acceptDatagrams(DatagramReceiver receiver) {
-    if (receiving) {
+    if (isInputOpen) {
       connection.registry().open(quarterId, receiver);
     }
   }
 
   @Override
   public void refuseDatagrams() {
-    if (receiving) {
+    if (isInputOpen) {
       connection.registry().refuse(quarterId, () -> abort(StreamError.DATAGRAM));
     }
   }
@@ -229,15 +229,15 @@ final class Http3Stream implements ServerStream {
         contextId == DatagramHeader.UDP_PAYLOAD
             ? udpPrefix
             : DatagramHeader.bytes(quarterId, contextId);
-    return sending && connection.quic().sendDatagram(prefix, payload);
+    return isOutputOpen && connection.quic().sendDatagram(prefix, payload);
   }
 
   /// Fails the client's pending request on this stream, because the peer's GOAWAY indicates that
   /// the request will not be processed. Does nothing on a server.
   void onGoAway() {
-    ClientStreamHandler request = channel.pipeline().get(ClientStreamHandler.class);
-    if (request != null) {
-      request.onGoAway();
+    ClientStreamHandler clientHandler = channel.pipeline().get(ClientStreamHandler.class);
+    if (clientHandler != null) {
+      clientHandler.onGoAway();
     }
   }
 

@@ -6,18 +6,19 @@ import org.vexor.masque.http.RequestHandler;
 
 /// The server side of an HTTP/3 request stream: passes the request to a [RequestHandler].
 final class ServerStreamHandler extends StreamHandler {
-  private final RequestHandler requests;
+  private final RequestHandler requestHandler;
 
-  ServerStreamHandler(Http3Connection connection, Http3Stream stream, RequestHandler requests) {
+  ServerStreamHandler(
+      Http3Connection connection, Http3Stream stream, RequestHandler requestHandler) {
     super(connection, stream);
-    this.requests = requests;
+    this.requestHandler = requestHandler;
   }
 
   @Override
   void headers(Http3HeadersFrame frame) {
     // Once the stream has a listener, a header section is a trailer and is ignored.
     if (stream().listener().isEmpty()) {
-      stream().listener(requests.request(stream(), HeaderSections.request(frame.headers())));
+      stream().listener(requestHandler.request(stream(), HeaderSections.request(frame.headers())));
     }
   }
 

@@ -12,7 +12,7 @@ import org.vexor.quic.QuicConnection;
 final class StreamReaper {
   /// The maximum number of queued streams that one call of [#reap] checks. It is greater than one,
   /// so that streams can leave the queue faster than new streams are opened.
-  private static final int CHECKS_PER_STREAM = 3;
+  private static final int MAX_CHECKS_PER_REAP = 3;
 
   private final QuicConnection quic;
   private final Queue<QuicStreamChannel> pendingStreams = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class StreamReaper {
 
   /// Tries again to close a few of the queued streams. Called whenever a new stream opens.
   void reap() {
-    for (int remainingChecks = Math.min(CHECKS_PER_STREAM, pendingStreams.size());
+    for (int remainingChecks = Math.min(MAX_CHECKS_PER_REAP, pendingStreams.size());
         remainingChecks > 0;
         remainingChecks--) {
       add(pendingStreams.remove());

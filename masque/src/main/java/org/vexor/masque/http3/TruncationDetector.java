@@ -54,12 +54,12 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void readVarintByte(byte next) {
+  private void readVarintByte(byte nextByte) {
     if (varintBytesLeft == 0) {
-      varintBytesLeft = 1 << (Byte.toUnsignedInt(next) >>> VARINT_LENGTH_SHIFT);
-      varint = next & VARINT_FIRST_BYTE_MASK;
+      varintBytesLeft = 1 << (Byte.toUnsignedInt(nextByte) >>> VARINT_LENGTH_SHIFT);
+      varint = nextByte & VARINT_FIRST_BYTE_MASK;
     } else {
-      varint = varint << Byte.SIZE | Byte.toUnsignedInt(next);
+      varint = varint << Byte.SIZE | Byte.toUnsignedInt(nextByte);
     }
     varintBytesLeft--;
     if (varintBytesLeft == 0) {

@@ -40,22 +40,24 @@ public record AssignedAddress(long requestId, Network network) {
 
   /// Reads the next entry from a capsule's value. Returns empty if the entry is malformed.
   static Optional<AssignedAddress> read(ByteBuf in) {
-    long id = Varint.read(in);
-    if (id == Varint.INCOMPLETE || !in.isReadable()) {
+    long entryRequestId = Varint.read(in);
+    if (entryRequestId == Varint.INCOMPLETE || !in.isReadable()) {
       return Optional.empty();
     }
-    int version = in.readByte();
-    int length = IpAddresses.length(version);
-    if (length == 0 || in.readableBytes() <= length) {
+    int ipVersion = in.readByte();
+    int addressBytes = IpAddresses.length(ipVersion);
+    if (addressBytes == 0 || in.readableBytes() <= addressBytes) {
       return Optional.empty();
     }
-    long high = IpAddresses.high(in, in.readerIndex(), version);
-    long low = IpAddresses.low(in, in.readerIndex(), version);
-    int prefix = in.skipBytes(length).readUnsignedByte();
-    if (prefix > length * Byte.SIZE || IpAddresses.isMappedIpv4(version, high, low)) {
+    long high = IpAddresses.high(in, in.readerIndex(), ipVersion);
+    long low = IpAddresses.low(in, in.readerIndex(), ipVersion);
+    int prefixLength = in.skipBytes(addressBytes).readUnsignedByte();
+    if (prefixLength > addressBytes * Byte.SIZE || IpAddresses.isMappedIpv4(ipVersion, high, low)) {
       return Optional.empty();
     }
-    var network = new Network(high, low, IPV6_BITS - length * Byte.SIZE + prefix);
-    return network.hasHostBits() ? Optional.empty() : Optional.of(new AssignedAddress(id, network));
+    var network = new Network(high, low, IPV6_BITS - addressBytes * Byte.SIZE + prefixLength);
+    return network.hasHostBits()
+        ? Optional.empty()
+        : Optional.of(new AssignedAddress(entryRequestId, network));
   }
 }

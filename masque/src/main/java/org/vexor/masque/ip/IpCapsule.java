@@ -73,11 +73,11 @@ public sealed interface IpCapsule {
     public static RouteAdvertisement of(List<IpRange> ranges) {
       var merged = new ArrayList<IpRange>();
       for (IpRange next : ranges.stream().sorted().toList()) {
-        IpRange last = merged.isEmpty() ? next : merged.removeLast();
-        if (last.protocol() == next.protocol() && last.overlaps(next)) {
-          merged.add(last.union(next));
+        IpRange previous = merged.isEmpty() ? next : merged.removeLast();
+        if (previous.protocol() == next.protocol() && previous.overlaps(next)) {
+          merged.add(previous.union(next));
         } else {
-          merged.add(last);
+          merged.add(previous);
           merged.add(next);
         }
       }
@@ -98,10 +98,10 @@ public sealed interface IpCapsule {
     /// overlap. A range with protocol 0 applies to every protocol.
     private boolean isValid() {
       for (int i = 1; i < ranges.size(); i++) {
-        IpRange last = ranges.get(i - 1);
+        IpRange previous = ranges.get(i - 1);
         IpRange next = ranges.get(i);
-        if (last.compareTo(next) >= 0
-            || (last.protocol() == next.protocol() && last.overlaps(next))) {
+        if (previous.compareTo(next) >= 0
+            || (previous.protocol() == next.protocol() && previous.overlaps(next))) {
           return false;
         }
       }

@@ -39,15 +39,15 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
 
   /// Returns a 64-bit mask with the given number of leading one bits, which is clamped to the range
   /// 0 to 64.
-  private static long mask(int bits) {
-    int within = Math.clamp(bits, 0, Long.SIZE);
+  private static long mask(int prefixBits) {
+    int within = Math.clamp(prefixBits, 0, Long.SIZE);
     return within == 0 ? 0 : -1L << (Long.SIZE - within);
   }
 
   /// Compares two addresses as unsigned 128-bit numbers.
   static int compare(long high, long low, long otherHigh, long otherLow) {
-    int byHigh = Long.compareUnsigned(high, otherHigh);
-    return byHigh != 0 ? byHigh : Long.compareUnsigned(low, otherLow);
+    int highComparison = Long.compareUnsigned(high, otherHigh);
+    return highComparison != 0 ? highComparison : Long.compareUnsigned(low, otherLow);
   }
 
   public boolean isIpv4() {
@@ -66,9 +66,9 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     if (isIpv4() != other.isIpv4()) {
       return isIpv4() ? -1 : 1;
     }
-    int byProtocol = Integer.compare(protocol, other.protocol);
-    return byProtocol != 0
-        ? byProtocol
+    int protocolComparison = Integer.compare(protocol, other.protocol);
+    return protocolComparison != 0
+        ? protocolComparison
         : compare(startHigh, startLow, other.startHigh, other.startLow);
   }
 
@@ -127,15 +127,15 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     long high = startHigh;
     long low = startLow;
     while (true) {
-      int bits = shortestPrefix(high, low);
-      var network = new Network(high, low, bits);
+      int prefixBits = shortestPrefix(high, low);
+      var network = new Network(high, low, prefixBits);
       blocks.add(network);
-      IpRange covered = of(network, 0);
-      if (covered.endHigh == endHigh && covered.endLow == endLow) {
+      IpRange blockRange = of(network, 0);
+      if (blockRange.endHigh == endHigh && blockRange.endLow == endLow) {
         return List.copyOf(blocks);
       }
-      low = covered.endLow + 1;
-      high = covered.endHigh + (low == 0 ? 1 : 0);
+      low = blockRange.endLow + 1;
+      high = blockRange.endHigh + (low == 0 ? 1 : 0);
     }
   }
 
@@ -144,13 +144,14 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   private int shortestPrefix(long high, long low) {
     int trailingZeros =
         low == 0 ? Long.SIZE + Long.numberOfTrailingZeros(high) : Long.numberOfTrailingZeros(low);
-    int bits = Math.max(isIpv4() ? ADDRESS_BITS - Integer.SIZE : 0, ADDRESS_BITS - trailingZeros);
-    while (bits < ADDRESS_BITS) {
-      IpRange covered = of(new Network(high, low, bits), 0);
-      if (compare(covered.endHigh, covered.endLow, endHigh, endLow) <= 0) {
-        return bits;
+    int prefixBits =
+        Math.max(isIpv4() ? ADDRESS_BITS - Integer.SIZE : 0, ADDRESS_BITS - trailingZeros);
+    while (prefixBits < ADDRESS_BITS) {
+      IpRange blockRange = of(new Network(high, low, prefixBits), 0);
+      if (compare(blockRange.endHigh, blockRange.endLow, endHigh, endLow) <= 0) {
+        return prefixBits;
       }
-      bits++;
+      prefixBits++;
     }
     return ADDRESS_BITS;
   }

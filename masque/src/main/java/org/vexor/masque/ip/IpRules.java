@@ -40,7 +40,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
   /// Returns a copy without IPv6 addresses and routes.
   public IpRules withoutIpv6() {
     return new IpRules(
-        sources.stream().filter(each -> Endpoint.isIpv4(each.high(), each.low())).toList(),
+        sources.stream().filter(network -> Endpoint.isIpv4(network.high(), network.low())).toList(),
         routes.stream().filter(IpRange::isIpv4).toList());
   }
 

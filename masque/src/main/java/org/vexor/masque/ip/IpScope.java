@@ -18,25 +18,26 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   /// All destinations and protocols.
   public static final IpScope ALL = new IpScope(Optional.empty(), Optional.empty(), 0);
 
-  private static final String TARGET = "target";
-  private static final String PROTOCOL = "ipproto";
-  private static final String ANY = "*";
-  private static final int MAX_DIGITS = 3;
+  private static final String TARGET_VARIABLE = "target";
+  private static final String PROTOCOL_VARIABLE = "ipproto";
+  private static final String WILDCARD = "*";
+  private static final int MAX_PROTOCOL_DIGITS = 3;
 
   /// Parses a scope from the percent-decoded `target` and `ipproto` variables of a URI template.
   /// Returns empty if they are malformed.
   public static Optional<IpScope> of(Map<String, String> values) {
-    String target = values.getOrDefault(TARGET, ANY);
-    int protocol = protocol(values.getOrDefault(PROTOCOL, ANY));
+    String target = values.getOrDefault(TARGET_VARIABLE, WILDCARD);
+    int protocol = protocol(values.getOrDefault(PROTOCOL_VARIABLE, WILDCARD));
     if (protocol < 0) {
       return Optional.empty();
     }
-    if (target.equals(ANY)) {
+    if (target.equals(WILDCARD)) {
       return Optional.of(new IpScope(Optional.empty(), Optional.empty(), protocol));
     }
     if (target.indexOf(':') >= 0 || target.matches("[0-9.]+(/[0-9]+)?")) {
       return network(target)
-          .map(each -> new IpScope(Optional.empty(), Optional.of(each), protocol));
+          .map(
+              targetNetwork -> new IpScope(Optional.empty(), Optional.of(targetNetwork), protocol));
     }
     // UdpTarget is used only to validate the host name, so port 1 is a placeholder.
     return UdpTarget.parse(target, "1") instanceof UdpTarget.Parsed.Valid
@@ -46,12 +47,12 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
 
   /// Parses the `ipproto` variable. Returns 0 for the wildcard, and -1 if the text is invalid.
   private static int protocol(String text) {
-    if (text.equals(ANY)) {
+    if (text.equals(WILDCARD)) {
       return 0;
     }
     boolean isNumeric =
         !text.isEmpty()
-            && text.length() <= MAX_DIGITS
+            && text.length() <= MAX_PROTOCOL_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
     int value = isNumeric ? Integer.parseInt(text) : -1;
     // Protocol number 0 is the IPv6 Hop-by-Hop Options header, not a transport protocol, so it is
@@ -70,24 +71,28 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   /// Returns the values of the URI template variables `target` and `ipproto` for this scope.
   public Map<String, String> values() {
     return Map.of(
-        TARGET,
-        host.or(() -> network.map(Network::toString)).orElse(ANY),
-        PROTOCOL,
-        protocol == 0 ? ANY : Integer.toString(protocol));
+        TARGET_VARIABLE,
+        host.or(() -> network.map(Network::toString)).orElse(WILDCARD),
+        PROTOCOL_VARIABLE,
+        protocol == 0 ? WILDCARD : Integer.toString(protocol));
   }
 
   /// Returns the parts of `routes` that lie within this scope, keeping their order.
   ///
-  /// @param hosts the addresses to which [#host()] resolved; ignored if the scope has no host name
-  public List<IpRange> of(List<IpRange> routes, List<Network> hosts) {
-    List<Network> targets = host.isPresent() ? hosts : network.map(List::of).orElse(List.of());
+  /// @param hostAddresses the addresses to which [#host()] resolved; ignored if the scope has no
+  ///   host name
+  public List<IpRange> of(List<IpRange> routes, List<Network> hostAddresses) {
+    List<Network> targets =
+        host.isPresent() ? hostAddresses : network.map(List::of).orElse(List.of());
     boolean isUnrestricted = host.isEmpty() && network.isEmpty();
     return routes.stream()
         .flatMap(
             route ->
                 isUnrestricted
                     ? Stream.of(route)
-                    : targets.stream().flatMap(each -> route.within(IpRange.of(each, 0)).stream()))
+                    : targets.stream()
+                        .flatMap(
+                            targetNetwork -> route.within(IpRange.of(targetNetwork, 0)).stream()))
         .filter(route -> protocol == 0 || route.protocol() == 0 || route.protocol() == protocol)
         .map(route -> protocol == 0 ? route : route.withProtocol(protocol))
         .distinct()

@@ -44,8 +44,8 @@ public final class DialException extends RuntimeException {
 
   /// Returns the step that failed if `failure` is or wraps a [DialException], otherwise empty.
   public static Optional<Stage> stage(Throwable failure) {
-    return cause(failure) instanceof DialException dial
-        ? Optional.of(dial.stage)
+    return cause(failure) instanceof DialException dialException
+        ? Optional.of(dialException.stage)
         : Optional.empty();
   }
 

@@ -20,7 +20,7 @@ final class Http1Link implements ProxyLink {
   /// a busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
 
-  private final Supplier<CompletionStage<Channel>> connector;
+  private final Supplier<CompletionStage<Channel>> connectionFactory;
 
   /// The connection that was established when the link was created, until a request takes it.
   private final AtomicReference<@Nullable Channel> spareChannel;
@@ -33,9 +33,9 @@ final class Http1Link implements ProxyLink {
   /// Creates a link.
   ///
   /// @param initialChannel an established connection, which is used for the first request
-  /// @param connector opens another connection on each call
-  Http1Link(Channel initialChannel, Supplier<CompletionStage<Channel>> connector) {
-    this.connector = connector;
+  /// @param connectionFactory opens another connection on each call
+  Http1Link(Channel initialChannel, Supplier<CompletionStage<Channel>> connectionFactory) {
+    this.connectionFactory = connectionFactory;
     this.spareChannel = new AtomicReference<>(initialChannel);
     this.dialLimiter = new Turns(MAX_CONCURRENT_DIALS, initialChannel.eventLoop());
   }
@@ -57,7 +57,7 @@ final class Http1Link implements ProxyLink {
 
   private void dial(RequestHead head, ResponseHandler handler) {
     var _ =
-        connector
+        connectionFactory
             .get()
             .whenComplete(
                 (channel, failure) -> {

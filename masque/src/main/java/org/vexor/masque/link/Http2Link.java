@@ -10,7 +10,7 @@ final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
 
   /// The size of the connection's send queue at the last probe.
-  private volatile long waitingBytes;
+  private volatile long lastQueuedBytes;
 
   /// The time of the last probe that found the size of the send queue changed.
   private volatile long lastProgressNs = System.nanoTime();
@@ -21,7 +21,7 @@ final class Http2Link extends MultiplexedLink {
   }
 
   /// Arranges for [#closed] to complete when the connection closes, and returns this link.
-  Http2Link watch() {
+  Http2Link startMonitoring() {
     connection.channel().closeFuture().addListener(_ -> onClosed("the connection was closed"));
     return this;
   }
@@ -42,8 +42,8 @@ final class Http2Link extends MultiplexedLink {
     // On a slow link, a PING can be queued behind an upload for a long time. A change in the size
     // of the send queue therefore also counts as a sign of liveness.
     long queuedBytes = connection.waitingBytes();
-    if (queuedBytes != waitingBytes) {
-      waitingBytes = queuedBytes;
+    if (queuedBytes != lastQueuedBytes) {
+      lastQueuedBytes = queuedBytes;
       lastProgressNs = nowNs;
     }
     return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), lastProgressNs));

@@ -20,23 +20,23 @@ import org.vexor.quic.QuicConnection;
 /// Eyeballs.
 public final class Http3Dialer implements Dialer {
   private final Destination destination;
-  private final Function<InetAddress, QuicClient> clients;
+  private final Function<InetAddress, QuicClient> clientForAddress;
   private final Http3Options options;
   private final Duration timeout;
 
   /// Creates a dialer.
   ///
-  /// @param clients returns the QUIC client endpoint to use for an address, according to its
-  ///   address family; it may block to bind the endpoint
+  /// @param clientForAddress returns the QUIC client endpoint to use for an address, according to
+  ///   its address family; it may block to bind the endpoint
   /// @param timeout the timeout for the handshake, and separately for the arrival of the proxy's
   ///   SETTINGS
   public Http3Dialer(
       Destination destination,
-      Function<InetAddress, QuicClient> clients,
+      Function<InetAddress, QuicClient> clientForAddress,
       Http3Options options,
       Duration timeout) {
     this.destination = destination;
-    this.clients = clients;
+    this.clientForAddress = clientForAddress;
     this.options = options;
     this.timeout = timeout;
   }
@@ -52,7 +52,7 @@ public final class Http3Dialer implements Dialer {
         .resolve()
         .thenAcceptAsync(
             addresses -> {
-              QuicClient _ = clients.apply(addresses.getFirst());
+              QuicClient _ = clientForAddress.apply(addresses.getFirst());
             },
             Thread::startVirtualThread);
   }
@@ -86,7 +86,7 @@ public final class Http3Dialer implements Dialer {
             Http3Connection.client(options, connection::complete));
     CompletionStage<QuicConnection> connected;
     try {
-      connected = clients.apply(address).connect(request);
+      connected = clientForAddress.apply(address).connect(request);
     } catch (IllegalStateException e) {
       // No endpoint can be bound for this address family.
       return CompletableFuture.failedStage(
@@ -102,8 +102,8 @@ public final class Http3Dialer implements Dialer {
     Throwable cause = failure.getCause() instanceof ConnectException ? failure.getCause() : failure;
     return new DialException(
         DialException.Stage.HANDSHAKE,
-        cause instanceof ConnectException refused
-            ? String.valueOf(refused.getMessage())
+        cause instanceof ConnectException connectException
+            ? String.valueOf(connectException.getMessage())
             : DialException.reason(cause));
   }
 
@@ -145,16 +145,16 @@ public final class Http3Dialer implements Dialer {
         connection
             .settings()
             .thenAccept(
-                peer -> {
+                peerSettings -> {
                   settingsTimeout.cancel(false);
-                  if (!peer.extendedConnect()) {
+                  if (!peerSettings.extendedConnect()) {
                     result.completeExceptionally(
                         new DialException(
                             DialException.Stage.SETTINGS,
                             "the proxy's SETTINGS do not offer Extended CONNECT (0x08)"));
                     connection.close();
                   } else {
-                    result.complete(new Http3Link(connection).watch());
+                    result.complete(new Http3Link(connection).startMonitoring());
                   }
                 });
     return result;

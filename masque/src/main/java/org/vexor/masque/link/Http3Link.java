@@ -34,7 +34,7 @@ final class Http3Link extends MultiplexedLink {
 
   /// Starts liveness monitoring, arranges for [#closed] to complete when the connection closes, and
   /// returns this link.
-  Http3Link watch() {
+  Http3Link startMonitoring() {
     var _ = connection.quic().execute(() -> connection.watchSilence(LIVENESS_TIMES));
     var _ = connection.quic().closed().thenAccept(reason -> onClosed(reason.toString()));
     return this;

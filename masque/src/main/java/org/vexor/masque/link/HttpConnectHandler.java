@@ -18,25 +18,25 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private final HttpProxy proxy;
   private final ConnectHandshake handshake;
   private final Duration timeout;
-  private final ChannelHandler next;
+  private final ChannelHandler nextHandler;
   private final CompletableFuture<?> dialResult;
 
   /// Creates a handler that sends CONNECT once the channel is active.
   ///
-  /// @param next the handler that replaces this one. Its protocol must be one in which the client
-  ///   sends first, such as TLS, because bytes that arrive together with the response are
+  /// @param nextHandler the handler that replaces this one. Its protocol must be one in which the
+  ///   client sends first, such as TLS, because bytes that arrive together with the response are
   ///   discarded.
   /// @param dialResult the future that this handler fails if the tunnel cannot be established
   HttpConnectHandler(
       HttpProxy proxy,
       Target target,
       Duration timeout,
-      ChannelHandler next,
+      ChannelHandler nextHandler,
       CompletableFuture<?> dialResult) {
     this.proxy = proxy;
     this.handshake = new ConnectHandshake(proxy, target);
     this.timeout = timeout;
-    this.next = next;
+    this.nextHandler = nextHandler;
     this.dialResult = dialResult;
   }
 
@@ -57,7 +57,7 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
     try {
       while (bytes.isReadable() && !dialResult.isDone()) {
         if (handshake.accept(bytes.readByte())) {
-          context.pipeline().remove(this).addLast(next);
+          context.pipeline().remove(this).addLast(nextHandler);
           return;
         }
       }

@@ -72,7 +72,7 @@ public final class LinkRace {
     if (cancelled) {
       return;
     }
-    int sequence = startedCount;
+    int startedCountAtDial = startedCount;
     var _ =
         dialer
             .dial()
@@ -89,7 +89,7 @@ public final class LinkRace {
       var _ =
           executor.schedule(
               () -> {
-                if (startedCount == sequence) {
+                if (startedCount == startedCountAtDial) {
                   startNext();
                 }
               },

@@ -64,14 +64,14 @@ public final class MarkedSockets implements AutoCloseable {
   }
 
   public SocketChannel newTcpChannel() {
-    return marked(new EpollSocketChannel());
+    return setMark(new EpollSocketChannel());
   }
 
   public DatagramChannel newUdpChannel() {
-    return marked(new EpollDatagramChannel());
+    return setMark(new EpollDatagramChannel());
   }
 
-  private <C extends Channel> C marked(C channel) {
+  private <C extends Channel> C setMark(C channel) {
     boolean _ = channel.config().setOption(SO_MARK, mark);
     return channel;
   }

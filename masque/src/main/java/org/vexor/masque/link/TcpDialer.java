@@ -91,7 +91,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   @Override
   public CompletionStage<ProxyLink> dial() {
-    return connect(this::defaultContext, this::link, TcpDialer::closeSurplus)
+    return connect(this::defaultContext, this::link, TcpDialer::closeUnusedLink)
         .thenCompose(Function.identity());
   }
 
@@ -111,7 +111,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     var _ = channel.close();
   }
 
-  private static void closeSurplus(CompletionStage<ProxyLink> link) {
+  private static void closeUnusedLink(CompletionStage<ProxyLink> link) {
     var _ = link.thenAccept(created -> created.close("another address connected first"));
   }
 
@@ -126,7 +126,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   ///   address had already succeeded
   private <T> CompletionStage<T> connect(
       Supplier<TcpTlsContext> context, Function<Channel, T> onHandshake, Consumer<T> closeUnused) {
-    return CompletableFuture.supplyAsync(this::route, Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(this::selectHttpProxy, Thread::startVirtualThread)
         .thenCompose(
             httpProxy -> {
               Destination firstHop =
@@ -159,7 +159,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   }
 
   /// Returns the HTTP proxy through which to reach the destination, or empty to connect directly.
-  private Optional<HttpProxy> route() {
+  private Optional<HttpProxy> selectHttpProxy() {
     try {
       return Connector.SYSTEM.route(target());
     } catch (IOException e) {
@@ -173,8 +173,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
       InetSocketAddress address,
       Optional<HttpProxy> httpProxy) {
     var result = new CompletableFuture<T>();
-    var handshake = new TlsInitializer<>(context, onHandshake, result);
-    ChannelFuture connecting =
+    var tlsInitializer = new TlsInitializer<>(context, onHandshake, result);
+    ChannelFuture connectFuture =
         new Bootstrap()
             .group(transport.loops())
             .channelFactory(transport.channels())
@@ -184,18 +184,19 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                 httpProxy
                     .<ChannelHandler>map(
                         proxy ->
-                            new HttpConnectHandler(proxy, target(), timeout, handshake, result))
-                    .orElse(handshake))
+                            new HttpConnectHandler(
+                                proxy, target(), timeout, tlsInitializer, result))
+                    .orElse(tlsInitializer))
             .connect(address);
-    boolean _ = channels.add(connecting.channel());
-    connecting.addListener(
-        (ChannelFuture done) -> {
-          if (!done.isSuccess()) {
+    boolean _ = channels.add(connectFuture.channel());
+    connectFuture.addListener(
+        (ChannelFuture future) -> {
+          if (!future.isSuccess()) {
             result.completeExceptionally(
                 new DialException(
                     DialException.Stage.CONNECTION,
                     httpProxy.map(proxy -> "HTTP proxy " + proxy + ": ").orElse("")
-                        + DialException.reason(done.cause())));
+                        + DialException.reason(future.cause())));
           }
         });
     return result;
@@ -217,23 +218,26 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     @Override
     protected void initChannel(Channel channel) {
 
-      SslHandler handler = context.connect(channel.alloc(), destination.host(), destination.port());
-      handler.setHandshakeTimeoutMillis(timeout.toMillis());
-      channel.pipeline().addLast(handler, new TlsErrorHandler());
-      handler.handshakeFuture().addListener((Future<Channel> done) -> finished(handler, done));
+      SslHandler sslHandler =
+          context.connect(channel.alloc(), destination.host(), destination.port());
+      sslHandler.setHandshakeTimeoutMillis(timeout.toMillis());
+      channel.pipeline().addLast(sslHandler, new TlsErrorHandler());
+      sslHandler
+          .handshakeFuture()
+          .addListener((Future<Channel> future) -> onHandshakeDone(sslHandler, future));
     }
 
-    private void finished(SslHandler handler, Future<Channel> done) {
-      if (!done.isSuccess()) {
+    private void onHandshakeDone(SslHandler sslHandler, Future<Channel> future) {
+      if (!future.isSuccess()) {
         result.completeExceptionally(
-            new DialException(DialException.Stage.HANDSHAKE, DialException.reason(done.cause())));
-      } else if (context.verify(handler.engine()).isEmpty()) {
+            new DialException(DialException.Stage.HANDSHAKE, DialException.reason(future.cause())));
+      } else if (context.verify(sslHandler.engine()).isEmpty()) {
         result.completeExceptionally(
             new DialException(
                 DialException.Stage.HANDSHAKE, "the proxy's key does not match the pinned key"));
-        var _ = done.getNow().close();
+        var _ = future.getNow().close();
       } else {
-        result.complete(onHandshake.apply(done.getNow()));
+        result.complete(onHandshake.apply(future.getNow()));
       }
     }
   }
@@ -252,7 +256,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   private CompletionStage<ProxyLink> link(Channel channel) {
     String selectedProtocol = channel.pipeline().get(SslHandler.class).applicationProtocol();
     if (HttpVersion.HTTP_2.alpn().equals(selectedProtocol)) {
-      return http2(channel);
+      return createHttp2Link(channel);
     }
     if (versions.contains(HttpVersion.HTTP_1_1)) {
       TcpTlsContext http1Context = context(List.of(HttpVersion.HTTP_1_1));
@@ -266,7 +270,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   /// Sets up HTTP/2 and waits for the proxy's SETTINGS. Falls back to HTTP/1.1 if they do not offer
   /// Extended CONNECT.
-  private CompletionStage<ProxyLink> http2(Channel channel) {
+  private CompletionStage<ProxyLink> createHttp2Link(Channel channel) {
     Http2Connection connection = Http2Connection.client(channel, Http2Options.CLIENT);
     var result = new CompletableFuture<ProxyLink>();
     var settingsTimeout =
@@ -287,15 +291,15 @@ public final class TcpDialer implements Dialer, AutoCloseable {
         connection
             .settings()
             .whenComplete(
-                (peer, failure) -> {
+                (peerSettings, failure) -> {
                   settingsTimeout.cancel(false);
                   if (failure != null) {
                     result.completeExceptionally(
                         new DialException(
                             DialException.Stage.SETTINGS,
                             "the connection closed before the proxy sent SETTINGS"));
-                  } else if (peer.extendedConnect()) {
-                    result.complete(new Http2Link(connection).watch());
+                  } else if (peerSettings.extendedConnect()) {
+                    result.complete(new Http2Link(connection).startMonitoring());
                   } else {
                     connection.close();
                     fallBackToHttp1(result);

@@ -21,7 +21,7 @@ public final class OriginHead {
 
   /// The fields that are never copied from the received message: the hop-by-hop fields (RFC 9110
   /// §7.6.1), `Trailer`, and `Host`, which the proxy writes itself.
-  private static final Set<String> HOP_BY_HOP =
+  private static final Set<String> UNFORWARDED_FIELDS =
       Set.of("connection", "keep-alive", "te", "trailer", TRANSFER_ENCODING, "upgrade", "host");
 
   private OriginHead() {}
@@ -42,7 +42,7 @@ public final class OriginHead {
         fields.lines().stream()
             .filter(
                 line ->
-                    !HOP_BY_HOP.contains(line.getKey())
+                    !UNFORWARDED_FIELDS.contains(line.getKey())
                         && !connectionOptions.contains(line.getKey()))
             .filter(line -> !line.getKey().startsWith("proxy-"))
             .toList());
@@ -61,11 +61,11 @@ public final class OriginHead {
     text.append(" HTTP/1.1\r\nHost: ").append(url.authority());
     // HTTP/2 and HTTP/3 split cookies into several fields; HTTP/1.1 allows one (RFC 9113 §8.2.3).
     List<String> cookies = fields.values("cookie");
-    FieldLines joined =
+    FieldLines outputFields =
         cookies.size() > 1
             ? fields.without("cookie").with("cookie", String.join("; ", cookies))
             : fields;
-    for (Map.Entry<String, String> line : joined.lines()) {
+    for (Map.Entry<String, String> line : outputFields.lines()) {
       text.append("\r\n");
       boolean capitalizeNext = true;
       for (char c : line.getKey().toCharArray()) {
@@ -89,7 +89,7 @@ public final class OriginHead {
     if (!lengths.isEmpty() && !codings.isEmpty()) {
       return Optional.of("the request has both Content-Length and Transfer-Encoding");
     }
-    if (lengths.size() > 1 || !lengths.stream().allMatch(OriginHead::isLength)) {
+    if (lengths.size() > 1 || !lengths.stream().allMatch(OriginHead::isValidContentLength)) {
       return Optional.of("invalid content-length");
     }
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
@@ -99,11 +99,11 @@ public final class OriginHead {
         isToken(head.method())
             && head.path().chars().allMatch(c -> c > ' ' && c != 0x7f && c <= 0xff)
             && head.fields().lines().stream()
-                .allMatch(line -> isToken(line.getKey()) && isValue(line.getValue()));
+                .allMatch(line -> isToken(line.getKey()) && isValidFieldValue(line.getValue()));
     return hasValidCharacters ? Optional.empty() : Optional.of("invalid characters in the request");
   }
 
-  private static boolean isLength(String text) {
+  private static boolean isValidContentLength(String text) {
     return !text.isEmpty()
         && text.length() <= MAX_LENGTH_DIGITS
         && text.chars().allMatch(c -> c >= '0' && c <= '9');
@@ -120,7 +120,7 @@ public final class OriginHead {
                         || "!#$%&'*+-.^_`|~".indexOf(c) >= 0);
   }
 
-  private static boolean isValue(String text) {
+  private static boolean isValidFieldValue(String text) {
     return text.chars().allMatch(c -> (c >= ' ' && c != 0x7f && c <= 0xff) || c == '\t');
   }
 }

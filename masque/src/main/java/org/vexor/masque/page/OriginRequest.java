@@ -25,7 +25,7 @@ final class OriginRequest {
   private long remainingBytes;
 
   private Framing bodyFraming = Framing.UNKNOWN;
-  private boolean done;
+  private boolean isFinished;
 
   private enum Framing {
     /// The framing is not known yet: HTTP/2 and HTTP/3 need not announce a body.
@@ -54,11 +54,11 @@ final class OriginRequest {
       remainingBytes = Long.parseLong(length.get());
       begin(Framing.FIXED_LENGTH, "", "");
     } else if (head.fields().contains("transfer-encoding") || head.fields().contains("expect")) {
-      beginChunks();
+      beginChunkedBody();
     }
   }
 
-  private void beginChunks() {
+  private void beginChunkedBody() {
     begin(Framing.CHUNKED, "transfer-encoding", "chunked");
   }
 
@@ -83,7 +83,7 @@ final class OriginRequest {
       return true;
     }
     if (bodyFraming == Framing.UNKNOWN) {
-      beginChunks();
+      beginChunkedBody();
     }
     if (bodyFraming == Framing.CHUNKED) {
       write(Integer.toHexString(length) + "\r\n");
@@ -102,13 +102,13 @@ final class OriginRequest {
   ///
   /// @return false if the body is shorter than its declared length
   boolean finish() {
-    if (!done && bodyFraming == Framing.UNKNOWN) {
+    if (!isFinished && bodyFraming == Framing.UNKNOWN) {
       boolean needsContentLength = METHODS_WITH_BODY.contains(head.method());
       begin(Framing.FIXED_LENGTH, needsContentLength ? "content-length" : "", "0");
-    } else if (!done && bodyFraming == Framing.CHUNKED) {
+    } else if (!isFinished && bodyFraming == Framing.CHUNKED) {
       write("0\r\n\r\n");
     }
-    done = true;
+    isFinished = true;
     return remainingBytes == 0;
   }
 

@@ -77,7 +77,7 @@ final class OriginResponse implements AutoCloseable {
       return;
     }
     boolean _ = decoder.writeInbound(bytes);
-    drain();
+    handleDecodedMessages();
   }
 
   /// Signals that the origin server has closed its sending direction. This completes a response
@@ -86,42 +86,42 @@ final class OriginResponse implements AutoCloseable {
   void end() {
     if (!ended) {
       boolean _ = decoder.finish();
-      drain();
+      handleDecodedMessages();
     }
     if (!ended) {
-      ended(false);
+      endResponse(false);
     }
   }
 
-  private void drain() {
-    Object next = decoder.readInbound();
-    while (next != null) {
+  private void handleDecodedMessages() {
+    Object decoded = decoder.readInbound();
+    while (decoded != null) {
       try {
         // After a 101 the decoder emits raw bytes, which are ignored.
-        if (!ended && next instanceof HttpObject part) {
+        if (!ended && decoded instanceof HttpObject part) {
           handle(part);
         }
       } finally {
-        ReferenceCountUtil.release(next);
+        ReferenceCountUtil.release(decoded);
       }
-      next = decoder.readInbound();
+      decoded = decoder.readInbound();
     }
   }
 
-  private void handle(HttpObject next) {
-    if (next.decoderResult().isFailure()) {
-      ended(false);
+  private void handle(HttpObject decoded) {
+    if (decoded.decoderResult().isFailure()) {
+      endResponse(false);
       return;
     }
-    if (next instanceof HttpResponse response) {
+    if (decoded instanceof HttpResponse response) {
       head(response);
     }
-    if (!ended && next instanceof HttpContent content && !interim) {
+    if (!ended && decoded instanceof HttpContent content && !interim) {
       if (content.content().isReadable()) {
         reader.body(content.content().retain());
       }
-      if (next instanceof LastHttpContent) {
-        ended(true);
+      if (decoded instanceof LastHttpContent) {
+        endResponse(true);
       }
     }
   }
@@ -132,7 +132,7 @@ final class OriginResponse implements AutoCloseable {
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      ended(false); // A 101 is invalid, because no upgrade was requested.
+      endResponse(false); // A 101 is invalid, because no upgrade was requested.
     } else if (interim) {
       reader.interim(head);
     } else {
@@ -141,7 +141,7 @@ final class OriginResponse implements AutoCloseable {
   }
 
   /// Stops decoding, and reports the response as complete or as malformed.
-  private void ended(boolean isComplete) {
+  private void endResponse(boolean isComplete) {
     ended = true;
     if (isComplete) {
       reader.complete();

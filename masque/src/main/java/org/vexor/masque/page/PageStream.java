@@ -33,7 +33,7 @@ public final class PageStream implements ServerStream {
   private StreamListener tunnel = Unheard.STREAM;
 
   private boolean isRequestComplete;
-  private boolean responded;
+  private boolean isResponseStarted;
 
   /// Whether the exchange has completed or failed, so that further request data is ignored.
   private boolean isDone;
@@ -67,11 +67,11 @@ public final class PageStream implements ServerStream {
   }
 
   @Override
-  public void respond(ResponseHead received, boolean last) {
+  public void respond(ResponseHead responseHead, boolean last) {
     if (last) {
-      responded = true;
+      isResponseStarted = true;
       isDone = true;
-      client.respond(received, true);
+      client.respond(responseHead, true);
     }
     // Only a refusal (`last` is true) is passed on. If the tunnel opens, the client expects the
     // origin server's response instead of the tunnel's.
@@ -105,15 +105,15 @@ public final class PageStream implements ServerStream {
 
   private void onOriginFailure(String reason) {
     isDone = true;
-    if (responded) {
+    if (isResponseStarted) {
       client.abort(StreamError.CONNECT);
     } else {
-      refuse(ProxyError.CONNECTION_TERMINATED, reason);
+      sendErrorResponse(ProxyError.CONNECTION_TERMINATED, reason);
     }
   }
 
-  private void refuse(ProxyError error, String reason) {
-    responded = true;
+  private void sendErrorResponse(ProxyError error, String reason) {
+    isResponseStarted = true;
     onStatus.accept(error.status());
     client.respond(
         new ResponseHead(
@@ -139,16 +139,17 @@ public final class PageStream implements ServerStream {
   /// Sends the origin server's decoded response to the client.
   private final class ResponseForwarder implements OriginResponse.Reader {
     @Override
-    public void interim(ResponseHead received) {
-      client.interim(received);
+    public void interim(ResponseHead responseHead) {
+      client.interim(responseHead);
     }
 
     @Override
-    public void head(ResponseHead received) {
-      responded = true;
-      onStatus.accept(received.status());
+    public void head(ResponseHead responseHead) {
+      isResponseStarted = true;
+      onStatus.accept(responseHead.status());
       client.respond(
-          new ResponseHead(received.status(), OriginHead.withVia(received.fields(), via)), false);
+          new ResponseHead(responseHead.status(), OriginHead.withVia(responseHead.fields(), via)),
+          false);
     }
 
     @Override
@@ -208,10 +209,10 @@ public final class PageStream implements ServerStream {
 
     private void malformed() {
       isDone = true;
-      if (responded) {
+      if (isResponseStarted) {
         client.abort(StreamError.MESSAGE);
       } else {
-        refuse(
+        sendErrorResponse(
             ProxyError.HTTP_REQUEST_ERROR,
             "the request body does not match its declared length or encoding");
       }

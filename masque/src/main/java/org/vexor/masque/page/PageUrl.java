@@ -15,15 +15,17 @@ public record PageUrl(String authority, String path) {
     if (!url.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return Optional.empty();
     }
-    String rest = url.substring(SCHEME.length());
-    int fragment = rest.indexOf('#');
-    rest = fragment < 0 ? rest : rest.substring(0, fragment);
-    int end = 0;
-    while (end < rest.length() && rest.charAt(end) != '/' && rest.charAt(end) != '?') {
-      end++;
+    String afterScheme = url.substring(SCHEME.length());
+    int fragmentStart = afterScheme.indexOf('#');
+    afterScheme = fragmentStart < 0 ? afterScheme : afterScheme.substring(0, fragmentStart);
+    int authorityEnd = 0;
+    while (authorityEnd < afterScheme.length()
+        && afterScheme.charAt(authorityEnd) != '/'
+        && afterScheme.charAt(authorityEnd) != '?') {
+      authorityEnd++;
     }
-    String authority = rest.substring(0, end);
-    String path = rest.substring(end);
+    String authority = afterScheme.substring(0, authorityEnd);
+    String path = afterScheme.substring(authorityEnd);
     return Optional.of(
         new PageUrl(
             authority.substring(authority.lastIndexOf('@') + 1),

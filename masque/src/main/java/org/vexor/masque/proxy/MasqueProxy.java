@@ -68,7 +68,7 @@ public final class MasqueProxy implements AutoCloseable {
   private static final long SHUTDOWN_WAIT_MS = 100;
 
   /// How often to try to find an ephemeral port that is free for both UDP and TCP.
-  private static final int PORT_ATTEMPTS = 8;
+  private static final int MAX_BIND_ATTEMPTS = 8;
 
   private static final System.Logger LOG = System.getLogger(MasqueProxy.class.getName());
 
@@ -80,7 +80,7 @@ public final class MasqueProxy implements AutoCloseable {
   private final FrontDesk dispatcher;
   private final Optional<IpDesk> ip;
   private final Optional<BindDesk> boundUdp;
-  private final Set<Http3Connection> connections = ConcurrentHashMap.newKeySet();
+  private final Set<Http3Connection> http3Connections = ConcurrentHashMap.newKeySet();
   private final Optional<QuicServer> quic;
   private final Optional<StreamFront> tcpListener;
 
@@ -125,7 +125,7 @@ public final class MasqueProxy implements AutoCloseable {
       shutDownLoops();
       throw e;
     }
-    ip.ifPresent(dispatcher -> dispatcher.start(sockets.only().map(LoopSockets::thread)));
+    ip.ifPresent(ipDesk -> ipDesk.start(sockets.only().map(LoopSockets::thread)));
   }
 
   /// Binds the ports and starts serving.
@@ -190,7 +190,7 @@ public final class MasqueProxy implements AutoCloseable {
     // UDP and TCP share one port number. The ephemeral port that UDP gets may be in use for TCP, in
     // which case another attempt is made.
     boolean isEphemeralPort = options.listen().getPort() == 0;
-    for (int attempt = 1; isEphemeralPort && attempt < PORT_ATTEMPTS; attempt++) {
+    for (int attempt = 1; isEphemeralPort && attempt < MAX_BIND_ATTEMPTS; attempt++) {
       try {
         return new MasqueProxy(options, settings, resolver, log, ipService, bindService, upstream);
       } catch (IllegalStateException e) {
@@ -231,18 +231,18 @@ public final class MasqueProxy implements AutoCloseable {
   /// Binds the TCP listener, to the same port number as the HTTP/3 listener if there is one.
   private StreamFront bindTcp(ProxyLimits limits) {
     InetSocketAddress address = quic.map(QuicServer::localAddress).orElse(options.listen());
-    return new StreamFront(address, tcpLoops, options.tls(), limits, this::requests);
+    return new StreamFront(address, tcpLoops, options.tls(), limits, this::newRequestHandler);
   }
 
   private RequestHandler onAccepted(Http3Connection connection) {
-    connections.add(connection);
+    http3Connections.add(connection);
     connection.watchSilence(SilenceTimes.lostAfter(gatekeeper.settings().limits().silenceTime()));
-    var _ = connection.quic().closed().thenRun(() -> connections.remove(connection));
-    return requests(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
+    var _ = connection.quic().closed().thenRun(() -> http3Connections.remove(connection));
+    return newRequestHandler(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
   }
 
   /// Creates the request handler for one client connection.
-  private RequestHandler requests(Client client) {
+  private RequestHandler newRequestHandler(Client client) {
     return dispatcher.requests(
         client, Stream.<TunnelService>concat(ip.stream(), boundUdp.stream()).toList());
   }
@@ -317,7 +317,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// The number of open HTTP/3 connections.
   public int connections() {
-    return connections.size();
+    return http3Connections.size();
   }
 
   /// Rejects new tunnels (503, and GOAWAY on HTTP/3 and HTTP/2) and waits for open ones to close.
@@ -325,7 +325,7 @@ public final class MasqueProxy implements AutoCloseable {
   /// @return whether all closed before the timeout
   public boolean drain(Duration timeout) throws InterruptedException {
     gatekeeper.drain();
-    connections.forEach(Http3Connection::refuseFurtherRequests);
+    http3Connections.forEach(Http3Connection::refuseFurtherRequests);
     tcpListener.ifPresent(StreamFront::refuseFurtherRequests);
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     while (gatekeeper.ledger().tunnels() > 0 && System.nanoTime() < deadlineNs) {
@@ -337,7 +337,7 @@ public final class MasqueProxy implements AutoCloseable {
   /// Closes all connections, tunnels and ports, and waits for completion.
   @Override
   public void close() {
-    connections.forEach(Http3Connection::close);
+    http3Connections.forEach(Http3Connection::close);
     tcpListener.ifPresent(StreamFront::close);
     quic.ifPresent(QuicServer::close);
     ip.ifPresent(IpDesk::close);

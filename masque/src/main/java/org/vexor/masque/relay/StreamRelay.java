@@ -43,7 +43,7 @@ public final class StreamRelay {
   /// event loop.
   private final class Side implements StreamListener {
     private final RequestStream stream;
-    private final boolean isNear;
+    private final boolean isClientSide;
     private Optional<Side> other = Optional.empty();
 
     /// Whether reading from the other stream is paused until this stream is writable again.
@@ -59,8 +59,8 @@ public final class StreamRelay {
     private long bytesWritten;
     private long bytesRead;
 
-    private Side(RequestStream stream, boolean isNear) {
-      this.isNear = isNear;
+    private Side(RequestStream stream, boolean isClientSide) {
+      this.isClientSide = isClientSide;
       this.stream = stream;
     }
 
@@ -141,7 +141,7 @@ public final class StreamRelay {
       if (!finished) {
         other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
       }
-      if (isNear) {
+      if (isClientSide) {
         outcome.over(
             abortReason.isEmpty() ? "finished" : abortReason, false, bytesRead, bytesWritten);
       }

@@ -28,7 +28,7 @@ public final class TcpRelay implements StreamListener {
   /// Whether the stream's peer has stopped reading.
   private boolean stopped;
 
-  private boolean awaitsWritable;
+  private boolean isWaitingForWritableStream;
   private boolean isClosed;
   private long bytesToConnection;
   private long bytesToStream;
@@ -57,7 +57,7 @@ public final class TcpRelay implements StreamListener {
 
   /// Starts reading from the connection. Thread-safe.
   public void begin() {
-    connection.pipeline().addLast(new ConnectionSide());
+    connection.pipeline().addLast(new ConnectionHandler());
   }
 
   private void runOnStreamLoop(Runnable task) {
@@ -95,8 +95,8 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void writable() {
-    if (awaitsWritable && !isClosed) {
-      awaitsWritable = false;
+    if (isWaitingForWritableStream && !isClosed) {
+      isWaitingForWritableStream = false;
       var _ = connection.read();
     }
   }
@@ -108,7 +108,7 @@ public final class TcpRelay implements StreamListener {
     }
     isStreamInputClosed = true;
     if (isConnectionInputClosed || stopped) {
-      finish("finished");
+      closeGracefully("finished");
     } else {
       // Flush first, because shutdownOutput discards pending writes.
       var _ =
@@ -122,7 +122,7 @@ public final class TcpRelay implements StreamListener {
   }
 
   /// Ends the tunnel cleanly, and closes the connection once its pending writes are done.
-  private void finish(String reason) {
+  private void closeGracefully(String reason) {
     // An event loop that is shutting down closes its channels itself.
     if (!connection.eventLoop().isShuttingDown()) {
       var _ =
@@ -145,7 +145,7 @@ public final class TcpRelay implements StreamListener {
   public void stopped() {
     stopped = true;
     if (isStreamInputClosed && !isClosed) {
-      finish("stopped");
+      closeGracefully("stopped");
     }
   }
 
@@ -157,7 +157,7 @@ public final class TcpRelay implements StreamListener {
     if (isStreamInputClosed) {
       // The stream's data is complete, so close cleanly. If the TCP peer keeps sending, it gets a
       // reset.
-      finish("closed");
+      closeGracefully("closed");
     } else {
       reset("closed");
     }
@@ -188,7 +188,7 @@ public final class TcpRelay implements StreamListener {
     outcome.over(reason, connectionFailed, bytesToConnection, bytesToStream);
   }
 
-  private void received(ByteBuf bytes) {
+  private void onConnectionData(ByteBuf bytes) {
     if (isClosed || stopped) {
       bytes.release();
     } else {
@@ -197,7 +197,7 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  private void batchRead() {
+  private void onConnectionReadComplete() {
     if (isClosed || isConnectionInputClosed) {
       return;
     }
@@ -205,21 +205,21 @@ public final class TcpRelay implements StreamListener {
     if (stream.isWritable() || stopped) {
       var _ = connection.read();
     } else {
-      awaitsWritable = true;
+      isWaitingForWritableStream = true;
     }
   }
 
-  private void connectionFinished() {
+  private void onConnectionInputClosed() {
     if (!isClosed && !isConnectionInputClosed) {
       isConnectionInputClosed = true;
       stream.finish();
       if (isStreamInputClosed) {
-        finish("finished");
+        closeGracefully("finished");
       }
     }
   }
 
-  private void connectionLost(String reason) {
+  private void onConnectionLost(String reason) {
     if (isClosed) {
       return;
     }
@@ -234,7 +234,7 @@ public final class TcpRelay implements StreamListener {
 
   /// Hands the connection's events over to the stream's event loop. Runs on the connection's event
   /// loop.
-  private final class ConnectionSide extends ChannelInboundHandlerAdapter {
+  private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
       if (context.channel().isActive()) {
@@ -247,12 +247,12 @@ public final class TcpRelay implements StreamListener {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       var bytes = (ByteBuf) message;
-      runOnStreamLoop(() -> received(bytes));
+      runOnStreamLoop(() -> onConnectionData(bytes));
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-      runOnStreamLoop(TcpRelay.this::batchRead);
+      runOnStreamLoop(TcpRelay.this::onConnectionReadComplete);
     }
 
     @Override
@@ -270,19 +270,19 @@ public final class TcpRelay implements StreamListener {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        runOnStreamLoop(TcpRelay.this::connectionFinished);
+        runOnStreamLoop(TcpRelay.this::onConnectionInputClosed);
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      runOnStreamLoop(() -> connectionLost("connection: " + cause.getMessage()));
+      runOnStreamLoop(() -> onConnectionLost("connection: " + cause.getMessage()));
       var _ = context.close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      runOnStreamLoop(() -> connectionLost("connection closed"));
+      runOnStreamLoop(() -> onConnectionLost("connection closed"));
     }
   }
 }

@@ -50,7 +50,7 @@ public final class BoundEngine implements PacketEngine {
   private final TrafficCounters counters = new TrafficCounters();
 
   private final List<BoundPort> ports = new CopyOnWriteArrayList<>();
-  private long nextId;
+  private long nextTunnelId;
   private boolean closed;
 
   /// Creates an engine with no open ports.
@@ -74,21 +74,21 @@ public final class BoundEngine implements PacketEngine {
     if (closed) {
       throw new PortException("port not opened: the engine is closed");
     }
-    long id = nextId++;
+    long id = nextTunnelId++;
     UdpTunnel tunnel =
         client.bind(
             new TunnelListener() {
               @Override
-              public void payload(UdpTunnel from, ByteBuf payload) {
+              public void payload(UdpTunnel sourceTunnel, ByteBuf payload) {
                 queue.offer(id, payload);
               }
 
               @Override
-              public void payloadsRead(UdpTunnel from) {
+              public void payloadsRead(UdpTunnel sourceTunnel) {
                 queue.signal();
               }
             });
-    awaitPort(tunnel);
+    awaitPortAllocation(tunnel);
     var port = new BoundPort(this, options, id, tunnel, handler, new TrafficCounters(counters));
     ports.add(port);
     return port;
@@ -96,7 +96,7 @@ public final class BoundEngine implements PacketEngine {
 
   /// Blocks until the proxy has allocated a public port for the tunnel. On a permanent refusal, a
   /// timeout or an interrupt, it closes the tunnel and throws [PortException].
-  private void awaitPort(UdpTunnel tunnel) {
+  private void awaitPortAllocation(UdpTunnel tunnel) {
     long startNs = System.nanoTime();
     long lastWarningNs = startNs - WARNING_INTERVAL_NS + FIRST_WARNING_DELAY_NS;
     while (tunnel.publicAddresses().isEmpty()) {
@@ -165,8 +165,9 @@ public final class BoundEngine implements PacketEngine {
     return false;
   }
 
-  private void deliver(BoundPort port, int payloadOffset, int bytes) {
-    FrameDatagram datagram = queue.lend(payloadOffset, bytes, port.counters(), System.nanoTime());
+  private void deliver(BoundPort port, int payloadOffset, int payloadBytes) {
+    FrameDatagram datagram =
+        queue.lend(payloadOffset, payloadBytes, port.counters(), System.nanoTime());
     if (datagram != null) {
       try {
         datagram.source(header.high(), header.low(), header.port());

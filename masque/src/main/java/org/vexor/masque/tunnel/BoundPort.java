@@ -27,7 +27,7 @@ final class BoundPort extends RingPort {
   /// buffer.
   private final ByteBuffer sendRingView;
 
-  private volatile Endpoint lastEndpoint;
+  private volatile Endpoint lastPublicAddress;
 
   /// Creates a port.
   ///
@@ -46,7 +46,7 @@ final class BoundPort extends RingPort {
     this.tunnel = tunnel;
     this.handler = handler;
     this.sendRingView = ring().segment().asByteBuffer();
-    this.lastEndpoint = tunnel.publicAddresses().getFirst();
+    this.lastPublicAddress = tunnel.publicAddresses().getFirst();
   }
 
   long id() {
@@ -59,9 +59,9 @@ final class BoundPort extends RingPort {
   public Endpoint localEndpoint() {
     List<Endpoint> addresses = tunnel.publicAddresses();
     if (!addresses.isEmpty()) {
-      lastEndpoint = addresses.getFirst();
+      lastPublicAddress = addresses.getFirst();
     }
-    return lastEndpoint;
+    return lastPublicAddress;
   }
 
   /// Counts a received datagram and passes it to the port's handler.

@@ -43,17 +43,17 @@ final class PortTunnel implements TunnelListener {
   }
 
   @Override
-  public void payload(UdpTunnel from, ByteBuf payload) {
+  public void payload(UdpTunnel sourceTunnel, ByteBuf payload) {
     queue.offer(id, payload);
   }
 
   @Override
-  public void payloadsRead(UdpTunnel from) {
+  public void payloadsRead(UdpTunnel sourceTunnel) {
     queue.signal();
   }
 
   @Override
-  public void state(UdpTunnel from, TunnelState state) {
+  public void state(UdpTunnel sourceTunnel, TunnelState state) {
     if (state instanceof TunnelState.Refused) {
       refused = true;
       queue.wakeup();
@@ -92,12 +92,12 @@ final class PortTunnel implements TunnelListener {
     lastUsedNs = nowNs;
   }
 
-  boolean isIdle(long nowNs, long idleNs) {
-    return nowNs - lastUsedNs > idleNs;
+  boolean isIdle(long nowNs, long idleTimeoutNs) {
+    return nowNs - lastUsedNs > idleTimeoutNs;
   }
 
   /// Returns whether the proxy has refused the tunnel since the last call.
-  boolean takeRefused() {
+  boolean getAndClearRefused() {
     boolean wasRefused = refused;
     if (wasRefused) {
       refused = false;

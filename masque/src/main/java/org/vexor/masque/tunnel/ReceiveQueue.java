@@ -25,12 +25,12 @@ final class ReceiveQueue {
 
   private final ByteRing ring;
   private final MemorySegment memory;
-  private final ByteRing.Reader reader = this::read;
+  private final ByteRing.Reader reader = this::readEntry;
   private final Handler handler;
   private final AtomicLong overflows = new AtomicLong();
   private final TrafficCounters drops;
   private final int frameBytes;
-  private final FrameLedger ledger;
+  private final FrameLedger framePool;
   private final MemorySegment frames;
   private final FrameDatagram datagram;
   private int lentFrame = FrameLedger.NONE;
@@ -56,9 +56,9 @@ final class ReceiveQueue {
     memory = ring.memory();
     drops = new TrafficCounters(engineCounters);
     frameBytes = options.maxPayloadBytes();
-    ledger = new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    framePool = new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
     frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes);
-    datagram = new FrameDatagram(frames, ledger);
+    datagram = new FrameDatagram(frames, framePool);
   }
 
   MemorySegment memory() {
@@ -86,7 +86,7 @@ final class ReceiveQueue {
   /// Passes a batch of payloads to the handler, and returns how many there were. If the handler
   /// throws, the exception propagates after the payload has been removed from the ring.
   int drain() {
-    ledger.reclaim();
+    framePool.reclaim();
     long newOverflows = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
     if (newOverflows > 0) {
       drops.dropped(DropReason.RECEIVE_BUFFER_FULL, newOverflows);
@@ -94,7 +94,7 @@ final class ReceiveQueue {
     return ring.read(reader, MAX_BATCH);
   }
 
-  private void read(int index, int length) {
+  private void readEntry(int index, int length) {
     long tunnelId = memory.get(ValueLayout.JAVA_LONG, index);
     if (!handler.onPayload(tunnelId, index + ID_BYTES, length - ID_BYTES)) {
       drops.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
@@ -109,7 +109,7 @@ final class ReceiveQueue {
       counters.dropped(DropReason.RECEIVE_TRUNCATED, 1);
       return null;
     }
-    lentFrame = ledger.take();
+    lentFrame = framePool.take();
     if (lentFrame == FrameLedger.NONE) {
       counters.dropped(DropReason.RECEIVE_NO_FRAME, 1);
       return null;
@@ -122,12 +122,12 @@ final class ReceiveQueue {
 
   /// Frees the frame from the last [#lend] call, unless the datagram handler has retained it.
   void endLoan() {
-    ledger.give(lentFrame);
+    framePool.give(lentFrame);
   }
 
   /// Frees a frame that a datagram handler retained beyond its callback. Thread-safe.
   void release(long frame) {
-    ledger.release(Math.toIntExact(frame));
+    framePool.release(Math.toIntExact(frame));
   }
 
   /// Wakes the engine's thread after a batch of [#offer] calls. Thread-safe.

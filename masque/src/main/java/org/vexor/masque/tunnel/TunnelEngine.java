@@ -44,7 +44,7 @@ public final class TunnelEngine implements PacketEngine {
   private final List<TunnelPort> ports = new CopyOnWriteArrayList<>();
   private final Set<Integer> usedPortNumbers = new HashSet<>();
   private final Long2ObjectHashMap<PortTunnel> tunnels = new Long2ObjectHashMap<>();
-  private int nextEphemeral;
+  private int nextEphemeralIndex;
   private long nextTunnelId;
   private long nowNs = System.nanoTime();
   private long lastMaintenanceNs = nowNs;
@@ -63,7 +63,7 @@ public final class TunnelEngine implements PacketEngine {
     if (closed) {
       throw new PortException("port " + bindAddress + " not opened: the engine is closed");
     }
-    int portNumber = bindAddress.port() == 0 ? freePortNumber() : bindAddress.port();
+    int portNumber = bindAddress.port() == 0 ? findFreePortNumber() : bindAddress.port();
     if (!usedPortNumbers.add(portNumber)) {
       throw new PortException(
           "port " + bindAddress + " not opened: the port number is in use on this tunnel engine",
@@ -80,11 +80,11 @@ public final class TunnelEngine implements PacketEngine {
     return port;
   }
 
-  private int freePortNumber() {
+  private int findFreePortNumber() {
     for (int i = 0; i < EPHEMERAL_PORTS; i++) {
-      int portNumber = FIRST_EPHEMERAL_PORT + (nextEphemeral + i) % EPHEMERAL_PORTS;
+      int portNumber = FIRST_EPHEMERAL_PORT + (nextEphemeralIndex + i) % EPHEMERAL_PORTS;
       if (!usedPortNumbers.contains(portNumber)) {
-        nextEphemeral = (nextEphemeral + i + 1) % EPHEMERAL_PORTS;
+        nextEphemeralIndex = (nextEphemeralIndex + i + 1) % EPHEMERAL_PORTS;
         return portNumber;
       }
     }
@@ -127,15 +127,15 @@ public final class TunnelEngine implements PacketEngine {
   }
 
   private boolean onPayload(long tunnelId, int offset, int length) {
-    PortTunnel from = tunnels.get(tunnelId);
-    if (from == null) {
+    PortTunnel sourceTunnel = tunnels.get(tunnelId);
+    if (sourceTunnel == null) {
       return false;
     }
-    FrameDatagram datagram = queue.lend(offset, length, from.owner().counters(), nowNs);
+    FrameDatagram datagram = queue.lend(offset, length, sourceTunnel.owner().counters(), nowNs);
     if (datagram != null) {
       try {
-        from.markUsed(nowNs);
-        from.owner().received(from, datagram);
+        sourceTunnel.markUsed(nowNs);
+        sourceTunnel.owner().received(sourceTunnel, datagram);
       } finally {
         queue.endLoan();
       }
@@ -145,11 +145,11 @@ public final class TunnelEngine implements PacketEngine {
 
   /// Closes idle tunnels, and notifies the owning port of each tunnel that the proxy has refused.
   private void maintain() {
-    long idleNs = tunnelOptions.idle().toNanos();
+    long idleTimeoutNs = tunnelOptions.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
-      if (each.isIdle(nowNs, idleNs)) {
+      if (each.isIdle(nowNs, idleTimeoutNs)) {
         closeTunnel(each);
-      } else if (each.takeRefused()) {
+      } else if (each.getAndClearRefused()) {
         each.owner().refused(each);
       }
     }

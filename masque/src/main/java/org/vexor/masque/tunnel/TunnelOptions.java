@@ -26,11 +26,11 @@ public record TunnelOptions(int tunnels, Duration idle, int arrivalBytes) {
     }
   }
 
-  public TunnelOptions withTunnels(int count) {
-    return new TunnelOptions(count, idle, arrivalBytes);
+  public TunnelOptions withTunnels(int maxTunnels) {
+    return new TunnelOptions(maxTunnels, idle, arrivalBytes);
   }
 
-  public TunnelOptions withIdle(Duration time) {
-    return new TunnelOptions(tunnels, time, arrivalBytes);
+  public TunnelOptions withIdle(Duration idleTimeout) {
+    return new TunnelOptions(tunnels, idleTimeout, arrivalBytes);
   }
 }

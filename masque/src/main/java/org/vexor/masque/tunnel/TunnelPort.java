@@ -105,14 +105,14 @@ final class TunnelPort extends RingPort {
   }
 
   /// Sets the datagram's source and delivers it, unless the port is connected to another peer.
-  void received(PortTunnel from, FrameDatagram datagram) {
+  void received(PortTunnel sourceTunnel, FrameDatagram datagram) {
     boolean isOtherPeer =
         connectedPeer.isPresent()
-            && !from.hasDestination(
+            && !sourceTunnel.hasDestination(
                 connectedPeer.get().high(), connectedPeer.get().low(), connectedPeer.get().port());
     if (!isOtherPeer) {
       counters().received(datagram.length());
-      datagram.source(from.high(), from.low(), from.port());
+      datagram.source(sourceTunnel.high(), sourceTunnel.low(), sourceTunnel.port());
       handler.onDatagram(this, datagram);
     }
   }
@@ -128,8 +128,8 @@ final class TunnelPort extends RingPort {
   }
 
   @Override
-  public boolean connect(Endpoint other) {
-    connectedPeer = Optional.of(other);
+  public boolean connect(Endpoint peer) {
+    connectedPeer = Optional.of(peer);
     return true;
   }
 

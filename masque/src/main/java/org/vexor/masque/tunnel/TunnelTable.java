@@ -13,12 +13,12 @@ final class TunnelTable {
 
   @Nullable PortTunnel get(long high, long low, int port) {
     int index = hashIndex(high, low, port, slots.length);
-    PortTunnel found = slots[index];
-    while (found != null && !found.hasDestination(high, low, port)) {
+    PortTunnel candidate = slots[index];
+    while (candidate != null && !candidate.hasDestination(high, low, port)) {
       index = (index + 1) & (slots.length - 1);
-      found = slots[index];
+      candidate = slots[index];
     }
-    return found;
+    return candidate;
   }
 
   /// Adds a tunnel whose destination is not yet in the table.
@@ -37,14 +37,14 @@ final class TunnelTable {
   }
 
   @SuppressWarnings("ReferenceEquality") // Tunnels are compared by identity.
-  private void rebuild(int size, @Nullable PortTunnel excluded) {
-    PortTunnel[] next = new PortTunnel[size];
+  private void rebuild(int capacity, @Nullable PortTunnel excluded) {
+    PortTunnel[] newSlots = new PortTunnel[capacity];
     for (PortTunnel each : slots) {
       if (each != null && each != excluded) {
-        insert(next, each);
+        insert(newSlots, each);
       }
     }
-    slots = next;
+    slots = newSlots;
   }
 
   private static void insert(@Nullable PortTunnel[] table, PortTunnel tunnel) {

@@ -26,14 +26,14 @@ final class PercentCoding {
 
   /// Returns whether a character is accepted without percent-encoding. This holds for unreserved
   /// characters, and for the wildcard `*` of CONNECT-IP (RFC 9484 §4.6).
-  static boolean isPlain(char c) {
+  static boolean isAllowedUnencoded(char c) {
     return isUnreserved(c) || c == '*';
   }
 
   static String encode(String text) {
     var encoded = new StringBuilder();
-    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
-      char c = (char) (each & 0xff);
+    for (byte utf8Byte : text.getBytes(StandardCharsets.UTF_8)) {
+      char c = (char) (utf8Byte & 0xff);
       if (isUnreserved(c)) {
         encoded.append(c);
       } else {
@@ -50,7 +50,7 @@ final class PercentCoding {
     ByteBuffer bytes = ByteBuffer.allocate(encoded.length());
     for (int i = 0; i < encoded.length(); i++) {
       char c = encoded.charAt(i);
-      if (isPlain(c)) {
+      if (isAllowedUnencoded(c)) {
         bytes.put((byte) c);
       } else if (c == '%' && i + ESCAPE_LENGTH <= encoded.length()) {
         int high = Character.digit(encoded.charAt(i + 1), HEX_RADIX);

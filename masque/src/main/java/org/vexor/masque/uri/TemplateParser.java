@@ -7,17 +7,17 @@ import java.util.List;
 final class TemplateParser {
   private TemplateParser() {}
 
-  /// Parses the path and query of a template, which start at index `from` of `text`.
+  /// Parses the path and query of a template, which start at index `start` of `text`.
   ///
   /// @throws IllegalArgumentException if an expression is malformed or unsupported
-  static List<TemplatePart> parse(String text, int from) {
+  static List<TemplatePart> parse(String text, int start) {
     var parts = new ArrayList<TemplatePart>();
-    int position = from;
+    int position = start;
     while (position < text.length()) {
       int openBrace = text.indexOf('{', position);
-      int end = openBrace < 0 ? text.length() : openBrace;
-      if (end > position) {
-        String literal = text.substring(position, end);
+      int literalEnd = openBrace < 0 ? text.length() : openBrace;
+      if (literalEnd > position) {
+        String literal = text.substring(position, literalEnd);
         if (literal.indexOf('}') >= 0) {
           throw UriTemplate.invalid(text, "unmatched }");
         }
@@ -30,34 +30,37 @@ final class TemplateParser {
       if (closeBrace < 0) {
         throw UriTemplate.invalid(text, "unmatched {");
       }
-      TemplatePart next = expression(text, text.substring(openBrace + 1, closeBrace));
+      TemplatePart nextPart = parseExpression(text, text.substring(openBrace + 1, closeBrace));
       boolean followsExpression =
           !parts.isEmpty() && !(parts.getLast() instanceof TemplatePart.Literal);
-      if (followsExpression && next instanceof TemplatePart.Simple) {
+      if (followsExpression && nextPart instanceof TemplatePart.Simple) {
         throw UriTemplate.invalid(text, "two expressions without a separator");
       }
-      parts.add(next);
+      parts.add(nextPart);
       position = closeBrace + 1;
     }
     return List.copyOf(parts);
   }
 
-  private static TemplatePart expression(String text, String content) {
-    boolean query = content.startsWith("?") || content.startsWith("&");
-    List<String> names = List.of((query ? content.substring(1) : content).split(",", -1));
+  private static TemplatePart parseExpression(String text, String expressionBody) {
+    boolean isQuery = expressionBody.startsWith("?") || expressionBody.startsWith("&");
+    List<String> names =
+        List.of((isQuery ? expressionBody.substring(1) : expressionBody).split(",", -1));
     for (String name : names) {
-      if (!isName(name)) {
+      if (!isVariableName(name)) {
         throw UriTemplate.invalid(
             text,
-            "expression {" + content + "}: only {name}, {?name,name} and {&name} are allowed");
+            "expression {"
+                + expressionBody
+                + "}: only {name}, {?name,name} and {&name} are allowed");
       }
     }
-    return query
-        ? new TemplatePart.Query(content.charAt(0), names)
+    return isQuery
+        ? new TemplatePart.Query(expressionBody.charAt(0), names)
         : new TemplatePart.Simple(names);
   }
 
-  private static boolean isName(String name) {
+  private static boolean isVariableName(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
       if (!PercentCoding.isUnreserved(c) || c == '-' || c == '~') {

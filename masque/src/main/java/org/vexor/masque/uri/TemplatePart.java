@@ -14,11 +14,11 @@ sealed interface TemplatePart {
   /// Appends this part to `path`, substituting the percent-encoded `values` for its variables.
   void expand(StringBuilder path, Map<String, String> values);
 
-  /// Matches this part against `path`, starting at index `at`.
+  /// Matches this part against `path`, starting at index `start`.
   ///
-  /// @param encoded receives the values of the matched variables, still percent-encoded
+  /// @param encodedValues receives the values of the matched variables, still percent-encoded
   /// @return the index after the match, or [#NO_MATCH]
-  int match(String path, int at, Map<String, String> encoded);
+  int match(String path, int start, Map<String, String> encodedValues);
 
   /// Literal text.
   record Literal(String text) implements TemplatePart {
@@ -33,8 +33,8 @@ sealed interface TemplatePart {
     }
 
     @Override
-    public int match(String path, int at, Map<String, String> encoded) {
-      return path.startsWith(text, at) ? at + text.length() : NO_MATCH;
+    public int match(String path, int start, Map<String, String> encodedValues) {
+      return path.startsWith(text, start) ? start + text.length() : NO_MATCH;
     }
   }
 
@@ -54,31 +54,31 @@ sealed interface TemplatePart {
     }
 
     @Override
-    public int match(String path, int at, Map<String, String> encoded) {
-      int next = at;
+    public int match(String path, int start, Map<String, String> encodedValues) {
+      int position = start;
       for (int i = 0; i < variables.size(); i++) {
         if (i > 0) {
-          if (next >= path.length() || path.charAt(next) != ',') {
-            return next;
+          if (position >= path.length() || path.charAt(position) != ',') {
+            return position;
           }
-          next++;
+          position++;
         }
-        int end = endOfValue(path, next);
-        encoded.put(variables.get(i), path.substring(next, end));
-        next = end;
+        int end = endOfValue(path, position);
+        encodedValues.put(variables.get(i), path.substring(position, end));
+        position = end;
       }
-      return next;
+      return position;
     }
   }
 
   /// A query expression, `{?a,b}` or `{&a,b}`, which expands to `?a=1&b=2` or `&a=1&b=2` and omits
   /// undefined variables. A match accepts the variables in any order, each at most once.
   ///
-  /// @param first the operator, `?` or `&`
-  record Query(char first, List<String> variables) implements TemplatePart {
+  /// @param operator the operator, `?` or `&`
+  record Query(char operator, List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {
-      char separator = first;
+      char separator = operator;
       for (String name : variables) {
         if (values.containsKey(name)) {
           path.append(separator).append(name).append('=');
@@ -89,30 +89,34 @@ sealed interface TemplatePart {
     }
 
     @Override
-    public int match(String path, int at, Map<String, String> encoded) {
-      int next = at;
+    public int match(String path, int start, Map<String, String> encodedValues) {
+      int position = start;
       for (int i = 0; i < variables.size(); i++) {
-        int equals = path.indexOf('=', next);
-        boolean hasSeparator = next < path.length() && path.charAt(next) == (i == 0 ? first : '&');
-        if (!hasSeparator || equals < 0 || !variables.contains(path.substring(next + 1, equals))) {
-          return next;
+        int equalsIndex = path.indexOf('=', position);
+        boolean hasSeparator =
+            position < path.length() && path.charAt(position) == (i == 0 ? operator : '&');
+        if (!hasSeparator
+            || equalsIndex < 0
+            || !variables.contains(path.substring(position + 1, equalsIndex))) {
+          return position;
         }
-        int end = endOfValue(path, equals + 1);
-        if (encoded.put(path.substring(next + 1, equals), path.substring(equals + 1, end))
+        int end = endOfValue(path, equalsIndex + 1);
+        if (encodedValues.put(
+                path.substring(position + 1, equalsIndex), path.substring(equalsIndex + 1, end))
             != null) {
           return NO_MATCH;
         }
-        next = end;
+        position = end;
       }
-      return next;
+      return position;
     }
   }
 
-  /// Returns the index after the percent-encoded value that starts at index `from`.
-  private static int endOfValue(String path, int from) {
-    int end = from;
+  /// Returns the index after the percent-encoded value that starts at index `start`.
+  private static int endOfValue(String path, int start) {
+    int end = start;
     while (end < path.length()
-        && (PercentCoding.isPlain(path.charAt(end)) || path.charAt(end) == '%')) {
+        && (PercentCoding.isAllowedUnencoded(path.charAt(end)) || path.charAt(end) == '%')) {
       end++;
     }
     return end;

@@ -42,18 +42,18 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   /// @param host a dotted-decimal IPv4 address, an IPv6 address without a zone, or a host name
   /// @param port a decimal port number
   public static Parsed parse(String host, String port) {
-    int number = portNumber(port);
-    if (number < 0) {
+    int portNumber = parsePort(port);
+    if (portNumber < 0) {
       return new Parsed.Invalid("target port is not a number between 1 and 65535");
     }
     if (host.indexOf(':') >= 0) {
-      return ipv6(host, number);
+      return parseIpv6(host, portNumber);
     }
     if (endsInNumber(host)) {
-      return ipv4(host, number);
+      return parseIpv4(host, portNumber);
     }
-    return isName(host)
-        ? new Parsed.Valid(new UdpTarget(host, Optional.empty(), number))
+    return isHostName(host)
+        ? new Parsed.Valid(new UdpTarget(host, Optional.empty(), portNumber))
         : new Parsed.Invalid("target host is neither an IP address nor a host name");
   }
 
@@ -86,22 +86,22 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   }
 
   /// Parses a port from 1 to 65535 without leading zeros, and returns -1 if it is invalid.
-  private static int portNumber(String port) {
+  private static int parsePort(String port) {
     if (port.isEmpty() || port.length() > MAX_PORT_DIGITS || port.charAt(0) == '0') {
       return -1;
     }
-    int number = 0;
+    int portNumber = 0;
     for (int i = 0; i < port.length(); i++) {
       char c = port.charAt(i);
       if (c < '0' || c > '9') {
         return -1;
       }
-      number = number * 10 + (c - '0');
+      portNumber = portNumber * 10 + (c - '0');
     }
-    return number <= 0xffff ? number : -1;
+    return portNumber <= 0xffff ? portNumber : -1;
   }
 
-  private static Parsed ipv6(String host, int port) {
+  private static Parsed parseIpv6(String host, int port) {
     for (int i = 0; i < host.length(); i++) {
       char c = host.charAt(i);
       boolean isAllowedCharacter = c == ':' || c == '.' || Character.digit(c, 16) >= 0;
@@ -121,12 +121,13 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   /// it must not be accepted as a host name.
   private static boolean endsInNumber(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    String last = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-    boolean digits = !last.isEmpty() && last.chars().allMatch(c -> c >= '0' && c <= '9');
-    return digits || last.startsWith("0x");
+    String lastLabel = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    boolean isDecimal =
+        !lastLabel.isEmpty() && lastLabel.chars().allMatch(c -> c >= '0' && c <= '9');
+    return isDecimal || lastLabel.startsWith("0x");
   }
 
-  private static Parsed ipv4(String host, int port) {
+  private static Parsed parseIpv4(String host, int port) {
     String[] parts = host.split("\\.", -1);
     var bytes = new byte[IPV4_PARTS];
     boolean isValid = parts.length == IPV4_PARTS;
@@ -157,7 +158,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     return value <= 0xff ? value : -1;
   }
 
-  private static boolean isName(String host) {
+  private static boolean isHostName(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       return false;

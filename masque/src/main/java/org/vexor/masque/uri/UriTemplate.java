@@ -102,16 +102,15 @@ public final class UriTemplate {
     if (!isHttps(text)) {
       throw invalid(text, "it does not begin with " + HTTPS_PREFIX);
     }
-    // The index at which the path starts.
-    int path = text.indexOf('/', HTTPS_PREFIX.length());
-    if (path < 0) {
+    int pathStart = text.indexOf('/', HTTPS_PREFIX.length());
+    if (pathStart < 0) {
       throw invalid(text, "it has no path");
     }
     if (text.indexOf('#') >= 0) {
       throw invalid(text, "it has a fragment");
     }
-    String authority = text.substring(HTTPS_PREFIX.length(), path);
-    List<TemplatePart> parts = TemplateParser.parse(text, path);
+    String authority = text.substring(HTTPS_PREFIX.length(), pathStart);
+    List<TemplatePart> parts = TemplateParser.parse(text, pathStart);
     var variables = new TreeSet<String>();
     parts.forEach(part -> variables.addAll(part.variables()));
     if (!variables.containsAll(requiredVariables)) {
@@ -121,8 +120,8 @@ public final class UriTemplate {
     if (!matcher.matches()) {
       throw invalid(text, "'" + redact(authority) + "' is not HOST or HOST:PORT");
     }
-    String number = matcher.group("port");
-    int port = number == null || number.isEmpty() ? HTTPS_PORT : Integer.parseInt(number);
+    String portText = matcher.group("port");
+    int port = portText == null || portText.isEmpty() ? HTTPS_PORT : Integer.parseInt(portText);
     String host =
         matcher.group("address") == null ? matcher.group("name") : matcher.group("address");
     if (port < 1 || port > 0xffff || (matcher.group("address") != null && !isIpv6Address(host))) {
@@ -193,12 +192,12 @@ public final class UriTemplate {
       return Optional.empty();
     }
     var values = new LinkedHashMap<String, String>();
-    for (Map.Entry<String, String> each : encoded.entrySet()) {
-      Optional<String> value = PercentCoding.decode(each.getValue());
+    for (Map.Entry<String, String> entry : encoded.entrySet()) {
+      Optional<String> value = PercentCoding.decode(entry.getValue());
       if (value.isEmpty()) {
         return Optional.empty();
       }
-      values.put(each.getKey(), value.get());
+      values.put(entry.getKey(), value.get());
     }
     return values.keySet().containsAll(requiredVariables) ? Optional.of(values) : Optional.empty();
   }
@@ -207,14 +206,14 @@ public final class UriTemplate {
   /// greedy and does not backtrack, so a literal that follows an expression must start with a
   /// character that cannot occur in a value.
   private boolean match(String path, Map<String, String> values) {
-    int at = 0;
+    int position = 0;
     for (TemplatePart part : parts) {
-      at = part.match(path, at, values);
-      if (at < 0) {
+      position = part.match(path, position, values);
+      if (position < 0) {
         return false;
       }
     }
-    return at == path.length();
+    return position == path.length();
   }
 
   @Override

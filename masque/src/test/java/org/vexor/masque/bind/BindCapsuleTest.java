@@ -34,21 +34,21 @@ final class BindCapsuleTest {
     "0204c0000201d431, 2, 192.0.2.1:54321",
     "404006fe8000000000000000000000000000010035, 64, [fe80::1]:53",
   })
-  void decodesAnAssignmentWithOrWithoutAPeer(String value, long context, String peer) {
+  void decodesAnAssignmentWithOrWithoutAPeer(String valueHex, long context, String peer) {
     var expected = new BindCapsule.Assign(context, Optional.ofNullable(peer).map(Endpoint::parse));
     assertEquals(
         Optional.of(expected),
-        BindCapsule.read(0x11, Unpooled.wrappedBuffer(HexFormat.of().parseHex(value))));
+        BindCapsule.read(0x11, Unpooled.wrappedBuffer(HexFormat.of().parseHex(valueHex))));
     assertEquals(Optional.of(expected), roundTrip(expected));
   }
 
   /// The types are decimal here: 17 is COMPRESSION_ASSIGN and 18 is COMPRESSION_ACK.
   @ParameterizedTest
   @CsvSource({"17, ''", "17, 02", "17, 020000", "17, 0204c0000201d4", "17, 0205", "18, 0200"})
-  void rejectsTruncatedAndOversizedValues(long type, String value) {
+  void rejectsTruncatedAndOversizedValues(long type, String valueHex) {
     assertEquals(
         Optional.empty(),
-        BindCapsule.read(type, Unpooled.wrappedBuffer(HexFormat.of().parseHex(value))));
+        BindCapsule.read(type, Unpooled.wrappedBuffer(HexFormat.of().parseHex(valueHex))));
   }
 
   @Test
@@ -66,8 +66,8 @@ final class BindCapsuleTest {
   @FuzzTest
   void anyValueIsParsedOrRejected(byte[] bytes) {
     for (long type = 0x11; type <= 0x13; type++) {
-      Optional<BindCapsule> read = BindCapsule.read(type, Unpooled.wrappedBuffer(bytes));
-      read.ifPresent(capsule -> assertEquals(read, roundTrip(capsule)));
+      Optional<BindCapsule> parsed = BindCapsule.read(type, Unpooled.wrappedBuffer(bytes));
+      parsed.ifPresent(capsule -> assertEquals(parsed, roundTrip(capsule)));
     }
   }
 }

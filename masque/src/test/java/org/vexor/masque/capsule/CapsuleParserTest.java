@@ -25,10 +25,10 @@ final class CapsuleParserTest {
   /// a skipped one. The type is decimal.
   private final List<String> events = new ArrayList<>();
 
-  private boolean wellFormed = true;
+  private boolean isValueWellFormed = true;
   private final CapsuleParser parser = parser(MAX_VALUE_BYTES);
 
-  private CapsuleParser parser(int limit) {
+  private CapsuleParser parser(int maxValueBytes) {
     return new CapsuleParser(
         UnpooledByteBufAllocator.DEFAULT,
         new CapsuleReceiver() {
@@ -40,7 +40,7 @@ final class CapsuleParserTest {
           @Override
           public boolean capsule(long type, ByteBuf value) {
             events.add(type + ":" + ByteBufUtil.hexDump(value));
-            return wellFormed;
+            return isValueWellFormed;
           }
 
           @Override
@@ -48,7 +48,7 @@ final class CapsuleParserTest {
             events.add(type + " skipped " + lengthBytes + (tooLong ? " too long" : ""));
           }
         },
-        limit);
+        maxValueBytes);
   }
 
   private static ByteBuf capsule(long type, byte[] value) {
@@ -69,14 +69,15 @@ final class CapsuleParserTest {
             capsule(CapsuleType.reserved(1), new byte[100]),
             capsule(ACCEPTED_TYPE, new byte[0]),
             capsule(ACCEPTED_TYPE, new byte[] {4}));
-    for (int cut = 0; cut <= stream.readableBytes(); cut++) {
+    for (int chunkBytes = 0; chunkBytes <= stream.readableBytes(); chunkBytes++) {
       events.clear();
       try (CapsuleParser newParser = parser(MAX_VALUE_BYTES)) {
-        assertTrue(newParser.parse(stream.slice(0, cut)));
-        assertTrue(newParser.parse(stream.slice(cut, stream.readableBytes() - cut)));
+        assertTrue(newParser.parse(stream.slice(0, chunkBytes)));
+        assertTrue(newParser.parse(stream.slice(chunkBytes, stream.readableBytes() - chunkBytes)));
         assertTrue(newParser.finish());
       }
-      assertEquals(List.of("0:010203", "64 skipped 100", "0:", "0:04"), events, "split at " + cut);
+      assertEquals(
+          List.of("0:010203", "64 skipped 100", "0:", "0:04"), events, "split at " + chunkBytes);
     }
   }
 
@@ -99,7 +100,7 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void skipsAGibibyteOfAnUnknownTypeWithoutHoldingIt() {
+  void skipsAGibibyteOfAnUnknownTypeWithoutBufferingIt() {
     long gibibyte = 1L << 30;
     ByteBuf header = Unpooled.buffer();
     CapsuleWriter.writeHeader(header, 0x2a, gibibyte);
@@ -135,11 +136,11 @@ final class CapsuleParserTest {
 
   @Test
   void failsPermanentlyAfterAMalformedValue() {
-    wellFormed = false;
+    isValueWellFormed = false;
     assertFalse(parser.parse(capsule(ACCEPTED_TYPE, new byte[] {1})));
-    ByteBuf more = capsule(ACCEPTED_TYPE, new byte[] {2});
-    assertFalse(parser.parse(more));
-    assertEquals(0, more.readableBytes());
+    ByteBuf nextCapsule = capsule(ACCEPTED_TYPE, new byte[] {2});
+    assertFalse(parser.parse(nextCapsule));
+    assertEquals(0, nextCapsule.readableBytes());
     assertFalse(parser.finish());
     assertEquals(1, events.size());
   }
@@ -164,8 +165,8 @@ final class CapsuleParserTest {
     }
     events.clear();
     try (CapsuleParser newParser = parser(MAX_VALUE_BYTES)) {
-      for (byte cut : chunkSizes) {
-        newParser.parse(stream.readSlice(Math.min(cut & 0x7f, stream.readableBytes())));
+      for (byte chunkBytes : chunkSizes) {
+        newParser.parse(stream.readSlice(Math.min(chunkBytes & 0x7f, stream.readableBytes())));
       }
       assertTrue(newParser.parse(stream));
       assertTrue(newParser.finish());
@@ -174,7 +175,7 @@ final class CapsuleParserTest {
   }
 
   @FuzzTest(maxDuration = "30s")
-  void neverThrowsNorHoldsMoreThanTheLimit(byte[] bytes) {
+  void neverThrowsOrBuffersMoreThanTheLimit(byte[] bytes) {
     if (bytes == null) {
       return;
     }

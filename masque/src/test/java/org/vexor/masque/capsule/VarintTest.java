@@ -29,7 +29,7 @@ final class VarintTest {
     "15293, 7bbd",
     "37, 25"
   })
-  void writesTheShortestForm(long value, String hex) {
+  void writesTheShortestEncoding(long value, String hex) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, value);
     assertEquals(hex, ByteBufUtil.hexDump(out));
@@ -49,10 +49,10 @@ final class VarintTest {
   void roundTrips(@ForAll @LongRange(min = 0, max = Varint.MAX) long value) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, value);
-    for (int cut = 0; cut < out.readableBytes(); cut++) {
-      ByteBuf part = out.slice(0, cut);
-      assertEquals(Varint.INCOMPLETE, Varint.read(part));
-      assertEquals(cut, part.readableBytes());
+    for (int truncatedLength = 0; truncatedLength < out.readableBytes(); truncatedLength++) {
+      ByteBuf truncated = out.slice(0, truncatedLength);
+      assertEquals(Varint.INCOMPLETE, Varint.read(truncated));
+      assertEquals(truncatedLength, truncated.readableBytes());
     }
     assertEquals(value, Varint.read(out));
   }

@@ -36,7 +36,7 @@ final class BlockedUdpTest {
   }
 
   /// Adds a firewall rule that silently drops UDP packets to the proxy's port.
-  private void block(int port) {
+  private void blockUdp(int port) {
     Assumptions.assumeTrue(
         List.of("/usr/sbin/nft", "/sbin/nft", "/usr/bin/nft").stream()
             .anyMatch(file -> Path.of(file).toFile().canExecute()),
@@ -47,7 +47,7 @@ final class BlockedUdpTest {
     host.run("nft", "add rule inet lab in udp dport " + port + " drop");
   }
 
-  private void unblock() {
+  private void unblockUdp() {
     hosts.proxySide().run("nft", "delete table inet lab");
   }
 
@@ -71,10 +71,10 @@ final class BlockedUdpTest {
         DatagramSocket echo = hosts.echo(address)) {
       int port = proxy.localAddress().getPort();
       UdpTarget target = TwoHosts.target(echo);
-      try (MasqueClient first = client(port)) {
-        long _ = awaitPhaseMillis(first, Phase.READY, HttpVersion.HTTP_3);
+      try (MasqueClient unblockedClient = client(port)) {
+        long _ = awaitPhaseMillis(unblockedClient, Phase.READY, HttpVersion.HTTP_3);
       }
-      block(port);
+      blockUdp(port);
       try (MasqueClient client = client(port)) {
         long fallbackMillis = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
         assertTrue(
@@ -83,7 +83,7 @@ final class BlockedUdpTest {
         var recorder = new ClientLab.TunnelRecorder();
         UdpTunnel tunnel = client.open(target, recorder);
         ClientLab.assertEcho(tunnel, recorder, 1_000);
-        unblock();
+        unblockUdp();
         long _ = awaitPhaseMillis(client, Phase.READY, HttpVersion.HTTP_3);
         MasqueLab.await(
             "the tunnel to migrate to HTTP/3",

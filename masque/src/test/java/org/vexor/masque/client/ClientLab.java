@@ -100,7 +100,7 @@ abstract class ClientLab {
   }
 
   /// Makes the proxy listen for one HTTP version.
-  static void start(EchoProxy proxy, HttpVersion version) {
+  static void listen(EchoProxy proxy, HttpVersion version) {
     if (version == HttpVersion.HTTP_3) {
       proxy.http3(Http3Options.SERVER, 100);
     } else {

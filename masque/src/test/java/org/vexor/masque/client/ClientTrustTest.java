@@ -93,7 +93,7 @@ final class ClientTrustTest extends ClientLab {
             .tls
             .withTrust(new PeerTrust.PinnedKey(identity.ed25519().orElseThrow()))
             .withClientCertificate(ClientCertificate.REQUIRED);
-    start(proxy, version);
+    listen(proxy, version);
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
     MasqueClient authenticated =
         client(

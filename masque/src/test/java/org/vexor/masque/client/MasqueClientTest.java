@@ -149,10 +149,11 @@ final class MasqueClientTest extends ClientLab {
 
   @Test
   void failsOverToTcpDuringAUdpOutage() throws Exception {
-    EchoProxy tcp = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
-    EchoProxy udp = proxy(echo, 0).http3(Http3Options.SERVER, 100);
-    UdpRelay relay = lab.register(UdpRelay.start(tcp.port(), udp.port()), UdpRelay::close);
-    MasqueClient client = client(tcp, options -> options);
+    EchoProxy tcpProxy = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
+    EchoProxy udpProxy = proxy(echo, 0).http3(Http3Options.SERVER, 100);
+    UdpRelay relay =
+        lab.register(UdpRelay.start(tcpProxy.port(), udpProxy.port()), UdpRelay::close);
+    MasqueClient client = client(tcpProxy, options -> options);
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
@@ -174,7 +175,7 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void aProxyWhoseHttp2HasNoExtendedConnectIsReachedOverHttp1() {
+  void fallsBackToHttp1IfHttp2LacksExtendedConnect() {
     EchoProxy proxy =
         proxy(echo, 0)
             .tcp(
@@ -195,7 +196,7 @@ final class MasqueClientTest extends ClientLab {
   @EnumSource
   void reopensTunnelsAfterAProxyRestart(HttpVersion version) {
     EchoProxy proxy = proxy(echo, 0);
-    start(proxy, version);
+    listen(proxy, version);
     int port = proxy.port();
     MasqueClient client = client(proxy, options -> options.withVersions(version));
     var tunnels = new ArrayList<UdpTunnel>();
@@ -209,7 +210,7 @@ final class MasqueClientTest extends ClientLab {
     MasqueLab.await(
         () -> "all tunnels to be lost",
         () -> tunnels.stream().noneMatch(each -> each.state() instanceof TunnelState.Open));
-    start(proxy(echo, port), version);
+    listen(proxy(echo, port), version);
     long restartedNs = System.nanoTime();
     tunnels.forEach(MasqueClientTest::awaitOpen);
     assertTrue(System.nanoTime() - restartedNs < Duration.ofSeconds(3).toNanos());

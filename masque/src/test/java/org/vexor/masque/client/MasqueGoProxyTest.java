@@ -41,7 +41,7 @@ final class MasqueGoProxyTest {
   @BeforeEach
   void startProxy() throws Exception {
     port = PeerProgram.freePort();
-    proxy = start("-self-signed", directory.toString());
+    proxy = launchProxy("-self-signed", directory.toString());
     MasqueLab.await("the proxy's CA certificate", () -> Files.exists(directory.resolve("ca.pem")));
   }
 
@@ -53,7 +53,7 @@ final class MasqueGoProxyTest {
     return UriTemplate.ofProxy("https://127.0.0.1:" + port);
   }
 
-  private PeerProgram start(String... certificateArguments) throws Exception {
+  private PeerProgram launchProxy(String... certificateArguments) throws Exception {
     var arguments = new ArrayList<>(List.of(certificateArguments));
     arguments.addAll(List.of("-b", "127.0.0.1:" + port, "-t", template().toString()));
     return lab.register(
@@ -76,7 +76,7 @@ final class MasqueGoProxyTest {
   }
 
   /// Starts a UDP echo server and returns its address as `host:port`.
-  private String echo(String host) throws Exception {
+  private String startEchoServer(String host) throws Exception {
     String target = host + ":" + PeerProgram.freePort();
     String bind = target.replace("localhost", "127.0.0.1");
     lab.register(PeerProgram.start("udp-echo", "-b", bind), PeerProgram::close);
@@ -96,14 +96,14 @@ final class MasqueGoProxyTest {
   /// Resending is needed because datagrams can be lost, and the echo server may still be starting.
   private static void assertEcho(UdpTunnel tunnel, Recorder recorder, int length) {
     byte[] payload = RecordedTunnel.bytes(length);
-    long[] sentNs = {0};
+    long[] lastSentNs = {0};
     MasqueLab.await(
         () ->
             length + " echoed bytes on " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
         () -> {
           long nowNs = System.nanoTime();
-          if (nowNs - sentNs[0] > Duration.ofMillis(300).toNanos()) {
-            sentNs[0] = nowNs;
+          if (nowNs - lastSentNs[0] > Duration.ofMillis(300).toNanos()) {
+            lastSentNs[0] = nowNs;
             boolean _ = tunnel.send(Unpooled.wrappedBuffer(payload));
           }
           return recorder.received.stream().anyMatch(each -> each.length == length);
@@ -117,7 +117,7 @@ final class MasqueGoProxyTest {
   @ValueSource(strings = {"127.0.0.1", "[::1]", "localhost"})
   void echoesPayloadsOfAllSizes(String host) throws Exception {
     var recorder = new Recorder();
-    UdpTunnel tunnel = client().open(UdpTarget.of(echo(host)), recorder);
+    UdpTunnel tunnel = client().open(UdpTarget.of(startEchoServer(host)), recorder);
     for (int length : new int[] {1, 64, 1_100, 0}) {
       assertEcho(tunnel, recorder, length);
     }
@@ -134,7 +134,7 @@ final class MasqueGoProxyTest {
   }
 
   @Test
-  void aNameThatDoesNotResolveIsARefusal() {
+  void anUnresolvableNameIsRefusedWith502() {
     UdpTunnel tunnel = client().open(UdpTarget.of("no-such-host.invalid:53"), new Recorder());
     MasqueLab.await(
         "the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
@@ -144,7 +144,7 @@ final class MasqueGoProxyTest {
   @Test
   void reopensTunnelsWithin3SecondsOfAProxyRestart() throws Exception {
     MasqueClient client = client();
-    UdpTarget target = UdpTarget.of(echo("127.0.0.1"));
+    UdpTarget target = UdpTarget.of(startEchoServer("127.0.0.1"));
     List<UdpTunnel> tunnels = new ArrayList<>();
     List<Recorder> recorders = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -159,7 +159,7 @@ final class MasqueGoProxyTest {
         () -> "all tunnels to be lost; client status: " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Lost));
     assertEquals(ClientStatus.Phase.UNREACHABLE, client.status().phase());
-    PeerProgram _ = start("-cert", file("cert.pem"), "-key", file("key.pem"));
+    PeerProgram _ = launchProxy("-cert", file("cert.pem"), "-key", file("key.pem"));
     long restartedNs = System.nanoTime();
     MasqueLab.await(
         () -> "all tunnels to reopen; client status: " + client.status(),

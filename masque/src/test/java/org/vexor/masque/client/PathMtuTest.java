@@ -26,7 +26,7 @@ final class PathMtuTest {
 
   @ParameterizedTest
   @CsvSource({"1500, 1350", "1400, 1300", "1280, 1200"})
-  void discoversThePathMtu(int mtu, int payload) {
+  void discoversThePathMtu(int mtu, int payloadBytes) {
     try (TwoHosts hosts = hosts(mtu);
         MasqueProxy proxy = hosts.proxy(hosts.proxySide().ipv4());
         DatagramSocket echo = hosts.echo(hosts.proxySide().ipv4());
@@ -40,17 +40,17 @@ final class PathMtuTest {
       ClientLab.awaitOpen(tunnel);
       // Keep resending, because payloads are dropped until path MTU discovery has raised the
       // tunnel's maximum payload size.
-      var sentNs = new AtomicLong(System.nanoTime() - RETRY_INTERVAL_NS);
+      var lastSentNs = new AtomicLong(System.nanoTime() - RETRY_INTERVAL_NS);
       MasqueLab.await(
-          () -> "an echo of " + payload + " bytes: " + tunnel.counters(),
+          () -> "an echo of " + payloadBytes + " bytes: " + tunnel.counters(),
           () -> {
-            if (System.nanoTime() - sentNs.get() >= RETRY_INTERVAL_NS) {
-              sentNs.set(System.nanoTime());
-              boolean _ = tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(payload)));
+            if (System.nanoTime() - lastSentNs.get() >= RETRY_INTERVAL_NS) {
+              lastSentNs.set(System.nanoTime());
+              boolean _ = tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(payloadBytes)));
             }
             return !recorder.received.isEmpty();
           });
-      assertEquals(payload, recorder.received.remove().length);
+      assertEquals(payloadBytes, recorder.received.remove().length);
     }
   }
 

@@ -58,10 +58,10 @@ final class TwoHosts implements AutoCloseable {
         callIn(
             hosts.right(),
             () -> {
-              PortLoops started =
+              PortLoops portLoops =
                   PortLoops.start("client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-              started.executor().submit(() -> {}).get();
-              return started;
+              portLoops.executor().submit(() -> {}).get();
+              return portLoops;
             });
   }
 
@@ -76,12 +76,12 @@ final class TwoHosts implements AutoCloseable {
 
   /// Runs a task in the host's namespace. Sockets and threads that it creates stay in that
   /// namespace.
-  private static <T> T callIn(VirtualHosts.Host host, Callable<T> work) {
+  private static <T> T callIn(VirtualHosts.Host host, Callable<T> callable) {
     var task =
         new FutureTask<>(
             () -> {
               try (var _ = NetworkNamespace.enter(host.path())) {
-                return work.call();
+                return callable.call();
               }
             });
     Thread.ofPlatform().daemon().start(task);
@@ -102,20 +102,20 @@ final class TwoHosts implements AutoCloseable {
 
   /// Starts a proxy as [#proxy(String)] does, but on the given I/O backend.
   MasqueProxy proxy(String address, Wanted backend) {
-    var listen = new InetSocketAddress(address, 0);
+    var listenAddress = new InetSocketAddress(address, 0);
     return callIn(
         hosts.left(),
         () ->
             MasqueProxy.start(
                 new ProxyOptions(
                     "lab",
-                    listen,
+                    listenAddress,
                     MasqueLab.serverTls(),
                     1,
                     true,
                     true,
                     ProxyOptions.quic(100),
-                    ProxyOptions.packets(Endpoint.of(listen), backend)),
+                    ProxyOptions.packets(Endpoint.of(listenAddress), backend)),
                 new ProxySettings(
                     List.of(UriTemplate.ofProxy("https://localhost")),
                     Set.of(Transport.UDP),

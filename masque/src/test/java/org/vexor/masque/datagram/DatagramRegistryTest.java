@@ -26,8 +26,8 @@ final class DatagramRegistryTest {
   private long nowNs;
   private final DatagramRegistry registry = new DatagramRegistry(LIMITS, () -> nowNs);
   private final List<String> received = new ArrayList<>();
-  private int batches;
-  private int aborts;
+  private int batchCount;
+  private int abortCount;
 
   private final DatagramReceiver receiver =
       new DatagramReceiver() {
@@ -38,7 +38,7 @@ final class DatagramRegistryTest {
 
         @Override
         public void datagramsRead() {
-          batches++;
+          batchCount++;
         }
       };
 
@@ -67,7 +67,7 @@ final class DatagramRegistryTest {
     assertEquals(DatagramFate.DELIVERED, receive(datagram(quarterId)));
     registry.readComplete();
     assertEquals(List.of("ab", ""), received);
-    assertEquals(1, batches);
+    assertEquals(1, batchCount);
   }
 
   @Test
@@ -86,7 +86,7 @@ final class DatagramRegistryTest {
     registry.open(5, receiver);
     assertEquals(List.of("01", "03"), received);
     assertEquals(1, registry.held());
-    assertEquals(1, batches);
+    assertEquals(1, batchCount);
   }
 
   @Test
@@ -124,35 +124,35 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void aDatagramForARequestWithoutDatagramsAbortsIt() {
-    registry.refuse(1, () -> aborts++);
+  void abortsARequestThatDoesNotAcceptDatagrams() {
+    registry.refuse(1, () -> abortCount++);
     assertEquals(DatagramFate.NOT_ALLOWED, receive(datagram(1, 1)));
-    assertEquals(1, aborts);
+    assertEquals(1, abortCount);
     receive(datagram(2, 1));
-    registry.refuse(2, () -> aborts++);
-    assertEquals(2, aborts);
+    registry.refuse(2, () -> abortCount++);
+    assertEquals(2, abortCount);
     assertEquals(2, registry.total(DatagramFate.NOT_ALLOWED));
     assertEquals(0, registry.total(DatagramFate.DELIVERED));
   }
 
   @Test
   void copiesEarlyDatagrams() {
-    ByteBuf borrowed = datagram(1, 7);
-    registry.receive(borrowed);
-    borrowed.setByte(borrowed.writerIndex() - 1, 9);
-    borrowed.release();
+    ByteBuf original = datagram(1, 7);
+    registry.receive(original);
+    original.setByte(original.writerIndex() - 1, 9);
+    original.release();
     registry.open(1, receiver);
     assertEquals(List.of("07"), received);
   }
 
   @Test
   void releasesEarlyDatagramsOnClose() {
-    ByteBuf held = datagram(1, 1);
-    registry.receive(held);
+    ByteBuf earlyDatagram = datagram(1, 1);
+    registry.receive(earlyDatagram);
     registry.close();
     registry.close();
     assertEquals(0, registry.held());
-    held.release();
+    earlyDatagram.release();
   }
 
   @Property

@@ -14,7 +14,7 @@ import org.vexor.masque.MasqueLab;
 /// Tests the staggered connection attempts to the addresses of a host (Happy Eyeballs, RFC 8305).
 final class AddressRaceTest {
   private final Map<String, CompletableFuture<String>> attempts = new ConcurrentHashMap<>();
-  private final List<String> lateConnections = new ArrayList<>();
+  private final List<String> closedConnections = new ArrayList<>();
 
   /// Returns the connection attempt for an address, which the test completes. A string stands in
   /// for the resulting connection.
@@ -23,7 +23,7 @@ final class AddressRaceTest {
   }
 
   private CompletableFuture<String> race(String... addresses) {
-    return AddressRace.run(List.of(addresses), this::attempt, lateConnections::add)
+    return AddressRace.run(List.of(addresses), this::attempt, closedConnections::add)
         .toCompletableFuture();
   }
 
@@ -33,7 +33,7 @@ final class AddressRaceTest {
     CompletableFuture<String> result = race("unresponsive", "responsive", "untried");
     assertEquals("b", MasqueLab.await(result));
     attempt("unresponsive").complete("a");
-    assertEquals(List.of("a"), lateConnections, "a late connection must be closed");
+    assertEquals(List.of("a"), closedConnections, "a late connection must be closed");
     assertEquals(2, attempts.size());
   }
 

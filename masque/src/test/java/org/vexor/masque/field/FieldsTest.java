@@ -33,7 +33,7 @@ final class FieldsTest {
     "'', false",
     "'?1;', false"
   })
-  void capsuleProtocolIsABooleanOrAbsent(String value, boolean expected) {
+  void capsuleProtocolIsSetOnlyByBooleanTrue(String value, boolean expected) {
     assertEquals(expected, CapsuleProtocol.isSet(List.of(value)));
   }
 
@@ -88,7 +88,7 @@ final class FieldsTest {
   }
 
   @Test
-  void listsHaveNoTrailingComma() {
+  void parsesListsAndRejectsInvalidSeparators() {
     assertEquals(3, StructuredFields.list("a, \"b\"\t,\t1;x").orElseThrow().size());
     assertEquals(0, StructuredFields.list("").orElseThrow().size());
     assertTrue(StructuredFields.list("a,").isEmpty());
@@ -98,23 +98,23 @@ final class FieldsTest {
 
   @Test
   void readsProxyStatusOfSeveralProxies() {
-    List<ProxyStatus> statuses =
+    List<ProxyStatus> proxyStatus =
         ProxyStatus.parse(
             List.of(
                 "origin.example; error=dns_error; rcode=\"NXDOMAIN\"; info-code=1",
                 "\"proxy b\"; next-hop=\"192.0.2.1:443\"; received-status=503; details=\"x, \\\"y\\\"\""));
-    assertEquals(2, statuses.size());
-    assertEquals("origin.example", statuses.getFirst().proxy());
-    assertEquals(Optional.of("dns_error"), statuses.getFirst().error());
-    assertEquals(Optional.of("NXDOMAIN"), statuses.getFirst().rcode());
-    assertEquals(Optional.of("192.0.2.1:443"), statuses.getLast().nextHop());
-    assertEquals(Optional.of(503), statuses.getLast().receivedStatus());
-    assertEquals(Optional.of("x, \"y\""), statuses.getLast().details());
+    assertEquals(2, proxyStatus.size());
+    assertEquals("origin.example", proxyStatus.getFirst().proxy());
+    assertEquals(Optional.of("dns_error"), proxyStatus.getFirst().error());
+    assertEquals(Optional.of("NXDOMAIN"), proxyStatus.getFirst().rcode());
+    assertEquals(Optional.of("192.0.2.1:443"), proxyStatus.getLast().nextHop());
+    assertEquals(Optional.of(503), proxyStatus.getLast().receivedStatus());
+    assertEquals(Optional.of("x, \"y\""), proxyStatus.getLast().details());
     assertEquals(List.of(), ProxyStatus.parse(List.of("a; error=")));
   }
 
   @Test
-  void everyErrorHasAStatusAndItsName() {
+  void everyErrorHasAnHttpStatusAndIsFoundByItsToken() {
     for (ProxyError error : ProxyError.values()) {
       assertEquals(Optional.of(error), ProxyError.of(error.token()));
       assertTrue(error.status() >= 400 && error.status() <= 599);
@@ -126,7 +126,7 @@ final class FieldsTest {
   void proxyStatusRoundTrips(
       @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String details,
       @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String nextHop) {
-    ProxyStatus statuses =
+    ProxyStatus proxyStatus =
         new ProxyStatus(
             "vexor",
             Optional.of(ProxyError.DNS_TIMEOUT.token()),
@@ -134,11 +134,11 @@ final class FieldsTest {
             Optional.of(504),
             Optional.of("SERVFAIL"),
             Optional.of(details));
-    assertEquals(List.of(statuses), ProxyStatus.parse(List.of(statuses.format())));
+    assertEquals(List.of(proxyStatus), ProxyStatus.parse(List.of(proxyStatus.format())));
   }
 
   @Test
-  void charactersThatCannotBeCarriedAreReplaced() {
+  void replacesCharactersOutsidePrintableAscii() {
     assertEquals(
         "\"vexor\";error=dns_error;details=\"a?b?\"",
         ProxyStatus.failure("vexor", ProxyError.DNS_ERROR, "a\nb\u00e9").format());

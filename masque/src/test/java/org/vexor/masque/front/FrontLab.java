@@ -38,11 +38,11 @@ import org.vexor.quic.PortLoops;
 final class FrontLab implements AutoCloseable {
   private static final int TIMEOUT_MS = 20_000;
 
-  final MasqueLab lab = new MasqueLab();
+  final MasqueLab masqueLab = new MasqueLab();
 
   /// The event loop for the UDP ports. It runs on a packet engine, because Netty's NIO channels
   /// cannot send empty datagrams.
-  final PortLoops ports =
+  final PortLoops portLoops =
       PortLoops.start(
           "front-lab", 1, () -> PacketEngines.local(new EngineOptions(2_048, 512, 256)));
 
@@ -55,36 +55,36 @@ final class FrontLab implements AutoCloseable {
   }
 
   FrontLab(UnaryOperator<ClientOptions> customizer) throws IOException {
-    this(customizer, (lab, port) -> port);
+    this(customizer, (masqueLab, port) -> port);
   }
 
   /// Sets up the network path between the client and the proxy.
   interface NetworkPath {
     /// Sets up a path to `proxyPort`, such as a relay, and returns the port that the client must
     /// connect to.
-    int to(MasqueLab lab, int proxyPort) throws IOException;
+    int to(MasqueLab masqueLab, int proxyPort) throws IOException;
   }
 
   FrontLab(UnaryOperator<ClientOptions> customizer, NetworkPath path) throws IOException {
-    proxy = proxy(lab, Optional.empty());
-    String url = "https://127.0.0.1:" + path.to(lab, proxy.localAddress().getPort());
+    proxy = proxy(masqueLab, Optional.empty());
+    String url = "https://127.0.0.1:" + path.to(masqueLab, proxy.localAddress().getPort());
     client =
-        lab.register(
+        masqueLab.register(
             MasqueClient.start(
                 customizer.apply(ClientOptions.of(UriTemplate.ofProxy(url), MasqueLab.clientTls())),
-                Optional.of(ports.transport()),
-                Optional.of(TcpTransport.nio(lab.loops()))),
+                Optional.of(portLoops.transport()),
+                Optional.of(TcpTransport.nio(masqueLab.loops()))),
             MasqueClient::close);
-    echo = lab.register(new DatagramSocket(MasqueLab.anyPort()), DatagramSocket::close);
+    echo = masqueLab.register(new DatagramSocket(MasqueLab.anyPort()), DatagramSocket::close);
     Thread.ofVirtual().start(() -> echo(echo));
   }
 
   /// Starts a proxy that allows loopback targets.
   ///
   /// @param upstream the next proxy in the chain, if any
-  static MasqueProxy proxy(MasqueLab lab, Optional<Upstream> upstream) {
+  static MasqueProxy proxy(MasqueLab masqueLab, Optional<Upstream> upstream) {
     ProxyLimits limits = ProxyLimits.DEFAULT;
-    return lab.register(
+    return masqueLab.register(
         MasqueProxy.start(
             new ProxyOptions(
                 "lab",
@@ -129,7 +129,7 @@ final class FrontLab implements AutoCloseable {
   DatagramSocket newSocket() throws SocketException {
     var socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     socket.setSoTimeout(TIMEOUT_MS);
-    return lab.register(socket, DatagramSocket::close);
+    return masqueLab.register(socket, DatagramSocket::close);
   }
 
   /// Sends a datagram and returns the next one received.
@@ -147,7 +147,7 @@ final class FrontLab implements AutoCloseable {
 
   @Override
   public void close() {
-    lab.close();
-    ports.close();
+    masqueLab.close();
+    portLoops.close();
   }
 }

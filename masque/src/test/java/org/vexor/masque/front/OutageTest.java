@@ -63,12 +63,12 @@ final class OutageTest {
         });
   }
 
-  private void setOutage(boolean active) {
+  private void setOutage(boolean isOutage) {
     if (udpRelay != null) {
-      udpRelay.outage(active);
+      udpRelay.outage(isOutage);
     }
     if (tcpRelay != null) {
-      tcpRelay.setPaused(active);
+      tcpRelay.setPaused(isOutage);
     }
   }
 
@@ -89,22 +89,22 @@ final class OutageTest {
               UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()),
               new TunnelListener() {
                 @Override
-                public void payload(UdpTunnel from, io.netty.buffer.ByteBuf payload) {}
+                public void payload(UdpTunnel sourceTunnel, io.netty.buffer.ByteBuf payload) {}
               });
       MasqueLab.await(
           "the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
-      try (Socket application = TransferTest.connect(front, target);
-          Socket accepted = target.accept()) {
-        for (int outage = 0; outage < 2; outage++) {
+      try (Socket applicationSocket = TransferTest.connect(front, target);
+          Socket targetSocket = target.accept()) {
+        for (int round = 0; round < 2; round++) {
           setOutage(true);
           awaitPhase(lab, Phase.UNREACHABLE);
           assertEquals(TunnelState.Lost.class, tunnel.state().getClass());
-          application.getOutputStream().write(outage);
+          applicationSocket.getOutputStream().write(round);
           setOutage(false);
           awaitPhase(lab, Phase.READY);
-          assertEquals(outage, accepted.getInputStream().read());
-          accepted.getOutputStream().write(outage);
-          assertEquals(outage, application.getInputStream().read());
+          assertEquals(round, targetSocket.getInputStream().read());
+          targetSocket.getOutputStream().write(round);
+          assertEquals(round, applicationSocket.getInputStream().read());
           MasqueLab.await(
               "the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
         }
@@ -118,22 +118,22 @@ final class OutageTest {
     try (FrontLab lab = lab(version);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
-      try (Socket application = TransferTest.connect(front, target);
-          Socket accepted = target.accept()) {
+      try (Socket applicationSocket = TransferTest.connect(front, target);
+          Socket targetSocket = target.accept()) {
         Thread sender =
             Thread.startVirtualThread(
                 () -> {
                   try {
-                    application.getOutputStream().write(new byte[50_000_000]);
+                    applicationSocket.getOutputStream().write(new byte[50_000_000]);
                   } catch (IOException _) {
                     // Expected: the connection is reset.
                   }
                 });
-        assertEquals(100_000, accepted.getInputStream().readNBytes(100_000).length);
+        assertEquals(100_000, targetSocket.getInputStream().readNBytes(100_000).length);
         lab.client.close();
         assertThrows(
             SocketException.class,
-            () -> accepted.getInputStream().transferTo(OutputStream.nullOutputStream()));
+            () -> targetSocket.getInputStream().transferTo(OutputStream.nullOutputStream()));
         sender.join();
       }
     }
@@ -141,28 +141,28 @@ final class OutageTest {
 
   @Test
   void aDownloadSurvivesNatRebinding() throws Exception {
-    int bytes = 8_000_000;
+    int downloadBytes = 8_000_000;
     try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimes.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
-      try (Socket application = TransferTest.connect(front, target);
-          Socket accepted = target.accept()) {
+      try (Socket applicationSocket = TransferTest.connect(front, target);
+          Socket targetSocket = target.accept()) {
         Thread sender =
             Thread.startVirtualThread(
                 () -> {
                   try {
-                    accepted.getOutputStream().write(new byte[bytes]);
-                    accepted.shutdownOutput();
+                    targetSocket.getOutputStream().write(new byte[downloadBytes]);
+                    targetSocket.shutdownOutput();
                   } catch (IOException e) {
                     throw new UncheckedIOException(e);
                   }
                 });
-        InputStream in = application.getInputStream();
+        InputStream in = applicationSocket.getInputStream();
         for (int rebinds = 0; rebinds < 3; rebinds++) {
           assertEquals(1_000_000, in.readNBytes(1_000_000).length);
           Objects.requireNonNull(udpRelay).rebind();
         }
-        assertEquals(bytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
+        assertEquals(downloadBytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
         sender.join();
       }
     }
@@ -176,14 +176,14 @@ final class OutageTest {
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
       assertEquals(
-          TransferTest.expected(TransferTest.Transfer.DOWN),
+          TransferTest.expectedOutcome(TransferTest.Transfer.DOWN),
           TransferTest.transfer(front, target, TransferTest.Transfer.DOWN));
       Objects.requireNonNull(udpRelay).limitSize(1_300);
       MasqueLab.await(
           "a download to complete",
           () ->
               TransferTest.transfer(front, target, TransferTest.Transfer.DOWN)
-                  .equals(TransferTest.expected(TransferTest.Transfer.DOWN)));
+                  .equals(TransferTest.expectedOutcome(TransferTest.Transfer.DOWN)));
     }
   }
 }

@@ -25,21 +25,21 @@ import org.vexor.masque.uri.UdpTarget;
 /// Tests that revoking credentials closes the tunnels that were opened with them.
 final class RevokedCredentialsTest {
   /// Replaces the proxy's credentials, and asserts that this closes no tunnel.
-  private static void setCredentials(FrontLab lab, String... lines) {
-    assertEquals(Map.of(), replaceCredentials(lab, lines));
+  private static void setCredentials(FrontLab lab, String... credentialLines) {
+    assertEquals(Map.of(), replaceCredentials(lab, credentialLines));
   }
 
   /// Replaces the proxy's credentials, and returns the number of tunnels closed for each client.
-  private static Map<String, Integer> replaceCredentials(FrontLab lab, String... lines) {
-    ProxySettings current = lab.proxy.settings();
+  private static Map<String, Integer> replaceCredentials(FrontLab lab, String... credentialLines) {
+    ProxySettings settings = lab.proxy.settings();
     return lab.proxy.change(
         new ProxySettings(
-            current.templates(),
-            current.transports(),
-            AccessList.parse(List.of(lines), false),
-            current.policy(),
-            current.limits(),
-            current.logTargets()));
+            settings.templates(),
+            settings.transports(),
+            AccessList.parse(List.of(credentialLines), false),
+            settings.policy(),
+            settings.limits(),
+            settings.logTargets()));
   }
 
   @ParameterizedTest
@@ -58,20 +58,20 @@ final class RevokedCredentialsTest {
           lab.client.open(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()), (_, payload) -> {});
       MasqueLab.await("the UDP tunnel to open", () -> tunnel.state() instanceof TunnelState.Open);
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[9])));
-      try (Socket application = TransferTest.connect(front, target);
-          Socket accepted = target.accept()) {
+      try (Socket applicationSocket = TransferTest.connect(front, target);
+          Socket targetSocket = target.accept()) {
         setCredentials(lab, "basic alice secret");
-        accepted.getOutputStream().write(7);
-        assertEquals(7, application.getInputStream().read());
+        targetSocket.getOutputStream().write(7);
+        assertEquals(7, applicationSocket.getInputStream().read());
 
         assertEquals(Map.of("user alice", 2), replaceCredentials(lab, "basic alice changed"));
         assertThrows(
             IOException.class,
-            () -> application.getInputStream().read(),
+            () -> applicationSocket.getInputStream().read(),
             "the connection must be reset, not closed gracefully");
         assertThrows(
             IOException.class,
-            () -> accepted.getInputStream().read(),
+            () -> targetSocket.getInputStream().read(),
             "the connection must be reset, not closed gracefully");
       }
       MasqueLab.await(

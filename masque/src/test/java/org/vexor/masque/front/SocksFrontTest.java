@@ -36,10 +36,10 @@ final class SocksFrontTest {
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
-    return lab.lab.register(
+    return lab.masqueLab.register(
         SocksFront.start(
-            lab.lab.loops(),
-            lab.ports.transport(),
+            lab.masqueLab.loops(),
+            lab.portLoops.transport(),
             lab.client,
             MasqueLab.anyPort(),
             FrontLimits.DEFAULT,
@@ -51,7 +51,7 @@ final class SocksFrontTest {
   private static Socket connect(FrontLab lab, SocksFront front) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
     socket.setSoTimeout(TIMEOUT_MS);
-    return lab.lab.register(
+    return lab.masqueLab.register(
         socket,
         resource -> {
           try {
@@ -104,7 +104,7 @@ final class SocksFrontTest {
                 // The server socket was closed.
               }
             });
-    return lab.lab.register(
+    return lab.masqueLab.register(
         server,
         resource -> {
           try {
@@ -186,19 +186,22 @@ final class SocksFrontTest {
   void rejectsHttpRequestsWithTheMatchingStatus() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.of(new SocksLogin("me", "pw")));
-      String get = "GET http://localhost:1/";
-      String version = " HTTP/1.1\r\nHost: localhost:1\r\n";
-      assertResponse("HTTP/1.1 407 ", connect(lab, front), get + version + "\r\n");
+      String requestLineStart = "GET http://localhost:1/";
+      String requestLineEnd = " HTTP/1.1\r\nHost: localhost:1\r\n";
       assertResponse(
-          "HTTP/1.1 414 ", connect(lab, front), get + "a".repeat(17_000) + version + "\r\n");
+          "HTTP/1.1 407 ", connect(lab, front), requestLineStart + requestLineEnd + "\r\n");
+      assertResponse(
+          "HTTP/1.1 414 ",
+          connect(lab, front),
+          requestLineStart + "a".repeat(17_000) + requestLineEnd + "\r\n");
       assertResponse(
           "HTTP/1.1 431 ",
           connect(lab, front),
-          get + version + "X: " + "a".repeat(33_000) + "\r\n\r\n");
+          requestLineStart + requestLineEnd + "X: " + "a".repeat(33_000) + "\r\n\r\n");
       assertResponse(
           "HTTP/1.1 502 ",
           connect(lab, front),
-          get + version + "Proxy-Authorization: Basic bWU6cHc=\r\n\r\n");
+          requestLineStart + requestLineEnd + "Proxy-Authorization: Basic bWU6cHc=\r\n\r\n");
     }
   }
 
@@ -271,13 +274,13 @@ final class SocksFrontTest {
       control.close();
       MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
 
-      Socket second = connect(lab, front);
+      Socket secondControl = connect(lab, front);
       byte[] wildcardAssociateRequest = HexFormat.of().parseHex("05030001000000000000");
-      send(second, NO_AUTH_GREETING, wildcardAssociateRequest);
-      assertEquals("0500" + "05000001" + "7f000001", read(second, 10));
+      send(secondControl, NO_AUTH_GREETING, wildcardAssociateRequest);
+      assertEquals("0500" + "05000001" + "7f000001", read(secondControl, 10));
       var relay =
           new InetSocketAddress(
-              InetAddress.getLoopbackAddress(), Integer.parseInt(read(second, 2), 16));
+              InetAddress.getLoopbackAddress(), Integer.parseInt(read(secondControl, 2), 16));
       DatagramSocket application = lab.newSocket();
       for (String host : new String[] {"127.0.0.1", "localhost"}) {
         byte[] header = SocksDatagram.header(UdpTarget.of(host + ":" + lab.echo.getLocalPort()));
@@ -295,7 +298,7 @@ final class SocksFrontTest {
           "three datagrams to be counted as malformed",
           () -> front.counters().figures().getOrDefault("dropped_malformed", 0).longValue() == 3);
       assertEquals(2, front.counters().tunnels());
-      second.close();
+      secondControl.close();
       MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
     }
   }
@@ -343,16 +346,19 @@ final class SocksFrontTest {
         {1, "no-such-name.invalid:80", "0504"},
         {2, "127.0.0.1:80", "0507"},
       };
-      for (Object[] each : cases) {
+      for (Object[] testCase : cases) {
         Socket client = connect(lab, front);
-        send(client, NO_AUTH_GREETING, request((int) each[0], UdpTarget.of((String) each[1])));
-        assertEquals("0500" + each[2], read(client, 4), (String) each[1]);
+        send(
+            client,
+            NO_AUTH_GREETING,
+            request((int) testCase[0], UdpTarget.of((String) testCase[1])));
+        assertEquals("0500" + testCase[2], read(client, 4), (String) testCase[1]);
       }
     }
   }
 
   @Test
-  void closesUnknownProtocols() throws Exception {
+  void closesConnectionsWithAnUnknownProtocol() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       Socket client = connect(lab, front);

@@ -38,7 +38,7 @@ final class TransferTest {
   /// The number of rounds requested by the system property; 0 selects the short version.
   private static final int ROUNDS = Integer.getInteger("vexor.masque.transfers", 0);
 
-  private static final int BYTES = ROUNDS == 0 ? 300_000 : 1_000_000;
+  private static final int TRANSFER_BYTES = ROUNDS == 0 ? 300_000 : 1_000_000;
 
   /// The timeout of a socket read and of an upload. It is long because, with 2% loss and a 300 ms
   /// round trip, congestion control limits a path to about 40 kB/s, which all its transfers share.
@@ -105,10 +105,10 @@ final class TransferTest {
   static SocksFront front(FrontLab lab) {
     MasqueLab.await(
         "the client to connect to the proxy", () -> lab.client.status().version().isPresent());
-    return lab.lab.register(
+    return lab.masqueLab.register(
         SocksFront.start(
-            lab.lab.loops(),
-            lab.ports.transport(),
+            lab.masqueLab.loops(),
+            lab.portLoops.transport(),
             lab.client,
             MasqueLab.anyPort(),
             FrontLimits.DEFAULT,
@@ -143,14 +143,14 @@ final class TransferTest {
     OutputStream out = socket.getOutputStream();
     if (closesFirst) {
       if (sends) {
-        out.write(RecordedTunnel.bytes(BYTES));
+        out.write(RecordedTunnel.bytes(TRANSFER_BYTES));
       }
       socket.shutdownOutput();
       return readToEnd(socket.getInputStream());
     }
     int received = readToEnd(socket.getInputStream());
     if (sends) {
-      out.write(RecordedTunnel.bytes(BYTES));
+      out.write(RecordedTunnel.bytes(TRANSFER_BYTES));
     }
     socket.shutdownOutput();
     return received;
@@ -160,7 +160,7 @@ final class TransferTest {
     return Math.toIntExact(in.transferTo(OutputStream.nullOutputStream()));
   }
 
-  /// Runs a transfer and describes its outcome, for comparison with [#expected].
+  /// Runs a transfer and describes its outcome, for comparison with [#expectedOutcome].
   static String transfer(SocksFront front, ServerSocket target, Transfer transfer) {
     boolean isUpload = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
     boolean clientClosesFirst =
@@ -190,9 +190,14 @@ final class TransferTest {
     }
   }
 
-  static String expected(Transfer transfer) {
+  static String expectedOutcome(Transfer transfer) {
     boolean isUpload = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
-    return transfer + ": " + (isUpload ? 0 : BYTES) + " down, " + (isUpload ? BYTES : 0) + " up";
+    return transfer
+        + ": "
+        + (isUpload ? 0 : TRANSFER_BYTES)
+        + " down, "
+        + (isUpload ? TRANSFER_BYTES : 0)
+        + " up";
   }
 
   @ParameterizedTest
@@ -215,13 +220,13 @@ final class TransferTest {
                 () -> transfer(front, target, transfer), task -> Thread.ofVirtual().start(task)));
       }
       for (int i = 0; i < transfers.size(); i++) {
-        assertEquals(expected(transfers.get(i)), results.get(i).join());
+        assertEquals(expectedOutcome(transfers.get(i)), results.get(i).join());
         targets.get(i).close();
       }
     }
   }
 
-  private static String describeEnd(Socket socket) throws IOException {
+  private static String readAndDescribeEnd(Socket socket) throws IOException {
     try {
       return "an orderly end after " + readToEnd(socket.getInputStream());
     } catch (SocketException e) {
@@ -240,14 +245,14 @@ final class TransferTest {
             Socket accepted = target.accept()) {
           accepted.setSoTimeout(TIMEOUT_MS);
           Socket resetting = clientResets ? client : accepted;
-          Socket other = clientResets ? accepted : client;
+          Socket peer = clientResets ? accepted : client;
           resetting.getOutputStream().write(1);
-          assertEquals(1, other.getInputStream().read());
+          assertEquals(1, peer.getInputStream().read());
           resetting.setSoLinger(true, 0);
           resetting.close();
           assertEquals(
               "broken",
-              describeEnd(other),
+              readAndDescribeEnd(peer),
               clientResets ? "the target must see the reset" : "the client must see the reset");
         }
       }
@@ -256,7 +261,7 @@ final class TransferTest {
 
   /// A response is delivered even if the target closes its socket right after sending it.
   @Test
-  void deliversAnEarlyResponse() throws Exception {
+  void deliversAResponseSentJustBeforeClose() throws Exception {
     try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
         ServerSocket target = listen()) {
       SocksFront front = front(lab);
@@ -264,7 +269,7 @@ final class TransferTest {
         try (Socket accepted = target.accept()) {
           accepted.getOutputStream().write(RecordedTunnel.bytes(1_000));
         }
-        assertEquals("an orderly end after 1000", describeEnd(client));
+        assertEquals("an orderly end after 1000", readAndDescribeEnd(client));
       }
     }
   }

@@ -30,9 +30,9 @@ final class UdpFrontTest {
   private final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
   private UdpFront front(FrontLab lab, UdpTarget target, FrontLimits limits) {
-    return lab.lab.register(
+    return lab.masqueLab.register(
         UdpFront.start(
-            lab.ports.transport(),
+            lab.portLoops.transport(),
             lab.client,
             target,
             MasqueLab.anyPort(),
@@ -138,9 +138,9 @@ final class UdpFrontTest {
         };
     try (var lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_3))) {
       UdpFront front =
-          lab.lab.register(
+          lab.masqueLab.register(
               UdpFront.start(
-                  lab.ports.transport(),
+                  lab.portLoops.transport(),
                   lab.client,
                   target(lab),
                   MasqueLab.anyPort(),
@@ -182,7 +182,7 @@ final class UdpFrontTest {
               IllegalStateException.class,
               () ->
                   UdpFront.start(
-                      lab.ports.transport(),
+                      lab.portLoops.transport(),
                       lab.client,
                       target(lab),
                       addressInUse,

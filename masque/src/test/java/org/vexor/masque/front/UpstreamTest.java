@@ -70,7 +70,7 @@ final class UpstreamTest {
       SocksFront front = TransferTest.front(lab);
       for (TransferTest.Transfer transfer : TransferTest.Transfer.values()) {
         assertEquals(
-            TransferTest.expected(transfer), TransferTest.transfer(front, target, transfer));
+            TransferTest.expectedOutcome(transfer), TransferTest.transfer(front, target, transfer));
       }
       assertEquals(4, lab.proxy.counters().granted(Transport.TCP));
     }
@@ -81,19 +81,19 @@ final class UpstreamTest {
   void forwardsHttpRequests(HttpVersion upstreamVersion) throws Exception {
     try (FrontLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-      var page = new RecordedResponse();
+      var response = new RecordedResponse();
       String authority = "localhost:" + target.getLocalPort();
       FieldLines fields = FieldLines.EMPTY.with("content-length", "0");
       lab.client.request(
-          new RequestHead("GET", Optional.empty(), "http", authority, "/a", fields), page);
+          new RequestHead("GET", Optional.empty(), "http", authority, "/a", fields), response);
       try (Socket connection = target.accept()) {
         var request = new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
         assertEquals("GET /a HTTP/1.1", request.readLine());
         assertEquals("Host: " + authority, request.readLine());
         connection.getOutputStream().write("HTTP/1.0 203 Other\r\n\r\npage".getBytes(UTF_8));
       }
-      assertEquals(203, MasqueLab.await(page.head).status());
-      assertEquals("page", MasqueLab.await(page.body));
+      assertEquals(203, MasqueLab.await(response.head).status());
+      assertEquals("page", MasqueLab.await(response.body));
       MasqueLab.await("all tunnels to close", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }
@@ -118,10 +118,11 @@ final class UpstreamTest {
             return received.contains("there and back");
           });
       // Only the upstream proxy resolves names, so this refusal is relayed from there.
-      UdpTunnel refused = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
+      UdpTunnel refusedTunnel = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
       MasqueLab.await(
-          "the tunnel to be refused", () -> refused.state() instanceof TunnelState.Refused);
-      TunnelState.Refused state = assertInstanceOf(TunnelState.Refused.class, refused.state());
+          "the tunnel to be refused", () -> refusedTunnel.state() instanceof TunnelState.Refused);
+      TunnelState.Refused state =
+          assertInstanceOf(TunnelState.Refused.class, refusedTunnel.state());
       assertEquals(502, state.status());
     }
   }

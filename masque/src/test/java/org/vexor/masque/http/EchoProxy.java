@@ -30,8 +30,8 @@ import org.vexor.quic.tls.TlsOptions;
 public final class EchoProxy implements AutoCloseable {
   private final MasqueLab lab;
   private final RequestHandler handler;
-  private final Set<Channel> accepted = ConcurrentHashMap.newKeySet();
-  private final List<Runnable> closers = new ArrayList<>();
+  private final Set<Channel> acceptedChannels = ConcurrentHashMap.newKeySet();
+  private final List<Runnable> closeActions = new ArrayList<>();
   private int port;
 
   /// The server's TLS options. Change them before calling [#http3] or [#tcp].
@@ -55,16 +55,16 @@ public final class EchoProxy implements AutoCloseable {
 
   /// Starts listening for HTTP/3.
   public EchoProxy http3(Http3Options options, int maxStreams) {
-    var bound = new AtomicReference<@Nullable QuicServer>();
+    var boundServer = new AtomicReference<@Nullable QuicServer>();
     MasqueLab.await(
         () -> "port " + port + " to become free",
         () -> {
-          bound.set(bind(options, maxStreams));
-          return bound.get() != null;
+          boundServer.set(bind(options, maxStreams));
+          return boundServer.get() != null;
         });
-    QuicServer server = Objects.requireNonNull(bound.get());
+    QuicServer server = Objects.requireNonNull(boundServer.get());
     port = server.localAddress().getPort();
-    closers.add(server::close);
+    closeActions.add(server::close);
     return this;
   }
 
@@ -92,7 +92,7 @@ public final class EchoProxy implements AutoCloseable {
         TcpTlsContext.server(
             tls.withApplicationProtocols(
                 List.of(versions).stream().map(HttpVersion::alpn).toList()));
-    Channel listening =
+    Channel serverChannel =
         new ServerBootstrap()
             .group(lab.loops())
             .channel(NioServerSocketChannel.class)
@@ -100,7 +100,7 @@ public final class EchoProxy implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    accepted.add(channel);
+                    acceptedChannels.add(channel);
                     SslHandler ssl = context.accept(channel.alloc());
                     channel.pipeline().addLast(ssl);
                     ssl.handshakeFuture()
@@ -117,12 +117,12 @@ public final class EchoProxy implements AutoCloseable {
             .bind(address())
             .syncUninterruptibly()
             .channel();
-    port = ((InetSocketAddress) listening.localAddress()).getPort();
-    closers.add(
+    port = ((InetSocketAddress) serverChannel.localAddress()).getPort();
+    closeActions.add(
         () -> {
-          listening.close().syncUninterruptibly();
-          for (Channel each : accepted) {
-            var _ = each.close();
+          serverChannel.close().syncUninterruptibly();
+          for (Channel channel : acceptedChannels) {
+            var _ = channel.close();
           }
         });
     return this;
@@ -130,7 +130,7 @@ public final class EchoProxy implements AutoCloseable {
 
   @Override
   public void close() {
-    closers.forEach(Runnable::run);
-    closers.clear();
+    closeActions.forEach(Runnable::run);
+    closeActions.clear();
   }
 }

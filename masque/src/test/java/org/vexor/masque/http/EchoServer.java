@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// Accepts every CONNECT-UDP request and echoes its payloads. Responds to other requests with 404.
 public final class EchoServer implements RequestHandler {
   /// Ignores all stream events.
-  public static final StreamListener IGNORED = new Ignored();
+  public static final StreamListener IGNORED = new NoOpListener();
 
   public final List<FlowEnd> flowEnds = new CopyOnWriteArrayList<>();
   public final List<UdpFlow> flows = new CopyOnWriteArrayList<>();
@@ -54,7 +54,7 @@ public final class EchoServer implements RequestHandler {
     }
   }
 
-  private static final class Ignored implements StreamListener {
+  private static final class NoOpListener implements StreamListener {
     @Override
     public void data(ByteBuf bytes) {}
 

@@ -12,7 +12,7 @@ public final class RecordedResponse implements ResponseHandler, StreamListener {
   /// `closed`.
   public final CompletableFuture<String> body = new CompletableFuture<>();
 
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder bodyBuilder = new StringBuilder();
 
   @Override
   public StreamListener response(RequestStream stream, ResponseHead response) {
@@ -27,12 +27,12 @@ public final class RecordedResponse implements ResponseHandler, StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
-    text.append(bytes.toString(StandardCharsets.ISO_8859_1));
+    bodyBuilder.append(bytes.toString(StandardCharsets.ISO_8859_1));
   }
 
   @Override
   public void finished() {
-    body.complete(text.toString());
+    body.complete(bodyBuilder.toString());
   }
 
   @Override

@@ -24,13 +24,13 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   @Override
   public StreamListener response(RequestStream stream, ResponseHead response) {
     head.complete(response);
-    var opened = new UdpFlow(stream, this, new FlowCounters());
+    var newFlow = new UdpFlow(stream, this, new FlowCounters());
     if (response.isSuccess()) {
       assertTrue(response.capsuleObstacle().isEmpty());
-      opened.open();
-      flow.complete(opened);
+      newFlow.open();
+      flow.complete(newFlow);
     }
-    return opened;
+    return newFlow;
   }
 
   @Override
@@ -50,21 +50,21 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
 
   /// Waits until the tunnel is open, and sends a payload on its event loop.
   public UdpFlow.Sent send(byte[] payload) throws Exception {
-    UdpFlow open = MasqueLab.await(flow);
+    UdpFlow openFlow = MasqueLab.await(flow);
     return MasqueLab.await(
         CompletableFuture.supplyAsync(
             () -> {
-              UdpFlow.Sent sent = open.send(Unpooled.wrappedBuffer(payload));
-              open.flush();
+              UdpFlow.Sent sent = openFlow.send(Unpooled.wrappedBuffer(payload));
+              openFlow.flush();
               return sent;
             },
-            open.stream().eventLoop()));
+            openFlow.stream().eventLoop()));
   }
 
   public int maxPayloadBytes() throws Exception {
-    UdpFlow open = MasqueLab.await(flow);
+    UdpFlow openFlow = MasqueLab.await(flow);
     return MasqueLab.await(
-        CompletableFuture.supplyAsync(open::maxPayloadBytes, open.stream().eventLoop()));
+        CompletableFuture.supplyAsync(openFlow::maxPayloadBytes, openFlow.stream().eventLoop()));
   }
 
   /// Sends one payload of each length, and asserts that each is echoed unchanged.

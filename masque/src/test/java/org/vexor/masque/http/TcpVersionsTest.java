@@ -38,7 +38,7 @@ final class TcpVersionsTest {
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
   private Http2Options serverOptions = Http2Options.SERVER;
-  private final CompletableFuture<Http2Connection> accepted = new CompletableFuture<>();
+  private final CompletableFuture<Http2Connection> serverConnection = new CompletableFuture<>();
 
   @AfterEach
   void closeLab() {
@@ -63,7 +63,8 @@ final class TcpVersionsTest {
                   protected void initChannel(Channel channel) {
                     channel.pipeline().addLast(tls.accept(channel.alloc()));
                     if (version == HttpVersion.HTTP_2) {
-                      accepted.complete(Http2Connection.server(channel, serverOptions, echo));
+                      serverConnection.complete(
+                          Http2Connection.server(channel, serverOptions, echo));
                     } else {
                       Http1Connection.server(channel, echo);
                     }
@@ -82,7 +83,7 @@ final class TcpVersionsTest {
     TcpTlsContext tls =
         TcpTlsContext.client(
             MasqueLab.clientTls().withApplicationProtocols(List.of(version.alpn())));
-    var ready = new CompletableFuture<T>();
+    var result = new CompletableFuture<T>();
     var _ =
         new Bootstrap()
             .group(lab.loops())
@@ -99,15 +100,15 @@ final class TcpVersionsTest {
                         .addListener(
                             handshake -> {
                               if (handshake.isSuccess()) {
-                                ready.complete(onHandshake.apply(channel));
+                                result.complete(onHandshake.apply(channel));
                               } else {
-                                ready.completeExceptionally(handshake.cause());
+                                result.completeExceptionally(handshake.cause());
                               }
                             });
                   }
                 })
             .connect(server.localAddress());
-    return MasqueLab.await(ready);
+    return MasqueLab.await(result);
   }
 
   private interface RequestSender {
@@ -116,17 +117,17 @@ final class TcpVersionsTest {
 
   /// Starts a server for `version`, connects to it, and returns a sender of requests on that
   /// connection.
-  private RequestSender requests(HttpVersion version) throws Exception {
+  private RequestSender requestSender(HttpVersion version) throws Exception {
     Channel server = listen(version);
     if (version == HttpVersion.HTTP_1_1) {
       Channel channel = connect(server, version, Function.identity());
       return (head, handler) ->
           channel.eventLoop().execute(() -> Http1Connection.request(channel, head, handler));
     }
-    return http2(server)::request;
+    return connectHttp2(server)::request;
   }
 
-  private Http2Connection http2(Channel server) throws Exception {
+  private Http2Connection connectHttp2(Channel server) throws Exception {
     return connect(
         server,
         HttpVersion.HTTP_2,
@@ -141,7 +142,7 @@ final class TcpVersionsTest {
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
   void carriesPayloadsInCapsules(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
-    requests(version).send(head(), tunnel);
+    requestSender(version).send(head(), tunnel);
     tunnel.assertEchoes(0, 1, 64, 1_200, UdpFlow.MAX_UDP_PAYLOAD_BYTES);
     assertEquals(
         UdpFlow.Sent.TOO_LARGE,
@@ -158,28 +159,28 @@ final class TcpVersionsTest {
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
   void closesCleanlyFromEitherSide(HttpVersion version) throws Exception {
-    var first = new RecordedTunnel();
-    requests(version).send(head(), first);
-    first.assertEchoes(10);
-    UdpFlow flow = first.flow.join();
+    var firstTunnel = new RecordedTunnel();
+    requestSender(version).send(head(), firstTunnel);
+    firstTunnel.assertEchoes(10);
+    UdpFlow flow = firstTunnel.flow.join();
     flow.stream().eventLoop().execute(flow::close);
-    assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
+    assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(firstTunnel.end).kind());
     MasqueLab.await("the server's flow to end", () -> echo.flowEnds.size() == 1);
     assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
-    var second = new RecordedTunnel();
-    requests(version).send(head(), second);
-    second.assertEchoes(10);
+    var secondTunnel = new RecordedTunnel();
+    requestSender(version).send(head(), secondTunnel);
+    secondTunnel.assertEchoes(10);
     UdpFlow serverFlow = echo.flows.get(1);
     serverFlow.stream().eventLoop().execute(serverFlow::close);
-    assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(second.end).kind());
+    assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(secondTunnel.end).kind());
   }
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
   void malformedCapsulesEndTheTunnel(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
-    requests(version).send(head(), tunnel);
+    requestSender(version).send(head(), tunnel);
     tunnel.assertEchoes(10);
     RequestStream stream = tunnel.flow.join().stream();
     ByteBuf truncated = Unpooled.buffer();
@@ -199,7 +200,7 @@ final class TcpVersionsTest {
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
   void respondsToNonTunnelRequests(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
-    requests(version)
+    requestSender(version)
         .send(
             new RequestHead("GET", Optional.empty(), "https", "proxy", "/", FieldLines.EMPTY),
             tunnel);
@@ -210,7 +211,7 @@ final class TcpVersionsTest {
   void failsLocallyWithoutExtendedConnect() throws Exception {
     serverOptions = serverOptions.withExtendedConnect(false);
     var tunnel = new RecordedTunnel();
-    requests(HttpVersion.HTTP_2).send(head(), tunnel);
+    requestSender(HttpVersion.HTTP_2).send(head(), tunnel);
     assertEquals(RequestFailure.Kind.UNSUPPORTED, MasqueLab.await(tunnel.failure).kind());
     assertTrue(echo.requestHeads.isEmpty());
   }
@@ -218,28 +219,28 @@ final class TcpVersionsTest {
   @Test
   void opensNoMoreStreamsThanAServerAllows() throws Exception {
     serverOptions = serverOptions.withStreams(2);
-    RequestSender requests = requests(HttpVersion.HTTP_2);
+    RequestSender requestSender = requestSender(HttpVersion.HTTP_2);
     for (int i = 0; i < 2; i++) {
       var tunnel = new RecordedTunnel();
-      requests.send(head(), tunnel);
+      requestSender.send(head(), tunnel);
       tunnel.assertEchoes(1);
     }
-    var third = new RecordedTunnel();
-    requests.send(head(), third);
-    assertEquals(RequestFailure.Kind.NO_STREAM, MasqueLab.await(third.failure).kind());
+    var thirdTunnel = new RecordedTunnel();
+    requestSender.send(head(), thirdTunnel);
+    assertEquals(RequestFailure.Kind.NO_STREAM, MasqueLab.await(thirdTunnel.failure).kind());
   }
 
   @Test
   void goAwayRefusesNewRequestsAndKeepsOpenTunnels() throws Exception {
-    Http2Connection connection = http2(listen(HttpVersion.HTTP_2));
+    Http2Connection connection = connectHttp2(listen(HttpVersion.HTTP_2));
     var tunnel = new RecordedTunnel();
     connection.request(head(), tunnel);
     tunnel.assertEchoes(10);
-    MasqueLab.await(accepted).refuseFurtherRequests();
+    MasqueLab.await(serverConnection).refuseFurtherRequests();
     MasqueLab.await(connection.goAway());
-    var late = new RecordedTunnel();
-    connection.request(head(), late);
-    assertEquals(RequestFailure.Kind.CONNECTION, MasqueLab.await(late.failure).kind());
+    var lateTunnel = new RecordedTunnel();
+    connection.request(head(), lateTunnel);
+    assertEquals(RequestFailure.Kind.CONNECTION, MasqueLab.await(lateTunnel.failure).kind());
     tunnel.assertEchoes(20);
   }
 
@@ -291,9 +292,10 @@ final class TcpVersionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET / HTTP/1.1\r\nHost: p\r\n\r\n", "\u0000\u0003abc"})
-  void ignoresPipelinedRequests(String smuggled) throws Exception {
+  void ignoresPipelinedRequests(String trailingData) throws Exception {
     sendRaw(
-        HttpVersion.HTTP_1_1, "POST / HTTP/1.1\r\nHost: p\r\nContent-Length: 0\r\n\r\n" + smuggled);
+        HttpVersion.HTTP_1_1,
+        "POST / HTTP/1.1\r\nHost: p\r\nContent-Length: 0\r\n\r\n" + trailingData);
     assertEquals(1, echo.requestHeads.size());
   }
 }

@@ -47,7 +47,7 @@ final class Http3ConnectionTest {
 
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
-  private final Queue<Http3Connection> accepted = new ConcurrentLinkedQueue<>();
+  private final Queue<Http3Connection> serverConnections = new ConcurrentLinkedQueue<>();
 
   @AfterEach
   void closeLab() {
@@ -60,7 +60,7 @@ final class Http3ConnectionTest {
         Http3Connection.server(
             options,
             connection -> {
-              accepted.add(connection);
+              serverConnections.add(connection);
               return echo;
             }));
   }
@@ -134,18 +134,18 @@ final class Http3ConnectionTest {
   @Test
   void closesCleanlyFromEitherSide() throws Exception {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
-    RecordedTunnel first = tunnel(connection);
-    UdpFlow flow = MasqueLab.await(first.flow);
+    RecordedTunnel firstTunnel = tunnel(connection);
+    UdpFlow flow = MasqueLab.await(firstTunnel.flow);
     flow.stream().eventLoop().execute(flow::close);
-    assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
+    assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(firstTunnel.end).kind());
     MasqueLab.await("the server's flow to end", () -> echo.flowEnds.size() == 1);
     assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
-    RecordedTunnel second = tunnel(connection);
-    MasqueLab.await(second.flow);
+    RecordedTunnel secondTunnel = tunnel(connection);
+    MasqueLab.await(secondTunnel.flow);
     UdpFlow serverFlow = echo.flows.get(1);
     serverFlow.stream().eventLoop().execute(serverFlow::close);
-    assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(second.end).kind());
+    assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(secondTunnel.end).kind());
   }
 
   @Test
@@ -153,10 +153,10 @@ final class Http3ConnectionTest {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
     RecordedTunnel tunnel = tunnel(connection);
     MasqueLab.await(tunnel.flow);
-    accepted.element().close();
+    serverConnections.element().close();
     assertEquals(FlowEnd.Kind.CONNECTION_LOST, MasqueLab.await(tunnel.end).kind());
-    RecordedTunnel late = tunnel(connection);
-    assertEquals(RequestFailure.Kind.CONNECTION, MasqueLab.await(late.failure).kind());
+    RecordedTunnel lateTunnel = tunnel(connection);
+    assertEquals(RequestFailure.Kind.CONNECTION, MasqueLab.await(lateTunnel.failure).kind());
   }
 
   @Test
@@ -164,7 +164,7 @@ final class Http3ConnectionTest {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
     RecordedTunnel tunnel = tunnel(connection);
     tunnel.assertEchoes(10);
-    accepted.element().refuseFurtherRequests();
+    serverConnections.element().refuseFurtherRequests();
     assertEquals(4, MasqueLab.await(connection.goAway()));
     assertEquals(
         RequestFailure.Kind.CONNECTION, MasqueLab.await(tunnel(connection).failure).kind());
@@ -178,10 +178,10 @@ final class Http3ConnectionTest {
     return peer;
   }
 
-  private static QuicStream request(RawPeer peer, RawPeer.StreamRecorder received, ByteBuf bytes)
-      throws Exception {
+  private static QuicStream sendRequest(
+      RawPeer peer, RawPeer.StreamRecorder recorder, ByteBuf bytes) throws Exception {
     QuicStream stream =
-        MasqueLab.await(peer.opened.join().openStream(StreamKind.BIDIRECTIONAL, received));
+        MasqueLab.await(peer.opened.join().openStream(StreamKind.BIDIRECTIONAL, recorder));
     stream.write(bytes.nioBuffer());
     stream.flush();
     return stream;
@@ -192,8 +192,8 @@ final class Http3ConnectionTest {
   private static void sendDatagram(RawPeer peer, long quarterId, int... payload) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, quarterId);
-    for (int each : payload) {
-      out.writeByte(each);
+    for (int payloadByte : payload) {
+      out.writeByte(payloadByte);
     }
     assertTrue(peer.opened.join().sendDatagram(out.nioBuffer()));
   }
@@ -222,14 +222,14 @@ final class Http3ConnectionTest {
   @Test
   void aDatagramForARequestWithoutDatagramsAbortsItsStreamOnly() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
-    var received = new RawPeer.StreamRecorder();
-    request(
+    var recorder = new RawPeer.StreamRecorder();
+    sendRequest(
         peer,
-        received,
+        recorder,
         RawPeer.headers(":method", "GET", ":scheme", "https", ":authority", "proxy", ":path", "/"));
     MasqueLab.await("the server to reject the request", () -> echo.rejectedStreams.size() == 1);
     sendDatagram(peer, 0, 0, 1);
-    assertEquals(0x33, MasqueLab.await(received.reset));
+    assertEquals(0x33, MasqueLab.await(recorder.reset));
     assertTrue(peer.opened.join().isOpen());
   }
 
@@ -239,23 +239,23 @@ final class Http3ConnectionTest {
     sendDatagram(peer, 0, 0, 0xaa);
     MasqueLab.await(
         "the datagram to be buffered",
-        () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
-    request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
+        () -> serverConnections.element().registry().total(DatagramFate.HELD) == 1);
+    sendRequest(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     MasqueLab.await("the echoed datagram", () -> !peer.datagrams.isEmpty());
     assertArrayEquals(new byte[] {0, 0, (byte) 0xaa}, peer.datagrams.remove());
   }
 
   @Test
-  void datagramsAfterTheEndAreDropped() throws Exception {
+  void dropsDatagramsAfterTheStreamEnds() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
-    var received = new RawPeer.StreamRecorder();
-    QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
+    var recorder = new RawPeer.StreamRecorder();
+    QuicStream stream = sendRequest(peer, recorder, RawPeer.connectUdp("/udp/"));
     stream.finish();
-    MasqueLab.await("the end of the stream", () -> received.finished);
+    MasqueLab.await("the end of the stream", () -> recorder.finished);
     sendDatagram(peer, 0, 0, 1);
     MasqueLab.await(
         "the datagram to be dropped",
-        () -> accepted.element().registry().total(DatagramFate.FINISHED) == 1);
+        () -> serverConnections.element().registry().total(DatagramFate.FINISHED) == 1);
     assertTrue(peer.opened.join().isOpen());
   }
 
@@ -266,16 +266,16 @@ final class Http3ConnectionTest {
   void releasesStreamsAfterFinAndStopSending() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
     for (int i = 0; i < 20; i++) {
-      var received = new RawPeer.StreamRecorder();
-      QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
-      MasqueLab.await("the response", () -> received.size() > 0);
+      var recorder = new RawPeer.StreamRecorder();
+      QuicStream stream = sendRequest(peer, recorder, RawPeer.connectUdp("/udp/"));
+      MasqueLab.await("the response", () -> recorder.size() > 0);
       var _ = stream.channel().eventLoop().submit(() -> finishAndStopSending(stream, 0x10c)).get();
     }
-    Http3Connection connection = accepted.element();
+    Http3Connection connection = serverConnections.element();
     MasqueLab.await("all 20 flows to end", () -> echo.flowEnds.size() == 20);
     // The server releases the channels of freed streams only when new streams open, so open some.
     for (int i = 0; i < 10; i++) {
-      request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
+      sendRequest(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     }
     MasqueLab.await("only the new streams to remain", () -> connection.openStreams() == 10);
   }
@@ -289,7 +289,7 @@ final class Http3ConnectionTest {
   @Test
   void datagramsOfUnknownContextsAreCounted() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
-    request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
+    sendRequest(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     MasqueLab.await("the server to open the tunnel", () -> !echo.flows.isEmpty());
     FlowCounters counters = echo.flows.getFirst().counters();
     sendDatagram(peer, 0, 2, 1);
@@ -306,21 +306,22 @@ final class Http3ConnectionTest {
   @Test
   void aStreamThatEndsWithinACapsuleIsMalformed() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
-    var received = new RawPeer.StreamRecorder();
-    QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
+    var recorder = new RawPeer.StreamRecorder();
+    QuicStream stream = sendRequest(peer, recorder, RawPeer.connectUdp("/udp/"));
     ByteBuf truncated = Unpooled.buffer();
     CapsuleWriter.writeHeader(truncated, CapsuleType.DATAGRAM, 100);
     stream.write(RawPeer.frame(RawPeer.DATA, truncated).nioBuffer());
     stream.finish();
-    assertEquals(0x10e, MasqueLab.await(received.reset));
+    assertEquals(0x10e, MasqueLab.await(recorder.reset));
     MasqueLab.await("the server to end the flow", () -> !echo.flowEnds.isEmpty());
     assertEquals(FlowEnd.Kind.MALFORMED, echo.flowEnds.getFirst().kind());
   }
 
   @Test
-  void unknownCapsulesAreSkippedAndDatagramCapsulesUnderstood() throws Exception {
+  void skipsUnknownCapsulesAndParsesDatagramCapsules() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
-    QuicStream stream = request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
+    QuicStream stream =
+        sendRequest(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     ByteBuf capsules = Unpooled.buffer();
     CapsuleWriter.write(
         capsules, CapsuleType.reserved(3), Unpooled.wrappedBuffer(RecordedTunnel.bytes(50)));
@@ -340,11 +341,11 @@ final class Http3ConnectionTest {
     sendDatagram(peer, 7, 1);
     MasqueLab.await(
         "the datagram to be buffered",
-        () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
+        () -> serverConnections.element().registry().total(DatagramFate.HELD) == 1);
     QuicConnection connection = peer.opened.join();
     connection.close(0x100, "");
     MasqueLab.await(
         "the buffered datagram to be discarded",
-        () -> accepted.element().registry().total(DatagramFate.EARLY_EXPIRED) == 1);
+        () -> serverConnections.element().registry().total(DatagramFate.EARLY_EXPIRED) == 1);
   }
 }

@@ -37,7 +37,7 @@ final class RawPeer implements ConnectionHandler {
   final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
   final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
   final Queue<byte[]> datagrams = new ConcurrentLinkedQueue<>();
-  final Queue<QuicStream> requests = new ConcurrentLinkedQueue<>();
+  final Queue<QuicStream> requestStreams = new ConcurrentLinkedQueue<>();
 
   RawPeer(Map<Long, Long> settings) {
     this.settings = settings;
@@ -77,7 +77,7 @@ final class RawPeer implements ConnectionHandler {
         connection
             .openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING)
             .thenAccept(
-                control -> {
+                controlStream -> {
                   ByteBuf value = Unpooled.buffer();
                   settings.forEach(
                       (id, setting) -> {
@@ -85,9 +85,9 @@ final class RawPeer implements ConnectionHandler {
                         Varint.write(value, setting);
                       });
                   // Stream type 0 is the control stream.
-                  control.write(ByteBuffer.wrap(new byte[] {0}));
-                  control.write(frame(SETTINGS, value).nioBuffer());
-                  control.flush();
+                  controlStream.write(ByteBuffer.wrap(new byte[] {0}));
+                  controlStream.write(frame(SETTINGS, value).nioBuffer());
+                  controlStream.flush();
                 });
     opened.complete(connection);
   }
@@ -95,7 +95,7 @@ final class RawPeer implements ConnectionHandler {
   @Override
   public StreamReceiver streamOpened(QuicStream stream) {
     if (stream.kind() == StreamKind.BIDIRECTIONAL) {
-      requests.add(stream);
+      requestStreams.add(stream);
     }
     return StreamReceiver.NOTHING;
   }

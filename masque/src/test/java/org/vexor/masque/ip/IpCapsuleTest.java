@@ -50,17 +50,17 @@ final class IpCapsuleTest {
 
   @Test
   void capsulesRoundTrip() {
-    for (IpCapsule each :
+    for (IpCapsule capsule :
         new IpCapsule[] {
           new AddressAssign(List.of(address(0, "10.0.0.1"), address(70, "fd00::/64"))),
           new AddressRequest(List.of(address(1, "0.0.0.0/24"), address(300, "::/128"))),
           RouteAdvertisement.of(
               List.of(range("::/0", 0), range("10.0.0.0/8", 17), range("11.0.0.0/8", 0)))
         }) {
-      ByteBuf encoded = each.encode(UnpooledByteBufAllocator.DEFAULT);
-      assertEquals(each.type(), Varint.read(encoded));
+      ByteBuf encoded = capsule.encode(UnpooledByteBufAllocator.DEFAULT);
+      assertEquals(capsule.type(), Varint.read(encoded));
       assertEquals(encoded.readableBytes() - 1, Varint.read(encoded));
-      assertEquals(Optional.of(each), IpCapsule.read(each.type(), encoded));
+      assertEquals(Optional.of(capsule), IpCapsule.read(capsule.type(), encoded));
       assertTrue(encoded.release());
     }
   }
@@ -91,7 +91,7 @@ final class IpCapsuleTest {
   }
 
   @FuzzTest
-  void anyValueIsReadOrRefused(byte[] bytes) {
+  void anyValueIsRejectedOrRoundTrips(byte[] bytes) {
     for (long type = AddressAssign.TYPE; type <= RouteAdvertisement.TYPE; type++) {
       Optional<IpCapsule> read = IpCapsule.read(type, Unpooled.wrappedBuffer(bytes));
       read.ifPresent(

@@ -37,12 +37,12 @@ final class IpClientRulesTest {
   private static IpCapsule assign(String... addresses) {
     return new IpCapsule.AddressAssign(
         List.of(addresses).stream()
-            .map(each -> new AssignedAddress(0, Network.parse(each)))
+            .map(address -> new AssignedAddress(0, Network.parse(address)))
             .toList());
   }
 
-  private static ByteBuf udp(String source, String target) {
-    return IpPackets.ipv4(source, target, 64, UDP, new byte[8]);
+  private static ByteBuf udp(String source, String destination) {
+    return IpPackets.ipv4(source, destination, 64, UDP, new byte[8]);
   }
 
   @Test
@@ -95,13 +95,13 @@ final class IpClientRulesTest {
     tunnel.send(DEFAULT_ROUTES);
     assertEquals("10.9.0.7", host.nextAddress());
     tunnel.run(flow -> flow.packets().close());
-    var second = proxy.next();
-    second.send(assign("10.9.0.2"));
-    second.send(DEFAULT_ROUTES);
+    var secondTunnel = proxy.next();
+    secondTunnel.send(assign("10.9.0.2"));
+    secondTunnel.send(DEFAULT_ROUTES);
     AssignedAddress requested =
-        ((IpCapsule.AddressRequest) second.capsule()).addresses().getFirst();
+        ((IpCapsule.AddressRequest) secondTunnel.capsule()).addresses().getFirst();
     assertEquals(Network.parse("10.9.0.7"), requested.network());
-    second.send(new IpCapsule.AddressAssign(List.of(requested)));
+    secondTunnel.send(new IpCapsule.AddressAssign(List.of(requested)));
     assertEquals("10.9.0.7", host.nextAddress());
   }
 
@@ -138,7 +138,7 @@ final class IpClientRulesTest {
   /// A proxy may verify an MTU of 1,280 bytes by sending an ICMPv6 (protocol 58) echo request (type
   /// 128) to all nodes, and expects an echo reply (type 129); see RFC 9484 §7.2.
   @Test
-  void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
+  void repliesToAnAllNodesEchoRequest() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("fd09::2"));
     tunnel.send(DEFAULT_ROUTES);

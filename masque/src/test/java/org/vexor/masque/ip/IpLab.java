@@ -32,7 +32,7 @@ final class IpLab implements AutoCloseable {
       UriTemplate.parseIp("https://localhost" + UriTemplate.DEFAULT_IP_PATH);
 
   /// The only host name that the proxy's resolver knows.
-  static final String HOST = "host.test";
+  static final String RESOLVABLE_HOST = "host.test";
 
   final MasqueLab lab = new MasqueLab();
 
@@ -88,7 +88,7 @@ final class IpLab implements AutoCloseable {
 
   private static CompletionStage<Resolution> resolve(String host) {
     return CompletableFuture.completedFuture(
-        host.equals(HOST)
+        host.equals(RESOLVABLE_HOST)
             ? new Resolution.Addresses(
                 List.of(InetAddress.ofLiteral("9.9.9.9"), InetAddress.ofLiteral("2620:fe::fe")))
             : new Resolution.NotFound("NXDOMAIN"));

@@ -40,7 +40,7 @@ final class IpProxyCapsulesTest {
   }
 
   /// Opens a tunnel and asserts that the proxy assigns it the given addresses.
-  private RawIpClient.Tunnel open(String... addresses) throws Exception {
+  private RawIpClient.Tunnel openTunnel(String... addresses) throws Exception {
     var tunnel = client.request("*", "*");
     assertEquals(assign(addresses), tunnel.capsule());
     assertTrue(tunnel.capsule() instanceof IpCapsule.RouteAdvertisement);
@@ -50,7 +50,7 @@ final class IpProxyCapsulesTest {
   /// Returns an unsolicited ADDRESS_ASSIGN capsule, whose entries have request ID 0.
   private static IpCapsule assign(String... addresses) {
     return new IpCapsule.AddressAssign(
-        List.of(addresses).stream().map(each -> address(0, each)).toList());
+        List.of(addresses).stream().map(cidr -> address(0, cidr)).toList());
   }
 
   private static IpCapsule request(AssignedAddress... requested) {
@@ -63,7 +63,7 @@ final class IpProxyCapsulesTest {
 
   @Test
   void respondsByRequestId() throws Exception {
-    var tunnel = open("10.9.0.2", "fd09::2");
+    var tunnel = openTunnel("10.9.0.2", "fd09::2");
     tunnel.send(request(address(7, "0.0.0.0/32"), address(9, "0.0.0.0/24")));
     assertEquals(
         response(address(7, "10.9.0.2"), address(9, "0.0.0.0/32"), address(0, "fd09::2")),
@@ -73,7 +73,7 @@ final class IpProxyCapsulesTest {
 
   @Test
   void dropsPacketsOfAReleasedAddress() throws Exception {
-    var tunnel = open("10.9.0.2", "fd09::2");
+    var tunnel = openTunnel("10.9.0.2", "fd09::2");
     tunnel.send(request(address(1, "10.9.0.77"), address(2, "fd09::4d")));
     assertEquals(response(address(1, "10.9.0.77"), address(2, "fd09::4d")), tunnel.capsule());
     tunnel.send(udp("10.9.0.2"));
@@ -89,10 +89,10 @@ final class IpProxyCapsulesTest {
 
   @Test
   void assignsAContestedAddressToTheFirstClient() throws Exception {
-    var firstTunnel = open("10.9.0.2", "fd09::2");
+    var firstTunnel = openTunnel("10.9.0.2", "fd09::2");
     firstTunnel.send(request(address(1, "10.9.0.77")));
     assertEquals(response(address(1, "10.9.0.77"), address(0, "fd09::4d")), firstTunnel.capsule());
-    var otherTunnel = open("10.9.0.2", "fd09::2");
+    var otherTunnel = openTunnel("10.9.0.2", "fd09::2");
     otherTunnel.send(request(address(1, "10.9.0.77")));
     assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), otherTunnel.capsule());
     for (String unassignable : new String[] {"10.9.0.0", "10.9.0.1", "10.9.0.255", "10.8.0.9"}) {
@@ -120,7 +120,7 @@ final class IpProxyCapsulesTest {
           03 0a 04 0b000000 0a000000 00                           | route end is before its start
           """)
   void aMalformedCapsuleAbortsOnlyItsStream(String capsule, String description) throws Exception {
-    var otherTunnel = open("10.9.0.2", "fd09::2");
+    var otherTunnel = openTunnel("10.9.0.2", "fd09::2");
     var tunnel = client.request("*", "*");
     byte[] bytes = HexFormat.of().parseHex(capsule.replace(" ", ""));
     tunnel.run(
@@ -135,8 +135,8 @@ final class IpProxyCapsulesTest {
 
   @Test
   void aClientTakesOverTheAddressOfItsIdleTunnel() throws Exception {
-    var oldTunnel = open("10.9.0.2", "fd09::2");
-    var newTunnel = open("10.9.0.3", "fd09::3");
+    var oldTunnel = openTunnel("10.9.0.2", "fd09::2");
+    var newTunnel = openTunnel("10.9.0.3", "fd09::3");
     // The proxy lets a client take over the address of a tunnel that has been idle for a second.
     Thread.sleep(1_100);
     newTunnel.send(request(address(1, "10.9.0.2")));
@@ -159,7 +159,7 @@ final class IpProxyCapsulesTest {
 
   @Test
   void fragmentsFollowThePortRules() throws Exception {
-    var tunnel = open("10.9.0.2", "fd09::2");
+    var tunnel = openTunnel("10.9.0.2", "fd09::2");
     // Offset 6 holds the flags and the fragment offset. The proxy drops the first packet, a
     // non-initial fragment to a denied network, and the second, an initial fragment that is too
     // short to contain its port. It forwards the third, a non-initial fragment to 10.8.0.1, because

@@ -121,7 +121,7 @@ final class IpProxyRulesTest {
   /// A client may verify an MTU of 1,280 bytes by sending an ICMPv6 (protocol 58) echo request
   /// (type 128) to all nodes, and expects an echo reply (type 129); see RFC 9484 §7.2.
   @Test
-  void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
+  void repliesToAnAllNodesEchoRequest() throws Exception {
     var tunnel = client.request("*", "*");
     byte[] echo = new byte[1_240];
     echo[0] = (byte) 128;
@@ -137,7 +137,7 @@ final class IpProxyRulesTest {
 
   @Test
   void resolvesTheTargetBeforeResponding() throws Exception {
-    var tunnel = client.request(IpLab.HOST, "17");
+    var tunnel = client.request(IpLab.RESOLVABLE_HOST, "17");
     assertTrue(tunnel.capsule() instanceof IpCapsule.AddressAssign);
     assertEquals(
         IpCapsule.RouteAdvertisement.of(
@@ -154,7 +154,7 @@ final class IpProxyRulesTest {
 
   @Test
   void rejectsAnInvalidScope() throws Exception {
-    for (String[] each :
+    for (String[] targetAndProtocol :
         new String[][] {
           {"10.0.0.1/8", "*"},
           {"a b", "*"},
@@ -166,7 +166,9 @@ final class IpProxyRulesTest {
           {"::/129", "*"}
         }) {
       assertEquals(
-          400, MasqueLab.await(client.request(each[0], each[1]).head).status(), each[0] + each[1]);
+          400,
+          MasqueLab.await(client.request(targetAndProtocol[0], targetAndProtocol[1]).head).status(),
+          targetAndProtocol[0] + targetAndProtocol[1]);
     }
   }
 }

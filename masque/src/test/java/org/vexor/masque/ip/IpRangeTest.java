@@ -51,12 +51,12 @@ final class IpRangeTest {
     long start = Math.min(one & 0xffffffffL, other & 0xffffffffL);
     long end = Math.max(one & 0xffffffffL, other & 0xffffffffL);
     var range = new IpRange(0, Endpoint.ipv4Low((int) start), 0, Endpoint.ipv4Low((int) end), 0);
-    long next = start;
+    long nextAddress = start;
     for (Network each : range.networks()) {
-      IpRange covered = IpRange.of(each, 0);
-      assertEquals(Endpoint.ipv4Low((int) next), covered.startLow());
-      next = (covered.endLow() & 0xffffffffL) + 1;
+      IpRange networkRange = IpRange.of(each, 0);
+      assertEquals(Endpoint.ipv4Low((int) nextAddress), networkRange.startLow());
+      nextAddress = (networkRange.endLow() & 0xffffffffL) + 1;
     }
-    assertEquals(end + 1, next);
+    assertEquals(end + 1, nextAddress);
   }
 }

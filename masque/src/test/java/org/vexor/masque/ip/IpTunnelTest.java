@@ -30,11 +30,11 @@ final class IpTunnelTest {
   private static final int UDP = 17;
 
   /// Builds a UDP packet to destination port `port`. `length` includes the UDP header.
-  private static ByteBuf udp(String source, String target, int port, int length) {
+  private static ByteBuf udp(String source, String destination, int port, int length) {
     byte[] payload = new byte[length];
     payload[2] = (byte) (port >> 8);
     payload[3] = (byte) port;
-    return IpPackets.ipv4(source, target, 64, UDP, payload);
+    return IpPackets.ipv4(source, destination, 64, UDP, payload);
   }
 
   private static IpCounters counters(IpLab lab) {

@@ -13,16 +13,16 @@ import org.vexor.packet.EngineThread;
 /// tunnel, and to collect the packets that come out.
 final class MemoryPort implements IpPort {
   private final CompletableFuture<Receiver> receiver = new CompletableFuture<>();
-  private final BlockingQueue<ByteBuf> sent = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ByteBuf> packetsFromTunnel = new LinkedBlockingQueue<>();
 
   @Override
-  public void start(Receiver to, Optional<EngineThread> tunnels) {
-    receiver.complete(to);
+  public void start(Receiver packetReceiver, Optional<EngineThread> engineThread) {
+    receiver.complete(packetReceiver);
   }
 
   @Override
   public void send(ByteBuf packet) {
-    sent.add(packet.copy());
+    packetsFromTunnel.add(packet.copy());
   }
 
   /// Injects a packet as if the host had sent it.
@@ -32,7 +32,7 @@ final class MemoryPort implements IpPort {
 
   /// Waits for the next packet that has come out of the tunnel.
   ByteBuf next() throws InterruptedException {
-    ByteBuf next = sent.poll(20, TimeUnit.SECONDS);
+    ByteBuf next = packetsFromTunnel.poll(20, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("no packet was received");
     }
@@ -40,7 +40,7 @@ final class MemoryPort implements IpPort {
   }
 
   boolean isEmpty() {
-    return sent.isEmpty();
+    return packetsFromTunnel.isEmpty();
   }
 
   @Override

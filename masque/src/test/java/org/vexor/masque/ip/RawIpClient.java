@@ -50,9 +50,9 @@ final class RawIpClient {
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead response) {
-      IpFlow opened = open(stream);
+      IpFlow newFlow = open(stream);
       head.complete(response);
-      return opened;
+      return newFlow;
     }
 
     @Override

@@ -20,27 +20,27 @@ class RawIpEnd implements IpFlowHandler {
   final CompletableFuture<FlowEnd> end = new CompletableFuture<>();
 
   final IpFlow open(RequestStream stream) {
-    var opened = new IpFlow(stream, this, new FlowCounters());
-    opened.packets().open();
-    flow.complete(opened);
-    return opened;
+    var ipFlow = new IpFlow(stream, this, new FlowCounters());
+    ipFlow.packets().open();
+    flow.complete(ipFlow);
+    return ipFlow;
   }
 
   /// Waits until the tunnel is open, and schedules `task` on its event loop.
   final void run(Consumer<IpFlow> task) {
-    IpFlow opened = flow.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-    opened.packets().stream().eventLoop().execute(() -> task.accept(opened));
+    IpFlow ipFlow = flow.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    ipFlow.packets().stream().eventLoop().execute(() -> task.accept(ipFlow));
   }
 
   final void send(IpCapsule capsule) {
-    run(opened -> opened.send(capsule));
+    run(ipFlow -> ipFlow.send(capsule));
   }
 
   final void send(ByteBuf packet) {
     run(
-        opened -> {
-          opened.packets().send(packet);
-          opened.packets().flush();
+        ipFlow -> {
+          ipFlow.packets().send(packet);
+          ipFlow.packets().flush();
         });
   }
 

@@ -27,7 +27,7 @@ final class LastingEpollTest {
   /// The size of the response, which is chosen to exceed the socket's send buffer.
   private static final int RESPONSE_BYTES = 20_000_000;
 
-  private static final int PARTS = 10;
+  private static final int RESPONSE_PARTS = 10;
 
   /// Responds after the client's half-close. Each part of the response is written once the previous
   /// one has been sent.
@@ -35,16 +35,17 @@ final class LastingEpollTest {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        writeParts(context, PARTS);
+        writeParts(context, RESPONSE_PARTS);
       }
     }
 
     private void writeParts(ChannelHandlerContext context, int remainingParts) {
-      var sent = context.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES / PARTS]));
+      var writeFuture =
+          context.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES / RESPONSE_PARTS]));
       var _ =
           remainingParts == 1
-              ? sent.addListener(ChannelFutureListener.CLOSE)
-              : sent.addListener(
+              ? writeFuture.addListener(ChannelFutureListener.CLOSE)
+              : writeFuture.addListener(
                   _ -> context.executor().execute(() -> writeParts(context, remainingParts - 1)));
     }
   }

@@ -122,18 +122,18 @@ final class OriginRequestTest {
     if (OriginHead.obstacle(head).isPresent()) {
       return;
     }
-    var sent = new ByteRecorder();
-    var request = new OriginRequest(head, "1.1 lab", sent);
+    var encoded = new ByteRecorder();
+    var request = new OriginRequest(head, "1.1 lab", encoded);
     request.begin();
-    boolean completed = true;
-    for (Byte each : body) {
-      completed &= request.data(Unpooled.wrappedBuffer(new byte[] {each}));
+    boolean isEncodedCompletely = true;
+    for (Byte bodyByte : body) {
+      isEncodedCompletely &= request.data(Unpooled.wrappedBuffer(new byte[] {bodyByte}));
     }
-    completed &= request.finish();
+    isEncodedCompletely &= request.finish();
     var origin = new EmbeddedChannel(new HttpRequestDecoder(), new HttpObjectAggregator(1_000));
-    boolean _ = origin.writeInbound(sent.bytes);
+    boolean _ = origin.writeInbound(encoded.bytes);
     FullHttpRequest decoded = origin.readInbound();
-    if (completed) {
+    if (isEncodedCompletely) {
       assertEquals(requestParts[0], decoded.method().name());
       assertEquals(body.size(), decoded.content().readableBytes());
       assertTrue(decoded.decoderResult().isSuccess());

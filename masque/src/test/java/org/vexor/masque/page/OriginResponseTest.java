@@ -54,7 +54,7 @@ final class OriginResponseTest {
   ///
   /// @param readSizes the sizes of the first reads, each taken modulo 32; one more read delivers
   ///   the remaining bytes
-  private static Recorder read(byte[] bytes, List<Byte> readSizes) {
+  private static Recorder parse(byte[] bytes, List<Byte> readSizes) {
     var recorder = new Recorder();
     try (var response = new OriginResponse(false, recorder)) {
       ByteBuf input = Unpooled.wrappedBuffer(bytes);
@@ -72,7 +72,7 @@ final class OriginResponseTest {
   @Property(tries = 300)
   void parsesWithAnyFragmentation(@ForAll @Size(max = 12) List<Byte> readSizes) {
     // Each row holds a response and the text that the Recorder is expected to produce for it.
-    String[][] responses = {
+    String[][] testCases = {
       {"HTTP/1.1 200 OK\r\nA: b\r\n\r\nall", "200 [a=b] all whole"},
       {
         "HTTP/1.1 103 Early\r\n\r\nHTTP/1.1 404 No\r\nContent-Length: 1\r\n\r\nxy",
@@ -87,23 +87,23 @@ final class OriginResponseTest {
       {"HTTP/1.1 200 OK\r\nA: ", " broken"},
       {"SSH-2.0-x\r\n", " broken"},
     };
-    for (String[] each : responses) {
-      byte[] bytes = each[0].getBytes(StandardCharsets.ISO_8859_1);
-      assertEquals(each[1], read(bytes, readSizes).text.toString());
+    for (String[] testCase : testCases) {
+      byte[] bytes = testCase[0].getBytes(StandardCharsets.ISO_8859_1);
+      assertEquals(testCase[1], parse(bytes, readSizes).text.toString());
     }
   }
 
   @FuzzTest(maxDuration = "30s")
   void neverThrowsAndEndsOnce(byte[] bytes) {
     if (bytes != null) {
-      assertEquals(1, read(bytes, List.of((byte) 7, (byte) 9)).endCount);
+      assertEquals(1, parse(bytes, List.of((byte) 7, (byte) 9)).endCount);
       byte[] head =
           "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
               .getBytes(StandardCharsets.US_ASCII);
       ByteBuf input = Unpooled.wrappedBuffer(head, bytes);
       byte[] chunkedResponse = new byte[input.readableBytes()];
       input.readBytes(chunkedResponse).release();
-      assertTrue(read(chunkedResponse, List.of()).endCount == 1);
+      assertTrue(parse(chunkedResponse, List.of()).endCount == 1);
     }
   }
 }

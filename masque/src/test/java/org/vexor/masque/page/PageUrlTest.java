@@ -10,7 +10,7 @@ final class PageUrlTest {
   @Test
   void splitsAuthorityAndPath() {
     // Each row holds a URL, and then its expected authority, path and connection target.
-    String[][] urls = {
+    String[][] testCases = {
       {"http://a.test", "a.test", "/", "a.test:80"},
       {"HTTP://a.test:81/b?c=http://d/#e", "a.test:81", "/b?c=http://d/", "a.test:81"},
       {"http://a.test?b@c", "a.test", "/?b@c", "a.test:80"},
@@ -18,10 +18,10 @@ final class PageUrlTest {
       {"http://[::1]/", "[::1]", "/", "[::1]:80"},
       {"http://[::1]:8080/", "[::1]:8080", "/", "[::1]:8080"},
     };
-    for (String[] each : urls) {
-      PageUrl url = PageUrl.parse(each[0]).orElseThrow();
-      assertEquals(new PageUrl(each[1], each[2]), url);
-      assertEquals(each[3], PageUrl.target(url.authority()));
+    for (String[] testCase : testCases) {
+      PageUrl url = PageUrl.parse(testCase[0]).orElseThrow();
+      assertEquals(new PageUrl(testCase[1], testCase[2]), url);
+      assertEquals(testCase[3], PageUrl.target(url.authority()));
     }
     for (String invalid : new String[] {"", "/", "https://a.test/", "http:/a", "a.test:80"}) {
       assertTrue(PageUrl.parse(invalid).isEmpty(), invalid);

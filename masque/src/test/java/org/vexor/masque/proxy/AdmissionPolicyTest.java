@@ -74,7 +74,7 @@ final class AdmissionPolicyTest {
             new IpPool(List.of(Network.parse("10.9.0.0/24"))),
             List.of(IpRange.of(Network.parse("0.0.0.0/0"), 0)),
             target);
-    proxy = lab.startWith(settings(), MasqueLab.serverTls(), Optional.of(ip), "127.0.0.1");
+    proxy = lab.startWithBoundUdp(settings(), MasqueLab.serverTls(), Optional.of(ip), "127.0.0.1");
   }
 
   @AfterEach
@@ -98,18 +98,19 @@ final class AdmissionPolicyTest {
 
   /// Requests a tunnel with this bearer token, or with none if it is empty, and asserts the
   /// response status. Any success status is compared as 200.
-  private AnyTunnel request(String token, int expectedStatus) throws Exception {
+  private AnyTunnel requestTunnel(String token, int expectedStatus) throws Exception {
     var tunnel = new AnyTunnel(type, target.port);
     FieldLines fields =
         token.isEmpty()
             ? FieldLines.EMPTY
             : FieldLines.EMPTY.with("proxy-authorization", "Bearer " + token);
     if (type == AnyTunnel.Type.HTTP && version == HttpVersion.HTTP_1_1) {
-      tunnel.sendOverHttp1(lab.tcp(version, proxy.localAddress(), channel -> channel), fields);
+      tunnel.sendOverHttp1(
+          lab.connectTls(version, proxy.localAddress(), channel -> channel), fields);
     } else {
-      lab.client(version, proxy).send(tunnel.request(fields), tunnel);
+      lab.client(version, proxy).send(tunnel.requestHead(fields), tunnel);
     }
-    ResponseHead head = MasqueLab.await(tunnel.head);
+    ResponseHead head = MasqueLab.await(tunnel.responseHead);
     assertEquals(expectedStatus, head.isSuccess() ? 200 : head.status());
     return tunnel;
   }
@@ -126,15 +127,15 @@ final class AdmissionPolicyTest {
 
   /// Opens a tunnel, and waits until data has passed in both directions.
   private AnyTunnel openTunnel() throws Exception {
-    AnyTunnel tunnel = request("secret", 200);
+    AnyTunnel tunnel = requestTunnel("secret", 200);
     repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 0);
     repeatUntil(target::reply, () -> tunnel.receivedBytes.get() > 0);
     return tunnel;
   }
 
-  private TunnelRecord nextRecord() {
-    MasqueLab.await("an access log record", () -> !lab.records.isEmpty());
-    return lab.records.remove();
+  private TunnelRecord nextAccessLogRecord() {
+    MasqueLab.await("an access log record", () -> !lab.accessLog.isEmpty());
+    return lab.accessLog.remove();
   }
 
   private long dropped(TunnelDrop reason) {
@@ -145,10 +146,10 @@ final class AdmissionPolicyTest {
 
   @Test
   void failedAuthenticationIsCountedAndLogged() throws Exception {
-    request("", 407);
-    assertEquals("credentials_missing", nextRecord().end());
-    request("wrong", 407);
-    assertEquals("credentials_wrong", nextRecord().end());
+    requestTunnel("", 407);
+    assertEquals("credentials_missing", nextAccessLogRecord().end());
+    requestTunnel("wrong", 407);
+    assertEquals("credentials_wrong", nextAccessLogRecord().end());
     assertEquals(2, proxy.counters().requests(version));
     assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_WRONG));
   }
@@ -160,13 +161,13 @@ final class AdmissionPolicyTest {
     assertEquals(1, proxy.counters().open(kind));
     credentials = List.of();
     reload();
-    TunnelRecord record = nextRecord();
+    TunnelRecord record = nextAccessLogRecord();
     assertEquals(List.of("alice", "credentials revoked"), List.of(record.user(), record.end()));
     assertTrue(record.toTargetBytes() > 0 && record.toClientBytes() > 0, record::toString);
     assertEquals(
         type == AnyTunnel.Type.IP
             ? List.of(AnyTarget.CLIENT_ADDRESS)
-            : BoundRequest.publicAddresses(tunnel.head.join()).stream()
+            : BoundRequest.publicAddresses(tunnel.responseHead.join()).stream()
                 .map(Endpoint::toString)
                 .toList(),
         record.assigned());
@@ -179,21 +180,21 @@ final class AdmissionPolicyTest {
     limits = limits.withTunnels(10, 1);
     reload();
     openTunnel();
-    request("secret", 503);
-    assertEquals("too_many_tunnels_of_client", nextRecord().end());
+    requestTunnel("secret", 503);
+    assertEquals("too_many_tunnels_of_client", nextAccessLogRecord().end());
   }
 
   /// Reloads the settings, and asserts that the new settings deny the open tunnel.
   ///
-  /// @param perPacket whether the tunnel is expected to stay open and have its packets dropped,
-  ///   instead of being closed
-  private void assertDenied(AnyTunnel tunnel, boolean perPacket) throws Exception {
+  /// @param expectPacketDrops whether the tunnel is expected to stay open and have its packets
+  ///   dropped, instead of being closed
+  private void assertDenied(AnyTunnel tunnel, boolean expectPacketDrops) throws Exception {
     reload();
-    if (perPacket) {
+    if (expectPacketDrops) {
       repeatUntil(tunnel::send, () -> dropped(TunnelDrop.PROHIBITED) > 0);
     } else {
-      assertEquals("denied after reload", nextRecord().end());
-      request("secret", 403);
+      assertEquals("denied after reload", nextAccessLogRecord().end());
+      requestTunnel("secret", 403);
     }
   }
 
@@ -218,7 +219,7 @@ final class AdmissionPolicyTest {
   void theRateLimitAppliesInBothDirections(boolean upload) throws Exception {
     AnyTunnel tunnel = openTunnel();
     Runnable send = upload ? tunnel::send : target::reply;
-    AtomicLong arrived = upload ? target.receivedBytes : tunnel.receivedBytes;
+    AtomicLong receivedBytes = upload ? target.receivedBytes : tunnel.receivedBytes;
     limits = limits.withRates(0, type.isStream() ? BYTES_PER_SECOND : 2 * AnyTarget.CHUNK_BYTES);
     reload();
     if (type.isStream()) {
@@ -228,7 +229,7 @@ final class AdmissionPolicyTest {
       for (int i = 0; i < 3 * BYTES_PER_SECOND / 2 / AnyTarget.CHUNK_BYTES; i++) {
         send.run();
       }
-      MasqueLab.await("all bytes to arrive", () -> arrived.get() >= 3 * BYTES_PER_SECOND / 2);
+      MasqueLab.await("all bytes to arrive", () -> receivedBytes.get() >= 3 * BYTES_PER_SECOND / 2);
       assertTrue(System.nanoTime() - startNs > 400_000_000);
     } else {
       repeatUntil(send, () -> dropped(TunnelDrop.RATE) > 0);
@@ -255,7 +256,7 @@ final class AdmissionPolicyTest {
             limits.silenceTime(),
             limits.idleTime());
     reload();
-    AnyTunnel tunnel = request("secret", 200);
+    AnyTunnel tunnel = requestTunnel("secret", 200);
     if (!type.isStream()) {
       repeatUntil(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
       MasqueLab.await(

@@ -83,13 +83,13 @@ final class AnyTarget implements IpPort {
         });
   }
 
-  private void repeatUntilClosed(Closeable socket, IoTask step) {
+  private void repeatUntilClosed(Closeable socket, IoTask task) {
     sockets.add(socket);
     Thread.startVirtualThread(
         () -> {
           try {
             while (true) {
-              step.run();
+              task.run();
             }
           } catch (IOException _) {
             // The socket was closed.
@@ -98,11 +98,15 @@ final class AnyTarget implements IpPort {
   }
 
   /// Builds an IPv4 packet of [#CHUNK_BYTES] bytes that carries a UDP datagram to `port`.
-  static ByteBuf packet(String from, String to, int port) {
+  static ByteBuf packet(String sourceAddress, String destinationAddress, int port) {
     // The TTL is 64, the protocol is 17 (UDP), and the IPv4 header takes 20 bytes. The first int
     // holds the source port 0 and the destination port.
     return IpPackets.ipv4(
-        from, to, 64, 17, ByteBuffer.allocate(CHUNK_BYTES - 20).putInt(port).array());
+        sourceAddress,
+        destinationAddress,
+        64,
+        17,
+        ByteBuffer.allocate(CHUNK_BYTES - 20).putInt(port).array());
   }
 
   /// Sends one chunk to the client.

@@ -41,7 +41,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     }
   }
 
-  final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
+  final CompletableFuture<ResponseHead> responseHead = new CompletableFuture<>();
   final AtomicLong receivedBytes = new AtomicLong();
   volatile boolean ended;
   private volatile Optional<Channel> http1Channel = Optional.empty();
@@ -56,7 +56,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     this.targetPort = targetPort;
   }
 
-  RequestHead request(FieldLines fields) {
+  RequestHead requestHead(FieldLines fields) {
     String target = "127.0.0.1:" + targetPort;
     return switch (type) {
       case UDP ->
@@ -76,18 +76,18 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
   }
 
   @Override
-  public StreamListener response(RequestStream opened, ResponseHead response) {
+  public StreamListener response(RequestStream requestStream, ResponseHead response) {
     if (response.isSuccess() && !type.isStream()) {
-      flow = Optional.of(new UdpFlow(opened, this, new FlowCounters()));
+      flow = Optional.of(new UdpFlow(requestStream, this, new FlowCounters()));
       flow.get().open();
       if (type == Type.BIND) {
         BoundRequest.begin(flow.get());
       }
     }
     if (response.isSuccess()) {
-      stream.complete(opened);
+      stream.complete(requestStream);
     }
-    head.complete(response);
+    responseHead.complete(response);
     return flow.isPresent() ? flow.get() : this;
   }
 
@@ -97,10 +97,11 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
       var _ =
           http1Channel.get().writeAndFlush(Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK_BYTES]));
     }
-    var _ = stream.thenAccept(open -> open.eventLoop().execute(() -> write(open)));
+    var _ =
+        stream.thenAccept(openStream -> openStream.eventLoop().execute(() -> write(openStream)));
   }
 
-  private void write(RequestStream open) {
+  private void write(RequestStream openStream) {
     if (ended) {
       return;
     }
@@ -112,8 +113,8 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
         type == Type.IP
             ? AnyTarget.packet(AnyTarget.CLIENT_ADDRESS, "127.0.0.1", targetPort)
             : Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK_BYTES]));
-    flow.ifPresentOrElse(each -> each.send(payload), () -> open.write(payload));
-    open.flush();
+    flow.ifPresentOrElse(udpFlow -> udpFlow.send(payload), () -> openStream.write(payload));
+    openStream.flush();
   }
 
   /// Writes the request of an [Type#HTTP] tunnel to `channel` as raw HTTP/1.1, because Vexor's own
@@ -127,10 +128,10 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
               protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
                 // The first read is the response head, with its status code at offset 9, after
                 // "HTTP/1.1 ".
-                if (head.isDone()) {
+                if (responseHead.isDone()) {
                   data(bytes);
                 } else {
-                  head.complete(
+                  responseHead.complete(
                       new ResponseHead(
                           Integer.parseInt(
                               bytes.toString(
@@ -149,7 +150,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
         new StringBuilder(
             "POST http://127.0.0.1:%1$d/ HTTP/1.1\r\nHost: 127.0.0.1:%1$d\r\n"
                 .formatted(targetPort));
-    request(fields)
+    requestHead(fields)
         .fields()
         .lines()
         .forEach(line -> text.append(line.getKey() + ": " + line.getValue() + "\r\n"));
@@ -159,7 +160,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
 
   @Override
   public void failed(RequestFailure failure) {
-    head.completeExceptionally(new AssertionError(failure.toString()));
+    responseHead.completeExceptionally(new AssertionError(failure.toString()));
   }
 
   @Override

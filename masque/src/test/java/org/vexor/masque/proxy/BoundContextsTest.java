@@ -42,7 +42,7 @@ import org.vexor.packet.TrafficCounters;
 final class BoundContextsTest {
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
-      lab.startWith(
+      lab.startWithBoundUdp(
           ProxyLab.settings(
               AccessList.everybody(),
               ProxyLimits.DEFAULT,
@@ -61,8 +61,8 @@ final class BoundContextsTest {
   /// the first datagram.
   private final class BoundPort implements ResponseHandler, UdpFlowHandler {
     final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
-    final CompletableFuture<Endpoint> address = new CompletableFuture<>();
-    final CompletableFuture<Endpoint> sender = new CompletableFuture<>();
+    final CompletableFuture<Endpoint> publicAddress = new CompletableFuture<>();
+    final CompletableFuture<Endpoint> firstSender = new CompletableFuture<>();
     final CompletableFuture<FlowEnd> end = new CompletableFuture<>();
     final Set<BindCapsule> responses = ConcurrentHashMap.newKeySet();
 
@@ -78,7 +78,7 @@ final class BoundContextsTest {
       MasqueLab.await(expected.toString(), () -> responses.contains(expected));
     }
 
-    void run(Consumer<UdpFlow> task) {
+    void runOnEventLoop(Consumer<UdpFlow> task) {
       UdpFlow openFlow = flow.join();
       CompletableFuture.runAsync(
               () -> {
@@ -90,14 +90,15 @@ final class BoundContextsTest {
     }
 
     void send(BindCapsule capsule) {
-      run(openFlow -> openFlow.stream().write(capsule.encode(openFlow.stream().allocator())));
+      runOnEventLoop(
+          openFlow -> openFlow.stream().write(capsule.encode(openFlow.stream().allocator())));
     }
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
       var openFlow = new UdpFlow(stream, this, new FlowCounters());
       BoundRequest.begin(openFlow);
-      address.complete(BoundRequest.publicAddresses(head).getFirst());
+      publicAddress.complete(BoundRequest.publicAddresses(head).getFirst());
       flow.complete(openFlow);
       return openFlow;
     }
@@ -122,7 +123,7 @@ final class BoundContextsTest {
     public void payload(ByteBuf payload) {
       var header = new PeerHeader();
       assertTrue(header.read(payload));
-      sender.complete(header.endpoint());
+      firstSender.complete(header.endpoint());
     }
 
     @Override
@@ -132,8 +133,8 @@ final class BoundContextsTest {
   }
 
   /// Returns a COMPRESSION_ASSIGN capsule that maps the context ID to `peer`.
-  private static BindCapsule assign(long context, String peer) {
-    return new BindCapsule.Assign(context, Optional.of(Endpoint.parse(peer)));
+  private static BindCapsule assign(long contextId, String peer) {
+    return new BindCapsule.Assign(contextId, Optional.of(Endpoint.parse(peer)));
   }
 
   @Test
@@ -163,42 +164,42 @@ final class BoundContextsTest {
   @Test
   void unreadResponsesAreBounded() throws Exception {
     var port = new BoundPort();
-    port.run(openFlow -> openFlow.stream().setReading(false));
-    var context = new AtomicLong(1L << 40);
+    port.runOnEventLoop(openFlow -> openFlow.stream().setReading(false));
+    var contextId = new AtomicLong(1L << 40);
     MasqueLab.await(
         "the proxy to close the tunnel",
         () -> {
-          port.run(
+          port.runOnEventLoop(
               openFlow -> {
                 if (openFlow.stream().isWritable()) {
                   ByteBuf batch = Unpooled.buffer();
                   for (int i = 0; i < 1_000; i++) {
-                    ByteBuf first =
-                        assign(context.addAndGet(2), "127.0.0.8:9").encode(batch.alloc());
-                    batch.writeBytes(first);
-                    first.release();
+                    ByteBuf encodedCapsule =
+                        assign(contextId.addAndGet(2), "127.0.0.8:9").encode(batch.alloc());
+                    batch.writeBytes(encodedCapsule);
+                    encodedCapsule.release();
                   }
                   openFlow.stream().write(batch);
                 }
               });
-          return !lab.records.isEmpty();
+          return !lab.accessLog.isEmpty();
         });
-    assertTrue(lab.records.remove().end().contains("unread responses"));
+    assertTrue(lab.accessLog.remove().end().contains("unread responses"));
   }
 
   @Test
   void clientsReachEachOtherByTheirPublicAddresses() throws Exception {
     var first = new BoundPort();
     var second = new BoundPort();
-    Endpoint to = second.address.join();
+    Endpoint destination = second.publicAddress.join();
     ByteBuf datagram = Unpooled.buffer();
-    PeerHeader.write(datagram, to.high(), to.low(), to.port());
-    first.run(openFlow -> openFlow.send(datagram.writeInt(7)));
-    assertEquals(first.address.join(), MasqueLab.await(second.sender));
+    PeerHeader.write(datagram, destination.high(), destination.low(), destination.port());
+    first.runOnEventLoop(openFlow -> openFlow.send(datagram.writeInt(7)));
+    assertEquals(first.publicAddress.join(), MasqueLab.await(second.firstSender));
 
     // Closing context 0 is a protocol error, which makes the proxy close the first port.
     first.send(new BindCapsule.Close(0));
-    MasqueLab.await("the sender's tunnel to end", () -> !lab.records.isEmpty());
+    MasqueLab.await("the sender's tunnel to end", () -> !lab.accessLog.isEmpty());
     MasqueLab.await(
         "the proxy to count one datagram sent by the closed port and one received by the open port",
         () -> {

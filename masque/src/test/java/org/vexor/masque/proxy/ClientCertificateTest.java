@@ -37,22 +37,24 @@ final class ClientCertificateTest {
   @ParameterizedTest
   @EnumSource(HttpVersion.class)
   void rejectsAKeyThatIsNeitherListedNorCertifiedByTheCa(HttpVersion version) throws Exception {
-    TlsIdentity certified = identity();
-    TlsIdentity listed = identity();
+    TlsIdentity certifiedByCa = identity();
+    TlsIdentity listedByKey = identity();
     AccessList access =
         AccessList.parse(
-            List.of("key node " + HexFormat.of().formatHex(listed.ed25519().orElseThrow().bytes())),
+            List.of(
+                "key node "
+                    + HexFormat.of().formatHex(listedByKey.ed25519().orElseThrow().bytes())),
             true);
     TlsOptions tls =
         MasqueLab.serverTls()
-            .withTrust(new PeerTrust.Authorities(certified.certificates(), true))
+            .withTrust(new PeerTrust.Authorities(certifiedByCa.certificates(), true))
             .withClientCertificate(ClientCertificate.REQUESTED);
     try (var lab = new ProxyLab()) {
       MasqueProxy proxy =
-          lab.startWith(
+          lab.startWithBoundUdp(
               ProxyLab.settings(access, ProxyLimits.DEFAULT), tls, Optional.empty(), "127.0.0.1");
-      assertTrue(request(proxy, version, certified).isSuccess());
-      assertTrue(request(proxy, version, listed).isSuccess());
+      assertTrue(request(proxy, version, certifiedByCa).isSuccess());
+      assertTrue(request(proxy, version, listedByKey).isSuccess());
       assertEquals(407, request(proxy, version, identity()).status());
     }
   }

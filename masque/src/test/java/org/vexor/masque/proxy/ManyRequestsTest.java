@@ -72,32 +72,32 @@ final class ManyRequestsTest {
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void aBurstAboveTheStreamLimitLeaksNoStreams(HttpVersion version) throws Exception {
     ProxyLab.ClientConnection client = lab.client(version, proxy);
-    UdpTarget target = lab.echo();
+    UdpTarget target = lab.startEcho();
     for (int burst = 0; burst < 3; burst++) {
       var tunnels = new ArrayList<RecordedTunnel>();
       for (int i = 0; i < 4 * MAX_STREAMS; i++) {
-        tunnels.add(client.udp(target));
+        tunnels.add(client.connectUdp(target));
       }
-      int granted = 0;
+      int grantedCount = 0;
       for (RecordedTunnel each : tunnels) {
         MasqueLab.await("a response or failure", () -> each.flow.isDone() || each.failure.isDone());
         if (each.flow.isDone()) {
-          granted++;
+          grantedCount++;
           close(each);
         } else {
           assertEquals(RequestFailure.Kind.NO_STREAM, each.failure.join().kind());
         }
       }
       assertTrue(
-          granted <= MAX_STREAMS,
-          "more tunnels than the stream limit: " + granted + " in burst " + burst);
+          grantedCount <= MAX_STREAMS,
+          "more tunnels than the stream limit: " + grantedCount + " in burst " + burst);
       MasqueLab.await("all tunnels to close", () -> proxy.gate().ledger().tunnels() == 0);
-      MasqueLab.await("new stream credit", () -> isGranted(client, target));
+      MasqueLab.await("new stream credit", () -> canOpenTunnel(client, target));
     }
   }
 
-  private static boolean isGranted(ProxyLab.ClientConnection client, UdpTarget target) {
-    RecordedTunnel tunnel = client.udp(target);
+  private static boolean canOpenTunnel(ProxyLab.ClientConnection client, UdpTarget target) {
+    RecordedTunnel tunnel = client.connectUdp(target);
     MasqueLab.await("a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
     try {
       if (tunnel.flow.isDone()) {
@@ -115,11 +115,11 @@ final class ManyRequestsTest {
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void manyCancelledRequestsDoNotCloseTheConnection(HttpVersion version) throws Exception {
     ProxyLab.ClientConnection client = lab.client(version, proxy);
-    RecordedTunnel longLivedTunnel = client.udp(lab.echo());
+    RecordedTunnel longLivedTunnel = client.connectUdp(lab.startEcho());
     longLivedTunnel.assertEchoes(10);
-    UdpTarget target = lab.echo();
+    UdpTarget target = lab.startEcho();
     for (int i = 0; i < 300; i++) {
-      RecordedTunnel tunnel = client.udp(target);
+      RecordedTunnel tunnel = client.connectUdp(target);
       MasqueLab.await(
           "a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
       if (tunnel.flow.isDone()) {

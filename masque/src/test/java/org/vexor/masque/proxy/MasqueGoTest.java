@@ -82,7 +82,7 @@ final class MasqueGoTest {
   @ParameterizedTest
   @ValueSource(ints = {64, 1_200, 1_306})
   void echoesDatagrams(int size) throws Exception {
-    String target = lab.echo(LOOPBACK, 0).toString();
+    String target = lab.startEcho(LOOPBACK, 0).toString();
     String[] arguments =
         arguments(
             "-target",
@@ -106,7 +106,7 @@ final class MasqueGoTest {
 
   @Test
   void respondsCorrectlyToUnusualRequests() throws Exception {
-    String target = lab.echo(LOOPBACK, 0).toString();
+    String target = lab.startEcho(LOOPBACK, 0).toString();
     try (AgavePeer client = AgavePeer.start("masque-probe", arguments("-target", target))) {
       // Each entry is the name of a probe, the expected status and the expected outcome.
       for (String expected :
@@ -128,9 +128,10 @@ final class MasqueGoTest {
         // The result is the part of the entry from the three-digit status onwards.
         int resultLength = expected.replaceFirst("^.*? (?=[0-9]{3} )", "").length();
         String line = client.await(expected.substring(0, expected.length() - resultLength).strip());
-        String[] parts = expected.substring(expected.length() - resultLength).split(" ", 2);
+        String[] statusAndOutcome =
+            expected.substring(expected.length() - resultLength).split(" ", 2);
         assertTrue(
-            line.contains(parts[0]) && line.contains(parts[1]),
+            line.contains(statusAndOutcome[0]) && line.contains(statusAndOutcome[1]),
             "expected " + expected + ", but got " + line);
       }
     }
@@ -140,7 +141,7 @@ final class MasqueGoTest {
   void carriesQuicInQuic() throws Exception {
     Path originCertificates = directory.resolve("origin");
     // Use the port next to a newly allocated ephemeral port, which is likely to be free.
-    int port = lab.echo(LOOPBACK, 0).port() ^ 1;
+    int port = lab.startEcho(LOOPBACK, 0).port() ^ 1;
     String origin = "127.0.0.1:" + port;
     try (AgavePeer _ =
         AgavePeer.start("h3-origin", "-b", origin, "-self-signed", originCertificates.toString())) {

@@ -56,7 +56,7 @@ final class ProxyLab implements AutoCloseable {
   private final MasqueLab lab = new MasqueLab();
 
   /// The access log of all proxies that this fixture has started.
-  final Queue<TunnelRecord> records = new ConcurrentLinkedQueue<>();
+  final Queue<TunnelRecord> accessLog = new ConcurrentLinkedQueue<>();
 
   MasqueProxy start(ProxySettings settings, HostResolver resolver) {
     return start(MasqueLab.anyPort(), settings, resolver);
@@ -73,14 +73,14 @@ final class ProxyLab implements AutoCloseable {
             true,
             ProxyOptions.quic(settings.limits().streamsPerConnection()));
     return lab.register(
-        MasqueProxy.start(options, settings, resolver, records::add), MasqueProxy::close);
+        MasqueProxy.start(options, settings, resolver, accessLog::add), MasqueProxy::close);
   }
 
   /// Starts a proxy that also offers bound UDP and, if `ip` is present, CONNECT-IP. It resolves no
   /// host names.
   ///
   /// @param bindAddress the address of the bound UDP ports, as `ADDRESS` or `LOCAL=PUBLIC`
-  MasqueProxy startWith(
+  MasqueProxy startWithBoundUdp(
       ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
     var options =
         new ProxyOptions("lab", MasqueLab.anyPort(), tls, 1, true, true, ProxyOptions.quic(100));
@@ -89,7 +89,7 @@ final class ProxyLab implements AutoCloseable {
             options,
             settings,
             _ -> CompletableFuture.completedFuture(new Resolution.NotFound("NXDOMAIN")),
-            records::add,
+            accessLog::add,
             ip,
             Optional.of(new BindService(List.of(BindAddress.parse(bindAddress))))),
         MasqueProxy::close);
@@ -115,11 +115,11 @@ final class ProxyLab implements AutoCloseable {
     @Override
     void close();
 
-    default RecordedTunnel udp(UdpTarget target) {
-      return udp(target, FieldLines.EMPTY);
+    default RecordedTunnel connectUdp(UdpTarget target) {
+      return connectUdp(target, FieldLines.EMPTY);
     }
 
-    default RecordedTunnel udp(UdpTarget target, FieldLines fields) {
+    default RecordedTunnel connectUdp(UdpTarget target, FieldLines fields) {
       var tunnel = new RecordedTunnel();
       send(RequestHead.connectUdp("localhost", TEMPLATE.path(target), fields), tunnel);
       return tunnel;
@@ -129,17 +129,17 @@ final class ProxyLab implements AutoCloseable {
   /// Connects to `proxy` with the given HTTP version.
   ClientConnection client(HttpVersion version, MasqueProxy proxy) throws Exception {
     return switch (version) {
-      case HTTP_3 -> http3(proxy, Http3Options.CLIENT);
+      case HTTP_3 -> connectHttp3(proxy, Http3Options.CLIENT);
       case HTTP_2 -> {
         Http2Connection connection =
-            tcp(
+            connectTls(
                 version,
                 proxy.localAddress(),
                 channel -> Http2Connection.client(channel, Http2Options.CLIENT));
         yield connectionOf(connection::request, connection::close);
       }
       case HTTP_1_1 -> {
-        Channel channel = tcp(version, proxy.localAddress(), connected -> connected);
+        Channel channel = connectTls(version, proxy.localAddress(), connected -> connected);
         yield connectionOf(
             (head, handler) ->
                 channel.eventLoop().execute(() -> Http1Connection.request(channel, head, handler)),
@@ -148,12 +148,12 @@ final class ProxyLab implements AutoCloseable {
     };
   }
 
-  ClientConnection http3(MasqueProxy proxy, Http3Options options) throws Exception {
+  ClientConnection connectHttp3(MasqueProxy proxy, Http3Options options) throws Exception {
     var opened = new CompletableFuture<Http3Connection>();
-    QuicClient endpoint = lab.client(ProxyOptions.quic(100));
+    QuicClient quicClient = lab.client(ProxyOptions.quic(100));
     var _ =
         MasqueLab.await(
-            endpoint.connect(
+            quicClient.connect(
                 ConnectRequest.named(
                     proxy.localAddress(),
                     "localhost",
@@ -183,13 +183,14 @@ final class ProxyLab implements AutoCloseable {
   /// Opens a TLS connection that negotiates `version`, and returns the result of `onHandshake`.
   ///
   /// @param onHandshake sets up the channel after the handshake, before the first read
-  <T> T tcp(HttpVersion version, InetSocketAddress to, Function<Channel, T> onHandshake)
+  <T> T connectTls(
+      HttpVersion version, InetSocketAddress proxyAddress, Function<Channel, T> onHandshake)
       throws Exception {
     TcpTlsContext tls =
         TcpTlsContext.client(
             MasqueLab.clientTls().withApplicationProtocols(List.of(version.alpn())));
-    var ready = new CompletableFuture<T>();
-    var connecting =
+    var setupResult = new CompletableFuture<T>();
+    var connectFuture =
         new Bootstrap()
             .group(lab.loops())
             .channel(NioSocketChannel.class)
@@ -197,28 +198,29 @@ final class ProxyLab implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    SslHandler handler = tls.connect(channel.alloc(), "localhost", to.getPort());
+                    SslHandler handler =
+                        tls.connect(channel.alloc(), "localhost", proxyAddress.getPort());
                     channel.pipeline().addLast(handler);
                     handler
                         .handshakeFuture()
                         .addListener(
                             handshake -> {
                               if (handshake.isSuccess()) {
-                                ready.complete(onHandshake.apply(channel));
+                                setupResult.complete(onHandshake.apply(channel));
                               } else {
-                                ready.completeExceptionally(handshake.cause());
+                                setupResult.completeExceptionally(handshake.cause());
                               }
                             });
                   }
                 })
-            .connect(to);
-    lab.register(connecting.channel(), channel -> channel.close().syncUninterruptibly());
-    return MasqueLab.await(ready);
+            .connect(proxyAddress);
+    lab.register(connectFuture.channel(), channel -> channel.close().syncUninterruptibly());
+    return MasqueLab.await(setupResult);
   }
 
   /// Starts a UDP echo target. If `extraBytes` is positive, it sends a datagram of that size before
   /// each echo.
-  UdpTarget echo(InetAddress address, int extraBytes) throws IOException {
+  UdpTarget startEcho(InetAddress address, int extraBytes) throws IOException {
     var socket = lab.register(new DatagramSocket(0, address), DatagramSocket::close);
     Thread _ =
         Thread.ofVirtual()
@@ -243,8 +245,8 @@ final class ProxyLab implements AutoCloseable {
     return UdpTarget.of(address, socket.getLocalPort());
   }
 
-  UdpTarget echo() throws IOException {
-    return echo(InetAddress.getLoopbackAddress(), 0);
+  UdpTarget startEcho() throws IOException {
+    return startEcho(InetAddress.getLoopbackAddress(), 0);
   }
 
   @Override

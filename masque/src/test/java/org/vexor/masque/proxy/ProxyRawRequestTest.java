@@ -17,7 +17,7 @@ import org.vexor.masque.proxy.resolve.Resolution;
 /// Tests the proxy with raw HTTP/1.1 requests that Vexor's own client never sends.
 @EnabledOnOs(OS.LINUX)
 final class ProxyRawRequestTest {
-  private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: connect-udp\r\n";
+  private static final String UPGRADE_FIELDS = "Connection: Upgrade\r\nUpgrade: connect-udp\r\n";
 
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
@@ -35,8 +35,8 @@ final class ProxyRawRequestTest {
     return response(HttpVersion.HTTP_1_1, request);
   }
 
-  private String response(HttpVersion negotiated, String request) throws Exception {
-    return RawResponse.fetch(request, lab, proxy, negotiated, "\r\n\r\n").text();
+  private String response(HttpVersion alpnVersion, String request) throws Exception {
+    return RawResponse.fetch(request, lab, proxy, alpnVersion, "\r\n\r\n").text();
   }
 
   private void assertResponse(String expectedPrefix, String request) throws Exception {
@@ -50,15 +50,16 @@ final class ProxyRawRequestTest {
 
   @Test
   void acceptsWellFormedUpgrades() throws Exception {
-    String port = Integer.toString(lab.echo().port());
+    String port = Integer.toString(lab.startEcho().port());
     String switchingProtocols = "HTTP/1.1 101 ";
     assertResponse(
-        switchingProtocols, udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+        switchingProtocols,
+        udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE_FIELDS + "\r\n");
     assertResponse(
         switchingProtocols,
         udpRequestLine("127.0.0.1", port).replace("GET /", "GET https://a/")
             + "Host: a\r\n"
-            + UPGRADE
+            + UPGRADE_FIELDS
             + "\r\n");
     assertResponse(
         switchingProtocols,
@@ -69,24 +70,25 @@ final class ProxyRawRequestTest {
   @Test
   void upgradeIsACaseInsensitiveList() throws Exception {
     String request =
-        udpRequestLine("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n";
-    for (String offer :
+        udpRequestLine("127.0.0.1", Integer.toString(lab.startEcho().port())) + "Host: a\r\n";
+    for (String upgradeValue :
         new String[] {"Connect-UDP", "websocket, connect-udp", "h2c\r\nUpgrade: CONNECT-UDP"}) {
       assertResponse(
-          "HTTP/1.1 101 ", request + "Connection: Upgrade\r\nUpgrade: " + offer + "\r\n\r\n");
+          "HTTP/1.1 101 ",
+          request + "Connection: Upgrade\r\nUpgrade: " + upgradeValue + "\r\n\r\n");
     }
   }
 
   @Test
   void acceptsConnectAsOlderLibrariesSendIt() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String connect = "CONNECT 127.0.0.1:" + target.getLocalPort();
-      assertResponse("HTTP/1.1 200 ", connect + " HTTP/1.0\r\n\r\n");
+      String connectRequest = "CONNECT 127.0.0.1:" + target.getLocalPort();
+      assertResponse("HTTP/1.1 200 ", connectRequest + " HTTP/1.0\r\n\r\n");
       assertResponse(
-          "HTTP/1.1 200 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+          "HTTP/1.1 200 ", connectRequest + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
       assertResponse(
-          "HTTP/1.1 400 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc");
-      assertResponse("HTTP/1.1 400 ", connect + " HTTP/1.1\r\n\r\n");
+          "HTTP/1.1 400 ", connectRequest + " HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc");
+      assertResponse("HTTP/1.1 400 ", connectRequest + " HTTP/1.1\r\n\r\n");
     }
   }
 
@@ -95,9 +97,9 @@ final class ProxyRawRequestTest {
   @Test
   void servesHttp11AfterNegotiatingHttp2() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String connect =
+      String connectRequest =
           "CONNECT 127.0.0.1:" + target.getLocalPort() + " HTTP/1.1\r\nHost: a\r\n\r\n";
-      String response = response(HttpVersion.HTTP_2, connect);
+      String response = response(HttpVersion.HTTP_2, connectRequest);
       assertTrue(response.startsWith("HTTP/1.1 200 "), response);
     }
   }
@@ -106,20 +108,24 @@ final class ProxyRawRequestTest {
   void malformedRequestsAreRefused() throws Exception {
     String requestLine = udpRequestLine("127.0.0.1", "53");
     String badRequest = "HTTP/1.1 400 ";
-    assertResponse(badRequest, requestLine + UPGRADE + "\r\n");
-    assertResponse(badRequest, requestLine + "Host: a\r\nHost: b\r\n" + UPGRADE + "\r\n");
+    assertResponse(badRequest, requestLine + UPGRADE_FIELDS + "\r\n");
+    assertResponse(badRequest, requestLine + "Host: a\r\nHost: b\r\n" + UPGRADE_FIELDS + "\r\n");
     assertResponse(
-        badRequest, requestLine + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE + "\r\nabc");
+        badRequest, requestLine + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE_FIELDS + "\r\nabc");
     assertResponse(
         badRequest,
-        requestLine + "Host: a\r\nTransfer-Encoding: chunked\r\n" + UPGRADE + "\r\n0\r\n\r\n");
+        requestLine
+            + "Host: a\r\nTransfer-Encoding: chunked\r\n"
+            + UPGRADE_FIELDS
+            + "\r\n0\r\n\r\n");
     assertResponse(
-        badRequest, requestLine.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
+        badRequest,
+        requestLine.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE_FIELDS + "\r\n");
     assertResponse(badRequest, "\0\1\2\r\n\r\n");
     assertResponse("HTTP/1.1 414 ", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
     for (String port : new String[] {"0", "65536", "abc", "", "+53", "053", "5 3"}) {
       assertResponse(
-          badRequest, udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+          badRequest, udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE_FIELDS + "\r\n");
     }
     for (String host :
         new String[] {
@@ -137,7 +143,8 @@ final class ProxyRawRequestTest {
           "-a",
           "127.0.0.1%2F"
         }) {
-      assertResponse(badRequest, udpRequestLine(host, "53") + "Host: a\r\n" + UPGRADE + "\r\n");
+      assertResponse(
+          badRequest, udpRequestLine(host, "53") + "Host: a\r\n" + UPGRADE_FIELDS + "\r\n");
     }
     for (String target : new String[] {"host", "host:0", "host:65536", ":53", "[::1]", "::1:53"}) {
       assertResponse(badRequest, "CONNECT " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -149,7 +156,8 @@ final class ProxyRawRequestTest {
     String requestLine = udpRequestLine("127.0.0.1", "53");
     assertResponse("HTTP/1.1 405 ", requestLine + "Host: a\r\n\r\n");
     assertResponse(
-        "HTTP/1.1 405 ", requestLine.replace("GET", "POST") + "Host: a\r\n" + UPGRADE + "\r\n");
+        "HTTP/1.1 405 ",
+        requestLine.replace("GET", "POST") + "Host: a\r\n" + UPGRADE_FIELDS + "\r\n");
     assertResponse(
         "HTTP/1.1 501 ",
         requestLine + "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
@@ -158,9 +166,9 @@ final class ProxyRawRequestTest {
   @Test
   void rejectsDataSentBeforeTheResponse() throws Exception {
     String request =
-        udpRequestLine("127.0.0.1", Integer.toString(lab.echo().port()))
+        udpRequestLine("127.0.0.1", Integer.toString(lab.startEcho().port()))
             + "Host: a\r\n"
-            + UPGRADE
+            + UPGRADE_FIELDS
             + "\r\n";
     String response = response(request + "GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n");
     assertTrue(!response.contains(" 101 "), response);

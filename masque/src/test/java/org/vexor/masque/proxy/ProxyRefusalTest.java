@@ -98,18 +98,21 @@ final class ProxyRefusalTest {
             "240.0.0.1",
             "255.255.255.255");
     for (String each : denied) {
-      assertRefused(client.udp(UdpTarget.of(each + ":53")), 403, "destination_ip_prohibited");
       assertRefused(
-          client.udp(UdpTarget.of("[::ffff:" + each + "]:53")), 403, "destination_ip_prohibited");
+          client.connectUdp(UdpTarget.of(each + ":53")), 403, "destination_ip_prohibited");
       assertRefused(
-          client.udp(UdpTarget.of(each.replace('.', 'x') + ".test:53")),
+          client.connectUdp(UdpTarget.of("[::ffff:" + each + "]:53")),
+          403,
+          "destination_ip_prohibited");
+      assertRefused(
+          client.connectUdp(UdpTarget.of(each.replace('.', 'x') + ".test:53")),
           403,
           "destination_ip_prohibited");
     }
     for (String each :
         List.of("::1", "::", "fe80::1", "fc00::1", "ff02::1", "2001:db8::1", "2002:7f00:1::")) {
       assertRefused(
-          client.udp(UdpTarget.of("[" + each + "]:53")), 403, "destination_ip_prohibited");
+          client.connectUdp(UdpTarget.of("[" + each + "]:53")), 403, "destination_ip_prohibited");
     }
     // Each IPv4 address was requested in three forms, and there are seven IPv6 addresses.
     assertEquals(3L * denied.size() + 7, proxy.counters().refused(RefusalReason.PROHIBITED));
@@ -118,7 +121,7 @@ final class ProxyRefusalTest {
 
   @Test
   void resolvesOnceAndConnectsToTheCheckedAddress() throws Exception {
-    UdpTarget echo = lab.echo();
+    UdpTarget echo = lab.startEcho();
     var lookups = new AtomicInteger();
     MasqueProxy proxy =
         startProxy(
@@ -129,17 +132,17 @@ final class ProxyRefusalTest {
                         : addresses("10.0.0.1")));
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     UdpTarget rebindingTarget = UdpTarget.of("changing.test:" + echo.port());
-    client.udp(rebindingTarget).assertEchoes(5);
+    client.connectUdp(rebindingTarget).assertEchoes(5);
     assertEquals(1, lookups.get());
-    assertRefused(client.udp(rebindingTarget), 403, "destination_ip_prohibited");
+    assertRefused(client.connectUdp(rebindingTarget), 403, "destination_ip_prohibited");
   }
 
   @Test
   void usesTheAllowedAddressAmongDeniedOnes() throws Exception {
-    UdpTarget echo = lab.echo();
+    UdpTarget echo = lab.startEcho();
     MasqueProxy proxy = startProxy(fixedResolver(addresses("10.0.0.1", "127.0.0.1", "::1")));
     lab.client(HttpVersion.HTTP_3, proxy)
-        .udp(UdpTarget.of("mixed.test:" + echo.port()))
+        .connectUdp(UdpTarget.of("mixed.test:" + echo.port()))
         .assertEchoes(5);
   }
 
@@ -152,13 +155,15 @@ final class ProxyRefusalTest {
             new Case(new Resolution.Failed("x"), 502, "dns_error"),
             new Case(new Resolution.TimedOut(), 504, "dns_timeout"),
             new Case(new Resolution.Busy(), 503, "connection_limit_reached"));
-    var next = new AtomicInteger();
+    var nextCaseIndex = new AtomicInteger();
     MasqueProxy proxy =
         startProxy(
-            _ -> CompletableFuture.completedFuture(cases.get(next.getAndIncrement()).resolution()));
+            _ ->
+                CompletableFuture.completedFuture(
+                    cases.get(nextCaseIndex.getAndIncrement()).resolution()));
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     for (Case each : cases) {
-      RecordedTunnel tunnel = client.udp(UdpTarget.of("name.test:53"));
+      RecordedTunnel tunnel = client.connectUdp(UdpTarget.of("name.test:53"));
       assertRefused(tunnel, each.status(), each.error());
       Optional<String> rcode = tunnel.head.join().proxyStatus().getFirst().rcode();
       assertEquals(each.resolution() instanceof Resolution.NotFound, rcode.isPresent());
@@ -176,17 +181,17 @@ final class ProxyRefusalTest {
                 ProxyLimits.DEFAULT,
                 ProxyLab.LOOPBACK),
             fixedResolver(new Resolution.TimedOut()));
-    UdpTarget target = lab.echo();
-    RecordedTunnel missing = lab.client(version, proxy).udp(target);
-    assertRefused(missing, 407, "http_request_denied");
-    assertEquals(2, missing.head.join().fields().values("proxy-authenticate").size());
+    UdpTarget target = lab.startEcho();
+    RecordedTunnel withoutCredentials = lab.client(version, proxy).connectUdp(target);
+    assertRefused(withoutCredentials, 407, "http_request_denied");
+    assertEquals(2, withoutCredentials.head.join().fields().values("proxy-authenticate").size());
     assertRefused(
         lab.client(version, proxy)
-            .udp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer wrong")),
+            .connectUdp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer wrong")),
         407,
         "http_request_denied");
     lab.client(version, proxy)
-        .udp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer s3cr3t"))
+        .connectUdp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer s3cr3t"))
         .assertEchoes(5);
     assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_MISSING));
     assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_WRONG));
@@ -199,42 +204,42 @@ final class ProxyRefusalTest {
             ProxyLab.settings(
                 AccessList.everybody(), ProxyLimits.DEFAULT.withTunnels(2, 2), ProxyLab.LOOPBACK),
             fixedResolver(new Resolution.TimedOut()));
-    UdpTarget target = lab.echo();
+    UdpTarget target = lab.startEcho();
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
-    client.udp(target).assertEchoes(1);
-    RecordedTunnel second = client.udp(target);
+    client.connectUdp(target).assertEchoes(1);
+    RecordedTunnel second = client.connectUdp(target);
     second.assertEchoes(1);
-    assertRefused(client.udp(target), 503, "connection_limit_reached");
+    assertRefused(client.connectUdp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
     MasqueLab.await(
         "the closed tunnel's quota to be released", () -> proxy.gate().ledger().tunnels() == 1);
-    client.udp(target).assertEchoes(1);
+    client.connectUdp(target).assertEchoes(1);
   }
 
   @Test
   void reloadKeepsPermittedTunnels() throws Exception {
     MasqueProxy proxy = startProxy(fixedResolver(new Resolution.TimedOut()));
-    UdpTarget target = lab.echo();
+    UdpTarget target = lab.startEcho();
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
-    RecordedTunnel tunnel = client.udp(target);
+    RecordedTunnel tunnel = client.connectUdp(target);
     tunnel.assertEchoes(1);
     proxy.settings(
         ProxyLab.settings(
             AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
-    assertRefused(client.udp(lab.echo()), 403, "destination_ip_prohibited");
+    assertRefused(client.connectUdp(lab.startEcho()), 403, "destination_ip_prohibited");
     tunnel.assertEchoes(2);
   }
 
   @Test
   void drainingRefusesNewTunnelsAndKeepsOpenOnes() throws Exception {
     MasqueProxy proxy = startProxy(fixedResolver(new Resolution.TimedOut()));
-    UdpTarget target = lab.echo();
-    RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(target);
+    UdpTarget target = lab.startEcho();
+    RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).connectUdp(target);
     tunnel.assertEchoes(1);
     assertTrue(!proxy.drain(Duration.ofMillis(1)), "drain must time out while a tunnel is open");
     tunnel.assertEchoes(2);
     assertRefused(
-        lab.client(HttpVersion.HTTP_2, proxy).udp(target), 503, "destination_unavailable");
+        lab.client(HttpVersion.HTTP_2, proxy).connectUdp(target), 503, "destination_unavailable");
     tunnel.flow.join().stream().eventLoop().execute(tunnel.flow.join()::close);
     assertTrue(proxy.drain(Duration.ofSeconds(10)));
   }
@@ -245,15 +250,16 @@ final class ProxyRefusalTest {
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     UdpTarget proxyItself =
         UdpTarget.of(proxy.localAddress().getAddress(), proxy.localAddress().getPort());
-    assertRefused(client.udp(proxyItself), 508, "proxy_loop_detected");
+    assertRefused(client.connectUdp(proxyItself), 508, "proxy_loop_detected");
     assertRefused(
-        client.udp(lab.echo(), FieldLines.EMPTY.with("via", "1.1 other, 3 lab (x)")),
+        client.connectUdp(lab.startEcho(), FieldLines.EMPTY.with("via", "1.1 other, 3 lab (x)")),
         508,
         "proxy_loop_detected");
-    var get = new RecordedTunnel();
+    var getRequest = new RecordedTunnel();
     client.send(
-        new RequestHead("GET", Optional.empty(), "https", "localhost", "/", FieldLines.EMPTY), get);
-    assertRefused(get, 405, "http_request_error");
+        new RequestHead("GET", Optional.empty(), "https", "localhost", "/", FieldLines.EMPTY),
+        getRequest);
+    assertRefused(getRequest, 405, "http_request_error");
     var unknownProtocol = new RecordedTunnel();
     client.send(
         new RequestHead(
@@ -263,9 +269,9 @@ final class ProxyRefusalTest {
     var wrongPath = new RecordedTunnel();
     client.send(RequestHead.connectUdp("localhost", "/elsewhere", FieldLines.EMPTY), wrongPath);
     assertRefused(wrongPath, 400, "http_request_error");
-    var tcp = new RecordedTunnel();
-    client.send(RequestHead.connectTcp("host", FieldLines.EMPTY), tcp);
-    assertRefused(tcp, 400, "http_request_error");
+    var tcpWithoutPort = new RecordedTunnel();
+    client.send(RequestHead.connectTcp("host", FieldLines.EMPTY), tcpWithoutPort);
+    assertRefused(tcpWithoutPort, 400, "http_request_error");
   }
 
   @Test
@@ -277,9 +283,9 @@ final class ProxyRefusalTest {
             fixedResolver(new Resolution.TimedOut()));
     int port = proxy.localAddress().getPort();
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_2, proxy);
-    assertRefused(client.udp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
+    assertRefused(client.connectUdp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
     // The proxy only opens a socket; nothing is sent to this address.
-    RecordedTunnel elsewhere = client.udp(UdpTarget.of("192.0.2.1:" + port));
-    assertNotEquals(508, MasqueLab.await(elsewhere.head).status());
+    RecordedTunnel tunnelToOtherHost = client.connectUdp(UdpTarget.of("192.0.2.1:" + port));
+    assertNotEquals(508, MasqueLab.await(tunnelToOtherHost.head).status());
   }
 }

@@ -68,7 +68,7 @@ final class ProxyTunnelTest {
   @ParameterizedTest
   @EnumSource
   void carriesDatagramsOfEveryLength(HttpVersion version) throws Exception {
-    RecordedTunnel tunnel = lab.client(version, proxy).udp(lab.echo());
+    RecordedTunnel tunnel = lab.client(version, proxy).connectUdp(lab.startEcho());
     tunnel.assertEchoes(0, 1, 64, 1_200);
     if (version != HttpVersion.HTTP_3) {
       tunnel.assertEchoes(9_000, 65_507);
@@ -84,9 +84,9 @@ final class ProxyTunnelTest {
   @ParameterizedTest
   @EnumSource
   void queuesABurstOfOneSlotsShreds(HttpVersion version) throws Exception {
-    RecordedTunnel tunnel = lab.client(version, proxy).udp(lab.echo());
+    RecordedTunnel tunnel = lab.client(version, proxy).connectUdp(lab.startEcho());
     UdpFlow flow = MasqueLab.await(tunnel.flow);
-    var sent =
+    var queuedCount =
         CompletableFuture.supplyAsync(
             () ->
                 IntStream.range(0, 400)
@@ -94,29 +94,31 @@ final class ProxyTunnelTest {
                     .filter(UdpFlow.Sent.QUEUED::equals)
                     .count(),
             flow.stream().eventLoop());
-    assertEquals(400, MasqueLab.await(sent));
+    assertEquals(400, MasqueLab.await(queuedCount));
   }
 
   @Test
-  void answersCapsulesWithCapsulesOnHttp3() throws Exception {
+  void usesCapsulesOnHttp3WithoutDatagramSupport() throws Exception {
     RecordedTunnel tunnel =
-        lab.http3(proxy, Http3Options.CLIENT.withDatagrams(false)).udp(lab.echo());
+        lab.connectHttp3(proxy, Http3Options.CLIENT.withDatagrams(false))
+            .connectUdp(lab.startEcho());
     tunnel.assertEchoes(0, 1, 1_200, 9_000);
     assertFalse(tunnel.flow.join().usesDatagrams());
   }
 
   @Test
-  void reachesIpv6AndNames() throws Exception {
+  void reachesIpv6TargetsAndHostNames() throws Exception {
     ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
-    client.udp(lab.echo(InetAddress.ofLiteral("::1"), 0)).assertEchoes(1, 1_200);
-    UdpTarget targetByName = UdpTarget.of("target.test:" + lab.echo(LOOPBACK, 0).port());
-    client.udp(targetByName).assertEchoes(1, 1_200);
+    client.connectUdp(lab.startEcho(InetAddress.ofLiteral("::1"), 0)).assertEchoes(1, 1_200);
+    UdpTarget targetByName = UdpTarget.of("target.test:" + lab.startEcho(LOOPBACK, 0).port());
+    client.connectUdp(targetByName).assertEchoes(1, 1_200);
   }
 
   /// Before each echo, the target sends a 3,000-byte datagram, which does not fit in a QUIC packet.
   @Test
   void dropsAndCountsOversizedPayloads() throws Exception {
-    RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(lab.echo(LOOPBACK, 3_000));
+    RecordedTunnel tunnel =
+        lab.client(HttpVersion.HTTP_3, proxy).connectUdp(lab.startEcho(LOOPBACK, 3_000));
     tunnel.assertEchoes(10, 20, 30);
     FlowCounters flows = proxy.sockets().flows().getFirst();
     assertEquals(3, flows.total(FlowDrop.SEND_TOO_LARGE));
@@ -130,7 +132,7 @@ final class ProxyTunnelTest {
     try (var socket = new DatagramSocket(0, LOOPBACK)) {
       closedPort = UdpTarget.of(LOOPBACK, socket.getLocalPort());
     }
-    RecordedTunnel tunnel = lab.client(version, proxy).udp(closedPort);
+    RecordedTunnel tunnel = lab.client(version, proxy).connectUdp(closedPort);
     var _ = tunnel.send(new byte[10]);
     FlowEnd end = MasqueLab.await(tunnel.end);
     assertTrue(end.kind() != FlowEnd.Kind.LOCAL, end.toString());
@@ -142,19 +144,19 @@ final class ProxyTunnelTest {
   @EnumSource
   void freesSocketsWithinASecondOfADisconnect(HttpVersion version) throws Exception {
     ProxyLab.ClientConnection client = lab.client(version, proxy);
-    int tunnels = version == HttpVersion.HTTP_1_1 ? 1 : 50;
-    for (int i = 0; i < tunnels; i++) {
-      client.udp(lab.echo()).assertEchoes(1);
+    int tunnelCount = version == HttpVersion.HTTP_1_1 ? 1 : 50;
+    for (int i = 0; i < tunnelCount; i++) {
+      client.connectUdp(lab.startEcho()).assertEchoes(1);
     }
-    assertEquals(tunnels, proxy.sockets().openSockets());
+    assertEquals(tunnelCount, proxy.sockets().openSockets());
     long disconnectedNs = System.nanoTime();
     client.close();
     MasqueLab.await("all target sockets to close", () -> proxy.sockets().openSockets() == 0);
     assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
     MasqueLab.await(
         "the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
-    MasqueLab.await("one access log record per tunnel", () -> lab.records.size() == tunnels);
-    assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
+    MasqueLab.await("one access log record per tunnel", () -> lab.accessLog.size() == tunnelCount);
+    assertTrue(lab.accessLog.peek().target().isEmpty(), "targets are not logged by default");
   }
 
   /// The client side of a TCP tunnel, which sends one line and records the reply.

@@ -16,16 +16,16 @@ import org.vexor.masque.http.HttpVersion;
 record RawResponse(String text, boolean closedCleanly) {
   /// Sends `request` to the proxy on a new connection and reads the response.
   ///
-  /// @param negotiated the HTTP version to negotiate with ALPN, which may differ from that of the
+  /// @param alpnVersion the HTTP version to negotiate with ALPN, which may differ from that of the
   ///   request
   /// @param terminator the text after which reading stops; if it is empty, reading continues until
   ///   the connection ends
   static RawResponse fetch(
-      String request, ProxyLab lab, MasqueProxy proxy, HttpVersion negotiated, String terminator)
+      String request, ProxyLab lab, MasqueProxy proxy, HttpVersion alpnVersion, String terminator)
       throws Exception {
     var reader = new Reader(terminator);
-    lab.tcp(
-        negotiated,
+    lab.connectTls(
+        alpnVersion,
         proxy.localAddress(),
         channel -> {
           channel.pipeline().addLast(reader);

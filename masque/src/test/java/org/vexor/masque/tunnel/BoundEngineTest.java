@@ -177,13 +177,15 @@ final class BoundEngineTest {
   @Test
   void twoClientsCommunicateThroughTheirBoundPorts() {
     MasqueProxy proxy = proxy(loopback());
-    PacketPort one = port(boundEngine(proxy, HttpVersion.HTTP_3, TIMEOUT));
-    PacketPort other = port(boundEngine(proxy, HttpVersion.HTTP_2, TIMEOUT));
-    assertArrives(one, other, 100);
-    assertArrives(other, one, 200);
-    PacketPort prohibited = port(register(new ChannelEngine(OPTIONS)));
-    assertTrue(one.send(MemorySegment.ofArray(new byte[7]), 0, 7, prohibited.localEndpoint()));
-    assertArrives(one, other, 300);
+    PacketPort firstClientPort = port(boundEngine(proxy, HttpVersion.HTTP_3, TIMEOUT));
+    PacketPort secondClientPort = port(boundEngine(proxy, HttpVersion.HTTP_2, TIMEOUT));
+    assertArrives(firstClientPort, secondClientPort, 100);
+    assertArrives(secondClientPort, firstClientPort, 200);
+    PacketPort prohibitedPort = port(register(new ChannelEngine(OPTIONS)));
+    assertTrue(
+        firstClientPort.send(
+            MemorySegment.ofArray(new byte[7]), 0, 7, prohibitedPort.localEndpoint()));
+    assertArrives(firstClientPort, secondClientPort, 300);
     assertTrue(received.stream().noneMatch(each -> each.endsWith(": 7")), received.toString());
   }
 
@@ -210,11 +212,11 @@ final class BoundEngineTest {
       assertEquals(rangeStart, firstPort.localEndpoint().port());
       assertEquals(rangeStart + 2, port(engine).localEndpoint().port());
       // The end of the range is exclusive, so no port is left.
-      UdpTunnel third = client.bind((_, _) -> {});
+      UdpTunnel thirdTunnel = client.bind((_, _) -> {});
       MasqueLab.await(
-          () -> "a refusal with status 503; the tunnel state is " + third.state(),
-          () -> third.state() instanceof TunnelState.Refused error && error.status() == 503);
-      third.close();
+          () -> "a refusal with status 503; the tunnel state is " + thirdTunnel.state(),
+          () -> thirdTunnel.state() instanceof TunnelState.Refused error && error.status() == 503);
+      thirdTunnel.close();
       firstPort.close();
       assertEquals(rangeStart, port(engine).localEndpoint().port());
     }

@@ -60,7 +60,7 @@ import org.vexor.quic.path.Timer;
 /// Datagram header.
 final class QuicInQuicTest {
   /// The size of the outermost QUIC packets: the maximum UDP payload over IPv4 and Ethernet.
-  private static final int OUTER_BYTES = 1_472;
+  private static final int OUTER_PACKET_BYTES = 1_472;
 
   private final TunnelLab lab = new TunnelLab();
 
@@ -96,14 +96,14 @@ final class QuicInQuicTest {
     public StreamReceiver streamOpened(QuicStream stream) {
       return new StreamReceiver() {
         @Override
-        public void data(QuicStream from, ByteBuffer chunk) {
-          from.write(chunk);
-          from.flush();
+        public void data(QuicStream sourceStream, ByteBuffer chunk) {
+          sourceStream.write(chunk);
+          sourceStream.flush();
         }
 
         @Override
-        public void finished(QuicStream from) {
-          from.finish();
+        public void finished(QuicStream sourceStream) {
+          sourceStream.finish();
         }
       };
     }
@@ -118,14 +118,14 @@ final class QuicInQuicTest {
                 StreamKind.BIDIRECTIONAL,
                 new StreamReceiver() {
                   @Override
-                  public void data(QuicStream from, ByteBuffer chunk) {
+                  public void data(QuicStream sourceStream, ByteBuffer chunk) {
                     while (chunk.hasRemaining()) {
                       collected.write(chunk.get());
                     }
                   }
 
                   @Override
-                  public void finished(QuicStream from) {
+                  public void finished(QuicStream sourceStream) {
                     finished.complete(collected.toByteArray());
                   }
                 }));
@@ -136,20 +136,29 @@ final class QuicInQuicTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1_252, 1_350})
-  void aConnectionGoesThroughATunnel(int innerBytes) throws Exception {
+  void aConnectionGoesThroughATunnel(int innerPacketBytes) throws Exception {
     MasqueClient client =
-        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
-    assertEchoes(innerClient(tunnelTransport(client), innerBytes), innerBytes);
+        lab.client(
+            proxy(OUTER_PACKET_BYTES),
+            lab.masqueLab().transport,
+            withPacketSize(OUTER_PACKET_BYTES));
+    assertEchoes(innerClient(tunnelTransport(client), innerPacketBytes), innerPacketBytes);
   }
 
   @Test
-  void aConnectionGoesThroughAProxyBehindAProxy() throws Exception {
-    MasqueClient first =
-        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
-    int secondHopBytes = OUTER_BYTES - 36;
-    MasqueClient second =
-        lab.client(proxy(secondHopBytes), tunnelTransport(first), withPacketSize(secondHopBytes));
-    assertEchoes(innerClient(tunnelTransport(second), 1_350), 1_350);
+  void aConnectionGoesThroughTwoChainedProxies() throws Exception {
+    MasqueClient firstHopClient =
+        lab.client(
+            proxy(OUTER_PACKET_BYTES),
+            lab.masqueLab().transport,
+            withPacketSize(OUTER_PACKET_BYTES));
+    int secondHopPacketBytes = OUTER_PACKET_BYTES - 36;
+    MasqueClient secondHopClient =
+        lab.client(
+            proxy(secondHopPacketBytes),
+            tunnelTransport(firstHopClient),
+            withPacketSize(secondHopPacketBytes));
+    assertEchoes(innerClient(tunnelTransport(secondHopClient), 1_350), 1_350);
   }
 
   private QuicClient innerClient(DatagramTransport transport, int packetBytes) {
@@ -166,10 +175,10 @@ final class QuicInQuicTest {
 
   /// Starts a QUIC echo server, and returns a request to connect to it.
   private ConnectRequest echoServerRequest(int packetBytes) {
-    QuicServer target =
+    QuicServer echoServer =
         lab.masqueLab()
             .server(withPacketSize(packetBytes), new Application.Callbacks(_ -> new StreamEcho()));
-    return ConnectRequest.named(target.localAddress(), "localhost", Application.sendOnly());
+    return ConnectRequest.named(echoServer.localAddress(), "localhost", Application.sendOnly());
   }
 
   private void assertEchoes(QuicClient innerClient, int packetBytes) throws Exception {
@@ -181,11 +190,11 @@ final class QuicInQuicTest {
   }
 
   @Test
-  void goesDirectWhileTheProxyIsDownAndUsesTheTunnelAfterwards() throws Exception {
-    MasqueProxy originalProxy = proxy(OUTER_BYTES);
+  void connectsDirectlyWhileTheProxyIsDownAndUsesTheTunnelAfterwards() throws Exception {
+    MasqueProxy originalProxy = proxy(OUTER_PACKET_BYTES);
     int port = originalProxy.localAddress().getPort();
     MasqueClient client =
-        lab.client(originalProxy, lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
+        lab.client(originalProxy, lab.masqueLab().transport, withPacketSize(OUTER_PACKET_BYTES));
     Route tunnel = Route.over("tunnel", innerClient(tunnelTransport(client), 1_350));
     ConnectRequest request = echoServerRequest(1_350).withTimeout(Duration.ofSeconds(20));
     assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
@@ -195,7 +204,7 @@ final class QuicInQuicTest {
         () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
     Route direct = Route.over("direct", innerClient(lab.masqueLab().transport, 1_350));
     assertEquals("direct", selectedRoute(request, direct, tunnel));
-    MasqueProxy _ = lab.proxy(ProxyOptions.quic(100).withPathMtu(OUTER_BYTES, false), port);
+    MasqueProxy _ = lab.proxy(ProxyOptions.quic(100).withPathMtu(OUTER_PACKET_BYTES, false), port);
     assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
   }
 
@@ -229,12 +238,18 @@ final class QuicInQuicTest {
   }
 
   @Test
-  void aProxyIsReachedThroughAnotherOne() throws Exception {
-    MasqueClient first =
-        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
-    int secondHopBytes = OUTER_BYTES - 36;
-    MasqueClient second =
-        lab.client(proxy(secondHopBytes), tunnelTransport(first), withPacketSize(secondHopBytes));
+  void datagramsPassThroughTwoChainedProxies() throws Exception {
+    MasqueClient firstHopClient =
+        lab.client(
+            proxy(OUTER_PACKET_BYTES),
+            lab.masqueLab().transport,
+            withPacketSize(OUTER_PACKET_BYTES));
+    int secondHopPacketBytes = OUTER_PACKET_BYTES - 36;
+    MasqueClient secondHopClient =
+        lab.client(
+            proxy(secondHopPacketBytes),
+            tunnelTransport(firstHopClient),
+            withPacketSize(secondHopPacketBytes));
     try (var targetEngine = new ChannelEngine(EngineOptions.DEFAULT)) {
       var port =
           targetEngine.open(
@@ -244,11 +259,11 @@ final class QuicInQuicTest {
                       datagram.segment(), datagram.offset(), datagram.length(), datagram.source()));
       Queue<byte[]> received = new ConcurrentLinkedQueue<>();
       UdpTunnel tunnel =
-          second.open(
+          secondHopClient.open(
               UdpTarget.of("127.0.0.1:" + port.localEndpoint().port()),
               new TunnelListener() {
                 @Override
-                public void payload(UdpTunnel from, ByteBuf payload) {
+                public void payload(UdpTunnel sourceStream, ByteBuf payload) {
                   received.add(ByteBufUtil.getBytes(payload));
                 }
               });
@@ -268,7 +283,7 @@ final class QuicInQuicTest {
             });
         assertArrayEquals(RecordedTunnel.bytes(length), received.remove());
       }
-      assertEquals(secondHopBytes - 36, tunnel.maxPayloadBytes());
+      assertEquals(secondHopPacketBytes - 36, tunnel.maxPayloadBytes());
     }
   }
 }

@@ -93,10 +93,11 @@ final class TunnelEngineTest {
 
   /// Opens a port on the tunnel engine that records the datagrams it receives.
   private PacketPort port() {
-    return tunnelEngine.open(PortOptions.bind(Endpoint.loopback(0).anyLocal()), this::collect);
+    return tunnelEngine.open(
+        PortOptions.bind(Endpoint.loopback(0).anyLocal()), this::recordDatagram);
   }
 
-  private void collect(PacketPort port, Datagram datagram) {
+  private void recordDatagram(PacketPort port, Datagram datagram) {
     received.add(
         datagram
             .segment()
@@ -105,16 +106,16 @@ final class TunnelEngineTest {
     sources.add(datagram.source());
   }
 
-  private static boolean send(PacketPort port, byte[] payload, Endpoint to) {
-    return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
+  private static boolean send(PacketPort port, byte[] payload, Endpoint destination) {
+    return port.send(MemorySegment.ofArray(payload), 0, payload.length, destination);
   }
 
-  private void assertEchoes(PacketPort port, Endpoint to, int length) {
-    int before = received.size();
-    assertTrue(send(port, RecordedTunnel.bytes(length), to));
-    pollUntil(() -> received.size() > before);
+  private void assertEchoes(PacketPort port, Endpoint destination, int length) {
+    int previousCount = received.size();
+    assertTrue(send(port, RecordedTunnel.bytes(length), destination));
+    pollUntil(() -> received.size() > previousCount);
     assertArrayEquals(RecordedTunnel.bytes(length), received.getLast());
-    assertEquals(to, sources.getLast());
+    assertEquals(destination, sources.getLast());
   }
 
   @Test
@@ -197,32 +198,34 @@ final class TunnelEngineTest {
     assertEchoes(port, openEchoPort().localEndpoint(), 10);
     Endpoint local = port.localEndpoint();
     assertThrows(
-        PortException.class, () -> tunnelEngine.open(PortOptions.bind(local), this::collect));
+        PortException.class,
+        () -> tunnelEngine.open(PortOptions.bind(local), this::recordDatagram));
     port.close();
     port.close();
     assertFalse(port.isOpen());
     assertEquals(0, tunnelEngine.tunnels());
     assertEquals(PacketPort.CLOSED, port.reserve(1));
     pollUntil(() -> proxy.gate().ledger().tunnels() == 0);
-    assertEquals(local, tunnelEngine.open(PortOptions.bind(local), this::collect).localEndpoint());
+    assertEquals(
+        local, tunnelEngine.open(PortOptions.bind(local), this::recordDatagram).localEndpoint());
   }
 
   @Test
-  void retainedFramesKeepTheirBytes() {
+  void retainedFramesAreNotOverwritten() {
     // Each entry holds a retained frame's handle, offset and length.
     var frames = new ArrayList<long[]>();
     var segments = new ArrayList<MemorySegment>();
     PacketPort port =
         tunnelEngine.open(
             PortOptions.bind(Endpoint.loopback(0).anyLocal()),
-            (from, datagram) -> {
+            (receivingPort, datagram) -> {
               if (frames.size() < 4) {
                 long frame = datagram.retain();
                 assertNotEquals(Datagram.NOT_RETAINED, frame);
                 frames.add(new long[] {frame, datagram.offset(), datagram.length()});
                 segments.add(datagram.segment());
               }
-              collect(from, datagram);
+              recordDatagram(receivingPort, datagram);
             });
     Endpoint target = openEchoPort().localEndpoint();
     for (int i = 0; i < 3 * OPTIONS.receiveFrames(); i++) {

@@ -33,11 +33,11 @@ final class TunnelLab implements AutoCloseable {
   }
 
   /// Starts a proxy on an ephemeral port. The proxy allows loopback destinations.
-  MasqueProxy proxy(EndpointOptions quic) {
-    return proxy(quic, 0);
+  MasqueProxy proxy(EndpointOptions quicOptions) {
+    return proxy(quicOptions, 0);
   }
 
-  MasqueProxy proxy(EndpointOptions quic, int port) {
+  MasqueProxy proxy(EndpointOptions quicOptions, int port) {
     var settings =
         new ProxySettings(
             List.of(UriTemplate.ofProxy("https://127.0.0.1")),
@@ -55,18 +55,19 @@ final class TunnelLab implements AutoCloseable {
             1,
             true,
             true,
-            quic);
+            quicOptions);
     return lab.register(
         MasqueProxy.start(options, settings, new SystemResolver(Duration.ofSeconds(5), 4), _ -> {}),
         MasqueProxy::close);
   }
 
-  MasqueClient client(MasqueProxy proxy, DatagramTransport udp, EndpointOptions quic) {
+  MasqueClient client(
+      MasqueProxy proxy, DatagramTransport udpTransport, EndpointOptions quicOptions) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
     return lab.register(
         MasqueClient.start(
-            ClientOptions.of(template, MasqueLab.clientTls()).withQuic(quic),
-            Optional.of(udp),
+            ClientOptions.of(template, MasqueLab.clientTls()).withQuic(quicOptions),
+            Optional.of(udpTransport),
             Optional.<TcpTransport>empty()),
         MasqueClient::close);
   }

@@ -25,7 +25,7 @@ final class UdpTargetTest {
     "::, /0:0:0:0:0:0:0:0",
     "::ffff:127.0.0.1, /127.0.0.1"
   })
-  void readsAddresses(String host, String address) {
+  void parsesIpAddresses(String host, String address) {
     assertEquals(address, parseValid(host, "53").address().orElseThrow().toString());
   }
 
@@ -81,9 +81,9 @@ final class UdpTargetTest {
     String label = "a".repeat(63);
     assertEquals(Optional.empty(), parseValid(label, "1").address());
     assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(label + "a", "1"));
-    String longest = (label + ".").repeat(3) + "a".repeat(61);
-    assertEquals(longest, parseValid(longest, "65535").host());
-    assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(longest + "a", "1"));
+    String longestName = (label + ".").repeat(3) + "a".repeat(61);
+    assertEquals(longestName, parseValid(longestName, "65535").host());
+    assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(longestName + "a", "1"));
   }
 
   @Test

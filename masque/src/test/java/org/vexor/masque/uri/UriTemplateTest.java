@@ -16,21 +16,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class UriTemplateTest {
-  private static final UriTemplate DEFAULT = UriTemplate.ofProxy("https://proxy.example:4443");
+  private static final UriTemplate DEFAULT_TEMPLATE =
+      UriTemplate.ofProxy("https://proxy.example:4443");
 
   @Test
   void aUrlWithoutAPathUsesTheDefaultTemplate() {
     assertEquals(
         "https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/",
-        DEFAULT.toString());
-    assertEquals(DEFAULT, UriTemplate.ofProxy("https://proxy.example:4443/"));
-    assertEquals("proxy.example", DEFAULT.host());
-    assertEquals(4443, DEFAULT.port());
-    assertEquals("proxy.example:4443", DEFAULT.authority());
-    UriTemplate v6 = UriTemplate.ofProxy("https://[2001:db8::1]");
-    assertEquals("2001:db8::1", v6.host());
-    assertEquals(443, v6.port());
-    assertEquals("[2001:db8::1]", v6.authority());
+        DEFAULT_TEMPLATE.toString());
+    assertEquals(DEFAULT_TEMPLATE, UriTemplate.ofProxy("https://proxy.example:4443/"));
+    assertEquals("proxy.example", DEFAULT_TEMPLATE.host());
+    assertEquals(4443, DEFAULT_TEMPLATE.port());
+    assertEquals("proxy.example:4443", DEFAULT_TEMPLATE.authority());
+    UriTemplate ipv6Template = UriTemplate.ofProxy("https://[2001:db8::1]");
+    assertEquals("2001:db8::1", ipv6Template.host());
+    assertEquals(443, ipv6Template.port());
+    assertEquals("[2001:db8::1]", ipv6Template.authority());
     assertEquals("my_proxy", UriTemplate.ofProxy("HTTPS://my_proxy:4443/").host());
   }
 
@@ -78,10 +79,15 @@ final class UriTemplateTest {
   })
   void expandsAndMatches(String template, String target, String path) {
     UriTemplate parsed = UriTemplate.parse(template);
-    UdpTarget to = UdpTarget.of(target);
-    assertEquals(path, parsed.path(to));
+    UdpTarget udpTarget = UdpTarget.of(target);
+    assertEquals(path, parsed.path(udpTarget));
     assertEquals(
-        Optional.of(Map.of("target_host", to.host(), "target_port", Integer.toString(to.port()))),
+        Optional.of(
+            Map.of(
+                "target_host",
+                udpTarget.host(),
+                "target_port",
+                Integer.toString(udpTarget.port()))),
         parsed.match(path));
   }
 
@@ -108,14 +114,14 @@ final class UriTemplateTest {
         ""
       })
   void otherPathsDoNotMatch(String path) {
-    assertTrue(DEFAULT.match(path).isEmpty(), path);
+    assertTrue(DEFAULT_TEMPLATE.match(path).isEmpty(), path);
   }
 
   @Test
-  void decodesOnce() {
+  void percentDecodesOnlyOnce() {
     assertEquals(
         Optional.of(Map.of("target_host", "%41", "target_port", "1")),
-        DEFAULT.match("/.well-known/masque/udp/%2541/1/"));
+        DEFAULT_TEMPLATE.match("/.well-known/masque/udp/%2541/1/"));
   }
 
   @ParameterizedTest
@@ -141,7 +147,7 @@ final class UriTemplateTest {
         "https://p:99999/{target_host}/{target_port}/",
         "https:///{target_host}/{target_port}/"
       })
-  void refusesTemplatesThatTheRfcForbids(String template) {
+  void rejectsInvalidTemplates(String template) {
     String message =
         String.valueOf(
             assertThrows(IllegalArgumentException.class, () -> UriTemplate.parse(template))
@@ -151,8 +157,10 @@ final class UriTemplateTest {
 
   @Property
   void percentEncodingRoundTrips(@ForAll String text) {
-    String valid = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-    assertEquals(Optional.of(valid), PercentCoding.decode(PercentCoding.encode(valid)));
+    String wellFormedText =
+        new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    assertEquals(
+        Optional.of(wellFormedText), PercentCoding.decode(PercentCoding.encode(wellFormedText)));
   }
 
   @FuzzTest(maxDuration = "30s")
@@ -162,7 +170,9 @@ final class UriTemplateTest {
     }
     String path = new String(bytes, StandardCharsets.ISO_8859_1);
     for (UriTemplate template :
-        new UriTemplate[] {DEFAULT, UriTemplate.parse("https://p/m{?target_host,target_port}")}) {
+        new UriTemplate[] {
+          DEFAULT_TEMPLATE, UriTemplate.parse("https://p/m{?target_host,target_port}")
+        }) {
       template
           .match(path)
           .ifPresent(
@@ -171,7 +181,7 @@ final class UriTemplateTest {
                       values.getOrDefault("target_host", ""),
                       values.getOrDefault("target_port", "")));
     }
-    String rest = path.isEmpty() ? "" : path.substring(path.length() / 2);
-    UdpTarget.parse(path.substring(0, path.length() / 2), rest);
+    String secondHalf = path.isEmpty() ? "" : path.substring(path.length() / 2);
+    UdpTarget.parse(path.substring(0, path.length() / 2), secondHalf);
   }
 }

@@ -26,7 +26,7 @@ import org.vexor.packet.socket.SocketPorts;
 /// [PortOptions#withReusePort], several engines can bind the same port and divide its flows among
 /// them.
 public final class BatchEngine implements SocketEngine {
-  private final Instant since;
+  private final Instant openedAt;
   private final Receiver receiver;
   private final SocketPorts ports;
 
@@ -36,12 +36,12 @@ public final class BatchEngine implements SocketEngine {
   /// @throws PortException if the system is not Linux, or an eventfd cannot be created (too many
   ///   open files)
   public BatchEngine(EngineOptions options, Clock clock) {
-    String system = System.getProperty("os.name", "");
-    if (!system.equals("Linux")) {
+    String osName = System.getProperty("os.name", "");
+    if (!osName.equals("Linux")) {
       throw new PortException(
-          "recvmmsg and sendmmsg need Linux, this is " + system, "use the DatagramChannel engine");
+          "recvmmsg and sendmmsg need Linux, this is " + osName, "use the DatagramChannel engine");
     }
-    since = clock.instant();
+    openedAt = clock.instant();
     receiver = new Receiver(options);
     try {
       ports = new SocketPorts(options, true);
@@ -56,8 +56,8 @@ public final class BatchEngine implements SocketEngine {
 
   @Override
   public PacketPort open(
-      PortOptions portOptions, DatagramHandler handler, TrafficCounters... alsoCounted) {
-    return ports.open(portOptions, handler, alsoCounted, receiver::abandon);
+      PortOptions portOptions, DatagramHandler handler, TrafficCounters... parentCounters) {
+    return ports.open(portOptions, handler, parentCounters, receiver::dropUndelivered);
   }
 
   @Override
@@ -79,7 +79,7 @@ public final class BatchEngine implements SocketEngine {
   @Override
   public int doWork() {
     receiver.ledger().reclaim();
-    int work = receiver.resume();
+    int work = receiver.resumeDelivery();
     // `now()` returns a snapshot of the open ports, so handlers may open and close ports.
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
@@ -113,7 +113,10 @@ public final class BatchEngine implements SocketEngine {
   @Override
   public BackendReport report() {
     return new BackendReport(
-        Backend.UDP, "recvmmsg/sendmmsg", since, List.of(BackendReport.Attempt.inUse(Backend.UDP)));
+        Backend.UDP,
+        "recvmmsg/sendmmsg",
+        openedAt,
+        List.of(BackendReport.Attempt.inUse(Backend.UDP)));
   }
 
   @Override

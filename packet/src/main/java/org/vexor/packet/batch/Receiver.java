@@ -32,7 +32,7 @@ final class Receiver {
   private final MemorySegment frames;
   private final ReceiveBatch batch;
   private final FrameDatagram datagram;
-  private final PacketInfo info = new PacketInfo();
+  private final PacketInfo packetInfo = new PacketInfo();
   private final int frameBytes;
 
   /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
@@ -46,7 +46,7 @@ final class Receiver {
   private boolean hasEmptySlots;
 
   /// The port on which the current batch was received.
-  private Optional<SocketPort> port = Optional.empty();
+  private Optional<SocketPort> batchPort = Optional.empty();
 
   /// The index of the next message to deliver, out of the [#messageCount] in the current batch.
   private int nextMessage;
@@ -77,7 +77,7 @@ final class Receiver {
   }
 
   /// Delivers the datagrams that a handler's exception left undelivered, and returns their number.
-  int resume() {
+  int resumeDelivery() {
     return deliver();
   }
 
@@ -85,23 +85,23 @@ final class Receiver {
   /// is reached.
   ///
   /// @return the number of datagrams processed, including those that were dropped
-  int receive(SocketPort from) {
+  int receive(SocketPort socketPort) {
     int work = 0;
-    while (from.isOpen() && work < MAX_PER_CYCLE) {
-      int capacity = fill();
-      int received = capacity == 0 ? -Errno.EAGAIN : batch.receive(from.number(), capacity);
+    while (socketPort.isOpen() && work < MAX_PER_CYCLE) {
+      int capacity = refillSlots();
+      int received = capacity == 0 ? -Errno.EAGAIN : batch.receive(socketPort.number(), capacity);
       if (received <= 0) {
-        handleError(-received, from);
+        handleError(-received, socketPort);
         return work;
       }
-      if (port.isEmpty() || port.get() != from) {
-        port = Optional.of(from);
+      if (batchPort.isEmpty() || batchPort.get() != socketPort) {
+        batchPort = Optional.of(socketPort);
       }
       nextMessage = 0;
       messageCount = received;
       receivedNs = System.nanoTime();
       // The drop counter is cumulative, so the last message covers the batch.
-      from.countLost(batch.dropped(received - 1));
+      socketPort.countLost(batch.dropped(received - 1));
       work += deliver();
       if (received < capacity) {
         return work;
@@ -112,14 +112,14 @@ final class Receiver {
 
   /// Drops the undelivered datagrams of the current batch if it was received on this port, which
   /// has been closed.
-  void abandon(SocketPort closed) {
-    if (port.isPresent() && port.get() == closed) {
+  void dropUndelivered(SocketPort closedPort) {
+    if (batchPort.isPresent() && batchPort.get() == closedPort) {
       if (nextMessage < messageCount) {
-        closed.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, messageCount - nextMessage);
+        closedPort.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, messageCount - nextMessage);
       }
       messageCount = 0;
       nextMessage = 0;
-      port = Optional.empty();
+      batchPort = Optional.empty();
     }
   }
 
@@ -128,14 +128,14 @@ final class Receiver {
   private int deliver() {
     int work = 0;
     while (nextMessage < messageCount) {
-      SocketPort to = port.orElseThrow();
+      SocketPort receivingPort = batchPort.orElseThrow();
       int message = nextMessage++;
       work++;
       if (batch.truncated(message)) {
-        to.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+        receivingPort.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
         continue;
       }
-      if (!to.admits(batch.sourceHigh(message), batch.sourceLow(message))) {
+      if (!receivingPort.admits(batch.sourceHigh(message), batch.sourceLow(message))) {
         continue;
       }
       int frame = slotFrames[message];
@@ -143,14 +143,14 @@ final class Receiver {
       hasEmptySlots = true;
       try {
         int length = batch.length(message);
-        to.counters().received(length);
+        receivingPort.counters().received(length);
         datagram.payload(frame, batch.offset(message), length, receivedNs);
         datagram.source(
             batch.sourceHigh(message), batch.sourceLow(message), batch.sourcePort(message));
         // Set the datagram's destination address, from IP_PKTINFO if the port needs that.
-        boolean hasTarget = to.asksForTarget() && batch.readTarget(message, info);
-        to.tellTarget(datagram, info, hasTarget);
-        to.handler().onDatagram(to, datagram);
+        boolean hasTarget = receivingPort.asksForTarget() && batch.readTarget(message, packetInfo);
+        receivingPort.tellTarget(datagram, packetInfo, hasTarget);
+        receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
         ledger.give(frame);
       }
@@ -162,14 +162,14 @@ final class Receiver {
   /// slots with free frames from the ledger.
   ///
   /// @return the number of slots that have a frame
-  private int fill() {
+  private int refillSlots() {
     if (hasEmptySlots) {
       int kept = 0;
       for (int slot = 0; slot < filledSlots; slot++) {
         int frame = slotFrames[slot];
         if (frame != FrameLedger.NONE) {
           slotFrames[slot] = FrameLedger.NONE;
-          put(kept++, frame);
+          assignFrame(kept++, frame);
         }
       }
       filledSlots = kept;
@@ -180,12 +180,12 @@ final class Receiver {
       if (frame == FrameLedger.NONE) {
         break;
       }
-      put(filledSlots++, frame);
+      assignFrame(filledSlots++, frame);
     }
     return filledSlots;
   }
 
-  private void put(int slot, int frame) {
+  private void assignFrame(int slot, int frame) {
     slotFrames[slot] = frame;
     batch.point(slot, (long) frame * frameBytes);
   }
@@ -193,15 +193,16 @@ final class Receiver {
   /// Handles a recvmmsg call that received nothing. An error that indicates a bug is thrown. Any
   /// other error is passed to the port: it is either EAGAIN or a pending error from an earlier
   /// send, which recvmmsg has cleared without losing a datagram.
-  private static void handleError(int errno, SocketPort from) {
+  private static void handleError(int errno, SocketPort socketPort) {
     boolean isBug =
         switch (errno) {
           case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK -> true;
           default -> false;
         };
     if (isBug) {
-      throw new KernelException("recvmmsg", errno, "receiving on " + from.localEndpoint(), "");
+      throw new KernelException(
+          "recvmmsg", errno, "receiving on " + socketPort.localEndpoint(), "");
     }
-    from.socketError(errno);
+    socketPort.socketError(errno);
   }
 }

@@ -31,7 +31,7 @@ public final class ChannelEngine implements PacketEngine {
   private final EngineOptions options;
   private final List<BackendReport.Attempt> failedAttempts;
   private final Selector selector;
-  private final Instant since;
+  private final Instant openedAt;
   private final FrameLedger ledger;
   private final MemorySegment frames;
   private final ByteBuffer[] frameBuffers;
@@ -48,7 +48,7 @@ public final class ChannelEngine implements PacketEngine {
       EngineOptions options, Clock clock, List<BackendReport.Attempt> failedAttempts) {
     this.options = options;
     this.failedAttempts = List.copyOf(failedAttempts);
-    this.since = clock.instant();
+    this.openedAt = clock.instant();
     this.ledger =
         new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
     int frameBytes = frameBytes(options);
@@ -139,7 +139,7 @@ public final class ChannelEngine implements PacketEngine {
   public BackendReport report() {
     var attempts = new ArrayList<>(failedAttempts);
     attempts.add(BackendReport.Attempt.inUse(Backend.UDP));
-    return new BackendReport(Backend.UDP, MODE, since, attempts);
+    return new BackendReport(Backend.UDP, MODE, openedAt, attempts);
   }
 
   @Override

@@ -90,16 +90,16 @@ final class ChannelPort extends RingPort {
   ///
   /// @return the number of datagrams received, including those that were then dropped
   int receive() {
-    int sum = 0;
+    int totalReceived = 0;
     boolean receivedOnPrimary = false;
     boolean drained = true;
     for (int i = 0; i < channels.count(); i++) {
-      PortChannels.Bound from = channels.get(i);
+      PortChannels.BoundChannel boundChannel = channels.get(i);
       int received = 0;
-      while (isOpen() && received < RECEIVE_LIMIT && receiveOne(from)) {
+      while (isOpen() && received < RECEIVE_LIMIT && receiveOne(boundChannel)) {
         received++;
       }
-      sum += received;
+      totalReceived += received;
       receivedOnPrimary |= i == 0 && received > 0;
       drained &= received < RECEIVE_LIMIT;
     }
@@ -108,7 +108,7 @@ final class ChannelPort extends RingPort {
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }
-    return sum;
+    return totalReceived;
   }
 
   @Override
@@ -123,7 +123,7 @@ final class ChannelPort extends RingPort {
 
   /// Receives one datagram, and delivers or drops it. Returns false if no datagram was available or
   /// no receive buffer was free.
-  private boolean receiveOne(PortChannels.Bound from) {
+  private boolean receiveOne(PortChannels.BoundChannel boundChannel) {
     FrameLedger ledger = engine.ledger();
     int frame = ledger.take();
     if (frame == FrameLedger.NONE) {
@@ -131,7 +131,7 @@ final class ChannelPort extends RingPort {
     }
     try {
       ByteBuffer buffer = engine.frameBuffer(frame).clear();
-      InetSocketAddress source = receiveFrom(from.channel(), buffer);
+      InetSocketAddress source = receiveFrom(boundChannel.channel(), buffer);
       if (source == null) {
         return false;
       }
@@ -148,7 +148,7 @@ final class ChannelPort extends RingPort {
       counters().received(length);
       datagram.payload(frame, (long) frame * buffer.capacity(), length, System.nanoTime());
       datagram.source(sender.high(), sender.low(), sender.port());
-      setTarget(from.local(), sender);
+      setTarget(boundChannel.local(), sender);
       handler.onDatagram(this, datagram);
       return true;
     } finally {
@@ -223,13 +223,13 @@ final class ChannelPort extends RingPort {
           channels.channelForSource(ring.fromHigh(slot), ring.fromLow(slot)).send(sendBuffer, to);
       return written == 0 && length > 0 ? Outcome.WOULD_BLOCK : Outcome.SENT;
     } catch (IOException e) {
-      counters().dropped(reason(e), 1);
+      counters().dropped(dropReason(e), 1);
       return Outcome.DROPPED;
     }
   }
 
   /// Derives the drop reason from the exception's message, because the JDK does not expose errno.
-  private static DropReason reason(IOException e) {
+  private static DropReason dropReason(IOException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("too long")) {
       return DropReason.SEND_TOO_LARGE;

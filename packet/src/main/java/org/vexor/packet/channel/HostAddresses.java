@@ -25,19 +25,20 @@ final class HostAddresses {
   /// Returns the local addresses that have the same address family as `bind`, each with the port of
   /// `bind`. Link-local addresses are excluded.
   static Set<Endpoint> of(Endpoint bind) {
-    Set<Endpoint> found = new HashSet<>();
-    try (Stream<InetAddress> all =
+    Set<Endpoint> addresses = new HashSet<>();
+    try (Stream<InetAddress> hostAddresses =
         !bind.isIpv4() && Files.isReadable(THREAD_IF_INET6)
             ? Files.readAllLines(THREAD_IF_INET6).stream().map(HostAddresses::parse)
             : NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)) {
-      all.filter(address -> !address.isLinkLocalAddress())
+      hostAddresses
+          .filter(address -> !address.isLinkLocalAddress())
           .map(address -> Endpoint.of(address, bind.port()))
           .filter(address -> address.isIpv4() == bind.isIpv4())
-          .forEach(found::add);
+          .forEach(addresses::add);
     } catch (IOException e) {
-      return found; // the addresses cannot be listed
+      return addresses; // the addresses cannot be listed
     }
-    return found;
+    return addresses;
   }
 
   /// Parses the address in a line of `if_inet6`, whose fields are address, interface index, prefix

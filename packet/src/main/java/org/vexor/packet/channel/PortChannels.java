@@ -32,7 +32,7 @@ import org.vexor.packet.PortOptions;
 /// Not thread-safe.
 final class PortChannels {
   /// A channel and its local address.
-  record Bound(DatagramChannel channel, Endpoint local) {}
+  record BoundChannel(DatagramChannel channel, Endpoint local) {}
 
   /// The maximum number of channels per port, which limits the cost of polling them all in each
   /// duty cycle. Further addresses are served by the primary channel.
@@ -43,8 +43,8 @@ final class PortChannels {
 
   private final PortOptions options;
   private final Selector selector;
-  private final Bound primary;
-  private final List<Bound> all = new ArrayList<>();
+  private final BoundChannel primary;
+  private final List<BoundChannel> boundChannels = new ArrayList<>();
   private boolean unfragmented;
   private long lastScanNs;
 
@@ -52,7 +52,7 @@ final class PortChannels {
     this.options = options;
     this.selector = selector;
     primary = open(options.bind(), options.reuseAddress());
-    all.add(primary);
+    boundChannels.add(primary);
   }
 
   /// Opens and binds the channels of a port, and registers them with `selector`.
@@ -74,7 +74,7 @@ final class PortChannels {
     }
   }
 
-  private Bound open(Endpoint bind, boolean reuseAddress) throws IOException {
+  private BoundChannel open(Endpoint bind, boolean reuseAddress) throws IOException {
     DatagramChannel channel =
         DatagramChannel.open(
             bind.isIpv4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
@@ -96,7 +96,7 @@ final class PortChannels {
         join(channel, bind.address());
       }
       channel.register(selector, SelectionKey.OP_READ);
-      return new Bound(channel, Endpoint.of((InetSocketAddress) channel.getLocalAddress()));
+      return new BoundChannel(channel, Endpoint.of((InetSocketAddress) channel.getLocalAddress()));
     } catch (IOException | UnsupportedOperationException e) {
       try (channel) {
         throw e;
@@ -134,21 +134,21 @@ final class PortChannels {
 
   /// Returns the number of channels.
   int count() {
-    return all.size();
+    return boundChannels.size();
   }
 
   /// Returns a channel by its index. Index 0 is the primary channel.
-  Bound get(int index) {
-    return all.get(index);
+  BoundChannel get(int index) {
+    return boundChannels.get(index);
   }
 
   /// Returns the channel to send from a given source address: the one that is bound to that
   /// address, or else the primary channel.
   DatagramChannel channelForSource(long high, long low) {
-    for (int i = 1; i < all.size(); i++) {
-      Endpoint local = all.get(i).local;
+    for (int i = 1; i < boundChannels.size(); i++) {
+      Endpoint local = boundChannels.get(i).local;
       if (local.low() == low && local.high() == high) {
-        return all.get(i).channel;
+        return boundChannels.get(i).channel;
       }
     }
     return primary.channel;
@@ -173,9 +173,12 @@ final class PortChannels {
     // The filter below removes from `missing` the addresses that already have a channel.
     Set<Endpoint> missing = HostAddresses.of(primary.local);
     lastScanNs = System.nanoTime();
-    for (Bound stale :
-        all.stream().skip(1).filter(candidate -> !missing.remove(candidate.local)).toList()) {
-      all.remove(stale);
+    for (BoundChannel stale :
+        boundChannels.stream()
+            .skip(1)
+            .filter(candidate -> !missing.remove(candidate.local))
+            .toList()) {
+      boundChannels.remove(stale);
       close(stale.channel);
     }
     if (missing.isEmpty()) {
@@ -184,13 +187,13 @@ final class PortChannels {
     // SO_REUSEADDR is set only while binding, so that no other socket can share the port.
     setReuseAddress(true);
     missing.stream()
-        .limit(MAX_CHANNELS - all.size())
+        .limit(MAX_CHANNELS - boundChannels.size())
         .flatMap(address -> tryOpen(address).stream())
-        .forEach(all::add);
+        .forEach(boundChannels::add);
     setReuseAddress(false);
   }
 
-  private Optional<Bound> tryOpen(Endpoint address) {
+  private Optional<BoundChannel> tryOpen(Endpoint address) {
     try {
       return Optional.of(open(address, true));
     } catch (IOException | UnsupportedOperationException e) {
@@ -200,10 +203,10 @@ final class PortChannels {
     }
   }
 
-  private void setReuseAddress(boolean on) {
-    for (Bound candidate : all) {
+  private void setReuseAddress(boolean enabled) {
+    for (BoundChannel candidate : boundChannels) {
       try {
-        candidate.channel.setOption(StandardSocketOptions.SO_REUSEADDR, on);
+        candidate.channel.setOption(StandardSocketOptions.SO_REUSEADDR, enabled);
       } catch (IOException e) {
         throw new PortException(
             "port " + candidate.local + " cannot be shared: " + e.getMessage(), e);
@@ -214,20 +217,20 @@ final class PortChannels {
   /// Sets or clears the Don't Fragment (DF) bit on all channels.
   ///
   /// @return false if the platform does not support the option
-  boolean unfragmented(boolean on) throws IOException {
+  boolean unfragmented(boolean enabled) throws IOException {
     SocketOption<Boolean> option = ExtendedSocketOptions.IP_DONTFRAGMENT;
     if (!primary.channel.supportedOptions().contains(option)) {
       return false;
     }
-    for (Bound candidate : all) {
-      candidate.channel.setOption(option, on);
+    for (BoundChannel candidate : boundChannels) {
+      candidate.channel.setOption(option, enabled);
     }
-    unfragmented = on;
+    unfragmented = enabled;
     return true;
   }
 
   void close() {
-    all.forEach(candidate -> close(candidate.channel));
+    boundChannels.forEach(candidate -> close(candidate.channel));
   }
 
   private void close(DatagramChannel channel) {

@@ -34,8 +34,8 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
 
   @Override
   public PacketPort open(
-      PortOptions options, DatagramHandler handler, TrafficCounters... alsoCounted) {
-    return engine.open(options, handler, alsoCounted);
+      PortOptions options, DatagramHandler handler, TrafficCounters... parentCounters) {
+    return engine.open(options, handler, parentCounters);
   }
 
   @Override
@@ -45,9 +45,9 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
 
   @Override
   public void alsoAwait(List<FileDescriptor> descriptors) {
-    var all = new ArrayList<>(descriptors);
-    all.add(sockets.file());
-    engine.alsoAwait(all);
+    var allDescriptors = new ArrayList<>(descriptors);
+    allDescriptors.add(sockets.file());
+    engine.alsoAwait(allDescriptors);
   }
 
   @Override

@@ -52,10 +52,11 @@ final class ConnectedReceiver {
   ///
   /// @return the number of datagrams delivered
   int receive(ConnectedSocket socket) {
-    int work = 0;
-    boolean more = true;
-    while (more && work < MAX_PER_CYCLE) {
-      int capacity = Math.clamp((MAX_PER_CYCLE - work) / socket.lastGroSegments, 1, BATCH_SIZE);
+    int delivered = 0;
+    boolean mayHaveMore = true;
+    while (mayHaveMore && delivered < MAX_PER_CYCLE) {
+      int capacity =
+          Math.clamp((MAX_PER_CYCLE - delivered) / socket.lastGroSegments, 1, BATCH_SIZE);
       int messages = batch.receive(socket.socket().number(), capacity);
       if (messages <= 0) {
         if (messages != 0 && -messages != Errno.EAGAIN && -messages != Errno.EINTR) {
@@ -63,13 +64,13 @@ final class ConnectedReceiver {
         }
         break;
       }
-      work += deliver(socket, messages);
-      more = messages == capacity && !socket.isClosed();
+      delivered += deliver(socket, messages);
+      mayHaveMore = messages == capacity && !socket.isClosed();
     }
-    if (work > 0 && !socket.isClosed()) {
+    if (delivered > 0 && !socket.isClosed()) {
       socket.handler().batchEnd(socket);
     }
-    return work;
+    return delivered;
   }
 
   /// Splits the received messages into datagrams and passes them to the socket's handler. Returns
@@ -79,7 +80,7 @@ final class ConnectedReceiver {
     if (lost > 0) {
       counters.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
     }
-    int work = 0;
+    int delivered = 0;
     int undelivered = 0;
     for (int message = 0; message < messages; message++) {
       int length = batch.length(message);
@@ -96,14 +97,14 @@ final class ConnectedReceiver {
               socket,
               offset + i * segmentLength,
               Math.min(segmentLength, length - i * segmentLength));
-          work++;
+          delivered++;
         }
       }
     }
     if (undelivered > 0) {
       counters.dropped(DropReason.RECEIVE_PORT_CLOSED, undelivered);
     }
-    return work;
+    return delivered;
   }
 
   private void deliverOne(ConnectedSocket socket, int offset, int length) {

@@ -89,21 +89,21 @@ final class ConnectedSender {
   /// the number that the kernel accepted.
   private int send(ConnectedSocket socket, int count) {
     int sent = 0;
-    int at = 0;
+    int index = 0;
     int gsoDisabledUntilIndex = 0;
-    int failures = 0;
-    while (at < count && !socket.isClosed()) {
-      prepare(socket, at, count, gsoDisabledUntilIndex);
+    int pendingErrors = 0;
+    while (index < count && !socket.isClosed()) {
+      buildMessages(socket, index, count, gsoDisabledUntilIndex);
       int accepted = batch.send(socket.socket().number(), 0, messageCount);
       for (int message = 0; message < accepted; message++) {
-        at = countSent(socket, message, at);
+        index = countSent(socket, message, index);
         sent += segmentCounts[message];
       }
       if (accepted > 0) {
         continue;
       }
       int errno = -accepted;
-      if (mayBePendingError(errno) && failures++ == 0) {
+      if (mayBePendingError(errno) && pendingErrors++ == 0) {
         // The error is probably left over from an earlier datagram. The failed call has cleared it,
         // so report it and retry.
         socket.handler().failed(socket, errno);
@@ -111,50 +111,52 @@ final class ConnectedSender {
         // A GSO message failed, so send its datagrams individually. The failure counts towards
         // disabling GSO if the errno means that GSO is unsupported.
         gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
-        gsoDisabledUntilIndex = at + segmentCounts[0];
+        gsoDisabledUntilIndex = index + segmentCounts[0];
       } else {
-        int lost = isBufferFull(errno) ? count - at : 1;
-        counters.dropped(reason(errno), lost);
-        at += lost;
+        int lost = isBufferFull(errno) ? count - index : 1;
+        counters.dropped(dropReason(errno), lost);
+        index += lost;
       }
     }
-    if (at < count) {
-      counters.dropped(DropReason.PORT_CLOSED, count - at);
+    if (index < count) {
+      counters.dropped(DropReason.PORT_CLOSED, count - index);
     }
     return sent;
   }
 
   /// Groups the datagrams from index `from` (inclusive) to `count` (exclusive) into the messages of
   /// the batch. Datagrams before `gsoDisabledUntilIndex` each get a message of their own.
-  private void prepare(ConnectedSocket socket, int from, int count, int gsoDisabledUntilIndex) {
-    int segmentBytes = socket.peer().isIpv4() ? MAX_SEGMENT_BYTES_V4 : MAX_SEGMENT_BYTES_V6;
+  private void buildMessages(
+      ConnectedSocket socket, int from, int count, int gsoDisabledUntilIndex) {
+    int maxSegmentBytes = socket.peer().isIpv4() ? MAX_SEGMENT_BYTES_V4 : MAX_SEGMENT_BYTES_V6;
     messageCount = 0;
-    int at = from;
-    while (at < count) {
-      int segments = at < gsoDisabledUntilIndex ? 1 : gsoRunLength(at, count, segmentBytes);
-      batch.messageConnected(messageCount, at, segments);
+    int index = from;
+    while (index < count) {
+      int segments =
+          index < gsoDisabledUntilIndex ? 1 : gsoRunLength(index, count, maxSegmentBytes);
+      batch.messageConnected(messageCount, index, segments);
       if (segments > 1) {
-        batch.segment(messageCount, staging.length(slots[at]));
+        batch.segment(messageCount, staging.length(slots[index]));
       }
       segmentCounts[messageCount++] = segments;
-      at += segments;
+      index += segments;
     }
   }
 
   /// Returns how many datagrams, starting at `index`, can be sent as one GSO message. All must have
   /// the same length, except that the last may be shorter.
-  private int gsoRunLength(int at, int end, int segmentBytes) {
-    int length = staging.length(slots[at]);
-    if (gsoFailures >= MAX_GSO_FAILURES || length == 0 || length > segmentBytes) {
+  private int gsoRunLength(int index, int end, int maxSegmentBytes) {
+    int length = staging.length(slots[index]);
+    if (gsoFailures >= MAX_GSO_FAILURES || length == 0 || length > maxSegmentBytes) {
       return 1;
     }
     int count = 1;
-    int total = length;
-    int last = length;
-    while (at + count < end && count < MAX_GSO_SEGMENTS && last == length) {
-      last = staging.length(slots[at + count]);
-      total += last;
-      if (last == 0 || last > length || total > MAX_GSO_BYTES) {
+    int totalBytes = length;
+    int lastLength = length;
+    while (index + count < end && count < MAX_GSO_SEGMENTS && lastLength == length) {
+      lastLength = staging.length(slots[index + count]);
+      totalBytes += lastLength;
+      if (lastLength == 0 || lastLength > length || totalBytes > MAX_GSO_BYTES) {
         return count;
       }
       count++;
@@ -193,7 +195,7 @@ final class ConnectedSender {
     };
   }
 
-  private static DropReason reason(int errno) {
+  private static DropReason dropReason(int errno) {
     return switch (errno) {
       case Errno.EMSGSIZE -> DropReason.SEND_TOO_LARGE;
       case Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EADDRNOTAVAIL ->

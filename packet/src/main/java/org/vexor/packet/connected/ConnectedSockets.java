@@ -47,7 +47,7 @@ public final class ConnectedSockets implements AutoCloseable {
   private int nextIndex;
 
   /// The number of open sockets.
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger openCount = new AtomicInteger();
 
   private boolean closed;
 
@@ -75,7 +75,7 @@ public final class ConnectedSockets implements AutoCloseable {
       var local = new Endpoint(socket.localHigh(), socket.localLow(), socket.localPort());
       var opened = new ConnectedSocket(this, socket, local, peer, handler, index);
       sockets[index] = opened;
-      int _ = open.incrementAndGet();
+      int _ = openCount.incrementAndGet();
       return opened;
     } catch (KernelException e) {
       if (socket != null) {
@@ -100,7 +100,7 @@ public final class ConnectedSockets implements AutoCloseable {
 
   /// Returns the number of open sockets. Thread-safe.
   public int open() {
-    return open.get();
+    return openCount.get();
   }
 
   /// Returns the totals of all sockets, including closed ones. Thread-safe.
@@ -165,7 +165,7 @@ public final class ConnectedSockets implements AutoCloseable {
   ///
   /// @return the number of datagrams received
   public int receive() {
-    if (open.getPlain() == 0) {
+    if (openCount.getPlain() == 0) {
       return 0;
     }
     int ready = epoll.poll();
@@ -183,7 +183,7 @@ public final class ConnectedSockets implements AutoCloseable {
   void closed(ConnectedSocket socket) {
     sockets[socket.index()] = null;
     freeIndexes.add(socket.index());
-    int _ = open.decrementAndGet();
+    int _ = openCount.decrementAndGet();
     sender.drop(socket.head);
     socket.head = Staging.NONE;
     if (socket.tail != Staging.NONE) {

@@ -21,7 +21,7 @@ final class Staging {
   private static final int CACHE_LINE_BYTES = 64;
 
   private final MemorySegment area = Arena.ofAuto().allocate(AREA_BYTES, CACHE_LINE_BYTES);
-  private final ByteBuffer bytes = area.asByteBuffer();
+  private final ByteBuffer areaBuffer = area.asByteBuffer();
   private final int[] offsets = new int[MAX_SLOTS];
   private final int[] lengths = new int[MAX_SLOTS];
   private final int[] nextSlots = new int[MAX_SLOTS];
@@ -39,7 +39,7 @@ final class Staging {
     offsets[slot] = usedBytes;
     lengths[slot] = length;
     nextSlots[slot] = NONE;
-    bytes.put(usedBytes, payload, payload.position(), length);
+    areaBuffer.put(usedBytes, payload, payload.position(), length);
     usedBytes += (length + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     if (socket.tail == NONE) {
       socket.head = slot;

@@ -19,7 +19,7 @@ import org.vexor.packet.xdp.device.DriverPolicy;
 /// MTU, queues, RSS, offloads, VLANs and NUMA node.
 final class DeviceFindings {
   private final DeviceFacts device;
-  private final String name;
+  private final String interfaceName;
   private final DeviceProbe probe;
   private final CpuTopology topology;
 
@@ -29,7 +29,7 @@ final class DeviceFindings {
   /// @param topology the host's CPUs
   DeviceFindings(DeviceFacts device, AsRoot root, CpuTopology topology) {
     this.device = device;
-    name = device.link().name();
+    interfaceName = device.link().name();
     probe = new DeviceProbe(root);
     this.topology = topology;
   }
@@ -50,31 +50,33 @@ final class DeviceFindings {
   }
 
   /// Creates a finding about this interface.
-  private Finding on(
+  private Finding finding(
       String topic, State state, String observation, String meaning, Remedy... remedies) {
-    return Finding.on(name, topic, state, observation, meaning, remedies);
+    return Finding.on(interfaceName, topic, state, observation, meaning, remedies);
   }
 
   private Finding link() {
     if (device.link().isLoopback()) {
-      return on(
+      return finding(
           "link",
           State.OK,
           "loopback interface",
           "generic XDP only; carries no traffic from other hosts");
     }
     if (!device.link().isUp()) {
-      return on(
+      return finding(
           "link",
           State.PROBLEM,
           "down",
           "no backend can receive on it",
-          Remedy.command("ip link set dev " + name + " up", "ip link set dev " + name + " down")
+          Remedy.command(
+                  "ip link set dev " + interfaceName + " up",
+                  "ip link set dev " + interfaceName + " down")
               .disruptive("check first that it is not down on purpose"));
     }
     return device.link().isRunning()
-        ? on("link", State.OK, "up, with carrier", "the link is usable")
-        : on(
+        ? finding("link", State.OK, "up, with carrier", "the link is usable")
+        : finding(
             "link",
             State.PROBLEM,
             "up, without carrier",
@@ -89,11 +91,12 @@ final class DeviceFindings {
             .map(info -> info.driver() + (info.bus().isEmpty() ? "" : " at " + info.bus()))
             .orElse("unknown driver");
     if (device.link().mac() < 0) {
-      return on(
+      return finding(
           "driver", State.OK, driver + ": no Ethernet headers", "received through kernel sockets");
     }
     if (device.features().isEmpty()) {
-      return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
+      return finding(
+          "driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     NetdevFeatures features = device.features().get();
     List<String> supported = new ArrayList<>();
@@ -113,12 +116,12 @@ final class DeviceFindings {
         driver + ": " + (supported.isEmpty() ? "no native XDP" : String.join(", ", supported));
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
-      return on(
+      return finding(
           "driver", State.OK, observation, "AF_XDP in generic mode, because " + policy.evidence());
     }
     return features.hasNativeXdp() && features.hasRedirect()
-        ? on("driver", State.OK, observation, "AF_XDP in native mode")
-        : on(
+        ? finding("driver", State.OK, observation, "AF_XDP in native mode")
+        : finding(
             "driver",
             State.WARN,
             observation,
@@ -135,15 +138,16 @@ final class DeviceFindings {
     return foreignProgram
         .map(
             unsupported ->
-                on(
+                finding(
                     "xdp_program",
                     State.PROBLEM,
                     unsupported.why(),
                     "an interface has one XDP program, which Vexor never replaces: no AF_XDP on "
-                        + name,
+                        + interfaceName,
                     Remedy.advice(unsupported.remedy())))
         .orElseGet(
-            () -> on("xdp_program", State.OK, "none attached", "Vexor can attach its program"));
+            () ->
+                finding("xdp_program", State.OK, "none attached", "Vexor can attach its program"));
   }
 
   private Finding mtu() {
@@ -155,17 +159,17 @@ final class DeviceFindings {
             .map(unsupported -> unsupported.cause() == Cause.MTU)
             .orElse(false);
     return tooLarge
-        ? on(
+        ? finding(
             "mtu",
             State.WARN,
             observation,
             "exceeds the native XDP maximum of %d: generic mode is used"
                 .formatted(DeviceProbe.NATIVE_MTU),
             Remedy.command(
-                    "ip link set dev " + name + " mtu 1500",
-                    "ip link set dev " + name + " mtu " + device.link().mtu())
+                    "ip link set dev " + interfaceName + " mtu 1500",
+                    "ip link set dev " + interfaceName + " mtu " + device.link().mtu())
                 .disruptive("all hosts on the network segment must use the same MTU"))
-        : on("mtu", State.OK, observation, "fits");
+        : finding("mtu", State.OK, observation, "fits");
   }
 
   private Finding queues() {
@@ -180,25 +184,25 @@ final class DeviceFindings {
     List<Integer> all = IntStream.range(0, Math.max(1, queues)).boxed().toList();
     Optional<Probe.Unsupported> queueConflict = probe.queues(device, all).obstacle();
     if (queueConflict.isPresent()) {
-      return on(
+      return finding(
           "queues",
           State.PROBLEM,
           observation + "; " + queueConflict.get().why(),
           "only one process can bind AF_XDP to a queue",
           Remedy.advice(queueConflict.get().remedy()));
     }
-    int processors = topology.cpus().size();
-    return processors > 0 && queues > processors
-        ? on(
+    int cpuCount = topology.cpus().size();
+    return cpuCount > 0 && queues > cpuCount
+        ? finding(
             "queues",
             State.WARN,
-            observation + " for " + processors + " CPUs",
+            observation + " for " + cpuCount + " CPUs",
             "each queue needs an AF_XDP socket and memory; more queues than CPUs add no throughput",
             Remedy.command(
-                    "ethtool -L " + name + " combined " + processors,
-                    "ethtool -L " + name + " combined " + queues)
+                    "ethtool -L " + interfaceName + " combined " + cpuCount,
+                    "ethtool -L " + interfaceName + " combined " + queues)
                 .disruptive("briefly resets the link on some NICs"))
-        : on("queues", State.OK, observation, "one AF_XDP socket per queue");
+        : finding("queues", State.OK, observation, "one AF_XDP socket per queue");
   }
 
   private static int maxQueues(Channels channels) {
@@ -207,7 +211,7 @@ final class DeviceFindings {
 
   private Finding rss() {
     if (device.rssQueues().isEmpty()) {
-      return on(
+      return finding(
           "rss",
           device.receiveQueues() > 1 ? State.UNKNOWN : State.OK,
           "no RSS table reported",
@@ -217,7 +221,7 @@ final class DeviceFindings {
     }
     String queues =
         device.rssQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return on(
+    return finding(
         "rss",
         State.OK,
         "RSS spreads over queues " + queues,
@@ -233,20 +237,21 @@ final class DeviceFindings {
       enabled.add("rx-lro");
     }
     if (enabled.isEmpty()) {
-      return on("offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
+      return finding(
+          "offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
     }
-    return on(
+    return finding(
         "offloads",
         State.WARN,
         String.join(" and ", enabled) + " on",
         "datagrams are coalesced before XDP sees them, and LRO prevents native XDP",
-        Remedy.command(toggle(enabled, "off"), toggle(enabled, "on")));
+        Remedy.command(ethtoolCommand(enabled, "off"), ethtoolCommand(enabled, "on")));
   }
 
   /// Returns the `ethtool` command that sets these offloads to `state`, which is `on` or `off`.
-  private String toggle(List<String> features, String state) {
+  private String ethtoolCommand(List<String> features, String state) {
     return "ethtool -K "
-        + name
+        + interfaceName
         + features.stream()
             .map(feature -> " " + feature + " " + state)
             .collect(Collectors.joining());
@@ -257,15 +262,16 @@ final class DeviceFindings {
       return Optional.empty();
     }
     return Optional.of(
-        on(
+        finding(
             "vlan",
             State.WARN,
             "VLAN interfaces " + String.join(", ", device.vlans()) + " and rxvlan on",
             "the NIC strips VLAN tags before XDP runs, so only the destination address"
                 + " distinguishes VLAN traffic from that of "
-                + name,
+                + interfaceName,
             Remedy.command(
-                "ethtool -K " + name + " rxvlan off", "ethtool -K " + name + " rxvlan on")));
+                "ethtool -K " + interfaceName + " rxvlan off",
+                "ethtool -K " + interfaceName + " rxvlan on")));
   }
 
   /// Names the CPUs that are local to the NIC. Returns empty unless the host has several NUMA nodes
@@ -280,7 +286,7 @@ final class DeviceFindings {
             .map(cpu -> Integer.toString(cpu.number()))
             .collect(Collectors.joining(","));
     return Optional.of(
-        on(
+        finding(
             "numa",
             State.OK,
             "on NUMA node " + device.node(),

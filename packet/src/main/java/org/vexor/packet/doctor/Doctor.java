@@ -33,17 +33,18 @@ public final class Doctor {
   ///   interfaces that are up are checked, or those that are down if none is up
   public Diagnosis examine(Selection selection) {
     List<Finding> findings = new ArrayList<>();
-    PrivilegeFindings privileges = new PrivilegeFindings(environment);
-    findings.addAll(privileges.all());
+    PrivilegeFindings privilegeFindings = new PrivilegeFindings(environment);
+    findings.addAll(privilegeFindings.all());
     findings.addAll(new KernelFindings(environment).all());
     findings.addAll(
-        new MemoryFindings(environment, singleQueueUmemBytes(selection), privileges.remedies())
+        new MemoryFindings(
+                environment, singleQueueUmemBytes(selection), privilegeFindings.remedies())
             .all());
     int port = selection.bind().port();
     if (port != 0) {
       findings.add(FirewallFindings.of(port, FirewallRules.read()));
     }
-    findings.addAll(devices(selection.networkInterface()));
+    findings.addAll(checkInterfaces(selection.networkInterface()));
     return new Diagnosis(environment, findings, PacketEngines.prospects(selection));
   }
 
@@ -56,7 +57,7 @@ public final class Doctor {
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
     findings.add(new ProgramFinding(validator).of(program));
-    findings.addAll(new KernelFindings(environment).forOtherValidators());
+    findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {
       DeviceFacts device = DeviceFacts.read(link, environment.files());
       findings.addAll(new ValidatorFindings(validator, device).all());
@@ -84,7 +85,7 @@ public final class Doctor {
 
   /// Checks the named interface. Without a name, checks the non-loopback interfaces that are up, or
   /// those that are down if none is up.
-  private List<Finding> devices(Optional<String> interfaceName) {
+  private List<Finding> checkInterfaces(Optional<String> interfaceName) {
     List<Link> links;
     try (NetworkReader reader = NetworkReader.open()) {
       links = reader.read().links();
@@ -97,24 +98,24 @@ public final class Doctor {
           .filter(link -> link.hasName(interfaceName.get()))
           .findFirst()
           .map(this::device)
-          .orElseGet(() -> List.of(missing(interfaceName.get(), links)));
+          .orElseGet(() -> List.of(missingInterface(interfaceName.get(), links)));
     }
-    Map<Boolean, List<Link>> byUp =
+    Map<Boolean, List<Link>> linksByUpState =
         links.stream()
             .filter(link -> !link.isLoopback())
             .collect(Collectors.partitioningBy(Link::isUp));
-    List<Link> up = byUp.getOrDefault(true, List.of());
-    List<Link> down = byUp.getOrDefault(false, List.of());
+    List<Link> upLinks = linksByUpState.getOrDefault(true, List.of());
+    List<Link> downLinks = linksByUpState.getOrDefault(false, List.of());
     List<Finding> findings = new ArrayList<>();
-    if (!up.isEmpty() && !down.isEmpty()) {
+    if (!upLinks.isEmpty() && !downLinks.isEmpty()) {
       findings.add(
           Finding.of(
               "interfaces",
               State.OK,
-              "down: " + names(down),
+              "down: " + names(downLinks),
               "not checked unless selected with --interface"));
     }
-    (up.isEmpty() ? down : up).forEach(link -> findings.addAll(device(link)));
+    (upLinks.isEmpty() ? downLinks : upLinks).forEach(link -> findings.addAll(device(link)));
     return findings;
   }
 
@@ -122,7 +123,7 @@ public final class Doctor {
     return links.stream().map(Link::name).collect(Collectors.joining(", "));
   }
 
-  private static Finding missing(String name, List<Link> links) {
+  private static Finding missingInterface(String name, List<Link> links) {
     return Finding.on(
         name,
         "interface",

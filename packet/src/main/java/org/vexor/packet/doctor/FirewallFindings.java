@@ -18,8 +18,8 @@ final class FirewallFindings {
       return Finding.of(
           TOPIC, State.UNKNOWN, "this user cannot read the firewall rules", BYPASS_WARNING);
     }
-    List<String> matching = rules.get().naming(port);
-    if (matching.isEmpty()) {
+    List<String> matchingRules = rules.get().naming(port);
+    if (matchingRules.isEmpty()) {
       return Finding.of(TOPIC, State.OK, "no rule matches UDP port " + port, BYPASS_WARNING);
     }
     return Finding.of(
@@ -27,10 +27,10 @@ final class FirewallFindings {
         State.WARN,
         "%d %s UDP port %d: %s"
             .formatted(
-                matching.size(),
-                matching.size() == 1 ? "rule matches" : "rules match",
+                matchingRules.size(),
+                matchingRules.size() == 1 ? "rule matches" : "rules match",
                 port,
-                matching.getFirst()),
+                matchingRules.getFirst()),
         BYPASS_WARNING,
         Remedy.advice(
             "restrict senders with --tvu-allow CIDR, or use sockets, where the rules apply: --backend"

@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 public record FirewallRules(String text) {
   /// The commands that list the rules. `nft` comes first, because it also lists the rules of
   /// iptables-nft.
-  private static final List<List<String>> TOOLS =
+  private static final List<List<String>> LIST_COMMANDS =
       List.of(List.of("nft", "list", "ruleset"), List.of("iptables-save"));
 
-  private static final List<String> DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
+  private static final List<String> TOOL_DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
   private static final int MAX_OUTPUT_BYTES = 1 << 22;
   private static final long TIMEOUT_MS = 2_000;
 
@@ -38,8 +38,8 @@ public record FirewallRules(String text) {
   /// empty if neither tool is installed or the tool fails, for example because the process lacks
   /// CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
-    for (List<String> tool : TOOLS) {
-      for (String directory : DIRECTORIES) {
+    for (List<String> tool : LIST_COMMANDS) {
+      for (String directory : TOOL_DIRECTORIES) {
         Path program = Path.of(directory, tool.getFirst());
         if (Files.isExecutable(program)) {
           List<String> command = new ArrayList<>(tool);

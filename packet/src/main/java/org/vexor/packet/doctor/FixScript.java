@@ -33,9 +33,9 @@ public final class FixScript {
 
   private static void append(StringBuilder script, Finding finding) {
     script.append("\n# ").append(finding.state().word()).append(": ").append(finding.topic());
-    finding.subject().ifPresent(name -> script.append(" of ").append(comment(name)));
-    script.append("\n#   ").append(comment(finding.fact()));
-    script.append("\n#   ").append(comment(finding.meaning())).append('\n');
+    finding.subject().ifPresent(name -> script.append(" of ").append(singleLine(name)));
+    script.append("\n#   ").append(singleLine(finding.fact()));
+    script.append("\n#   ").append(singleLine(finding.meaning())).append('\n');
     Optional<Remedy> command =
         finding.remedies().stream()
             .filter(remedy -> remedy.kind() == Remedy.Kind.COMMAND && remedy.asRoot())
@@ -45,21 +45,26 @@ public final class FixScript {
           .findFirst()
           .ifPresent(
               remedy ->
-                  script.append("#   fix by hand: ").append(comment(remedy.text())).append('\n'));
+                  script
+                      .append("#   fix by hand: ")
+                      .append(singleLine(remedy.text()))
+                      .append('\n'));
       return;
     }
     Remedy remedy = command.get();
     if (!remedy.note().isEmpty()) {
-      script.append("#   note: ").append(comment(remedy.note())).append('\n');
+      script.append("#   note: ").append(singleLine(remedy.note())).append('\n');
     }
-    remedy.undo().ifPresent(undo -> script.append("#   undo: ").append(comment(undo)).append('\n'));
+    remedy
+        .undo()
+        .ifPresent(undo -> script.append("#   undo: ").append(singleLine(undo)).append('\n'));
     script.append(remedy.disturbs() ? "# " : "");
     script.append("{ ").append(remedy.text()).append("; } || failed=1\n");
   }
 
   /// Collapses whitespace, so that external text such as an interface name cannot break out of a
   /// comment.
-  private static String comment(String text) {
+  private static String singleLine(String text) {
     return text.replaceAll("\\s+", " ");
   }
 }

@@ -61,7 +61,7 @@ final class KernelFindings {
   }
 
   /// Runs only the checks that also apply to a validator client, such as Agave, that uses AF_XDP.
-  List<Finding> forOtherValidators() {
+  List<Finding> forValidatorClients() {
     return List.of(version(), lockdown(), jit());
   }
 
@@ -121,7 +121,7 @@ final class KernelFindings {
     List<Probe.Unsupported> blocked =
         probes
             .flatMap(probe -> probe.obstacle().stream())
-            .filter(found -> found.cause() == Cause.SECCOMP)
+            .filter(unsupported -> unsupported.cause() == Cause.SECCOMP)
             .toList();
     return switch (mode) {
       case OFF ->

@@ -41,8 +41,9 @@ final class MemoryFindings {
 
   private Finding lockedMemory() {
     ResourceLimit limit = privileges.lockedMemory();
-    String soft = limit.soft() == ResourceLimit.INFINITY ? "none" : formatSize(limit.soft());
-    String observation = "locked memory limit: " + soft;
+    String softLimitText =
+        limit.soft() == ResourceLimit.INFINITY ? "none" : formatSize(limit.soft());
+    String observation = "locked memory limit: " + softLimitText;
     if (privileges.status().has(Capability.CAP_IPC_LOCK)) {
       return Finding.of("memlock", State.OK, observation, "lifted by CAP_IPC_LOCK");
     }
@@ -73,15 +74,15 @@ final class MemoryFindings {
   }
 
   private Finding hugePages() {
-    Optional<HugePages> found = HugePages.read(environment.files());
-    if (found.isEmpty()) {
+    Optional<HugePages> hugePageInfo = HugePages.read(environment.files());
+    if (hugePageInfo.isEmpty()) {
       return Finding.of(
           "huge_pages",
           State.UNKNOWN,
           "the kernel reports no huge pages of 2 MiB",
           "the UMEM uses regular pages");
     }
-    HugePages pages = found.get();
+    HugePages pages = hugePageInfo.get();
     long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
     String observation =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"
@@ -92,32 +93,33 @@ final class MemoryFindings {
     if (pages.free() >= neededPages) {
       return Finding.of("huge_pages", State.OK, observation, "the UMEM will use huge pages");
     }
-    long total = pages.total() + neededPages - pages.free();
+    long requiredTotalPages = pages.total() + neededPages - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
         observation,
         "the UMEM (" + formatSize(umemBytes) + ") will use regular pages, which is slightly slower",
         Remedy.command(
-            "sysctl -w vm.nr_hugepages=" + total, "sysctl -w vm.nr_hugepages=" + pages.total()));
+            "sysctl -w vm.nr_hugepages=" + requiredTotalPages,
+            "sysctl -w vm.nr_hugepages=" + pages.total()));
   }
 
   private Finding processors() {
     CpuTopology topology = CpuTopology.read(environment.files());
-    int usable = Runtime.getRuntime().availableProcessors();
+    int usableCpus = Runtime.getRuntime().availableProcessors();
     if (topology.cpus().isEmpty()) {
       return Finding.of(
-          "cpu", State.UNKNOWN, usable + " usable CPUs", "the CPU topology is unavailable");
+          "cpu", State.UNKNOWN, usableCpus + " usable CPUs", "the CPU topology is unavailable");
     }
     String observation =
         "CPUs %d (usable %d), cores %d, packages %d, NUMA nodes %d"
             .formatted(
                 topology.cpus().size(),
-                usable,
+                usableCpus,
                 topology.cores(),
                 topology.sockets(),
                 topology.nodes());
-    return usable < 2
+    return usableCpus < 2
         ? Finding.of(
             "cpu",
             State.WARN,

@@ -20,13 +20,13 @@ final class PrivilegeFindings {
   private final Surroundings environment;
   private final Privileges privileges;
   private final ProcessStatus status;
-  private final CapabilityRemedy remedy;
+  private final CapabilityRemedy capabilityRemedy;
 
   PrivilegeFindings(Surroundings environment) {
     this.environment = environment;
     privileges = environment.privileges();
     status = privileges.status();
-    remedy = environment.capabilities();
+    capabilityRemedy = environment.capabilities();
   }
 
   /// Runs all checks.
@@ -90,15 +90,15 @@ final class PrivilegeFindings {
   /// available, does not change how the program is started.
   List<Remedy> remedies() {
     List<Remedy> fixes = new ArrayList<>();
-    remedy
+    capabilityRemedy
         .setcap()
         .ifPresent(
             command ->
                 fixes.add(
-                    Remedy.command(command, remedy.undoSetcap())
+                    Remedy.command(command, capabilityRemedy.undoSetcap())
                         .withNote(
                             "grants them to this user only and survives upgrades; for a single start use sudo vexor run --user NAME")));
-    remedy
+    capabilityRemedy
         .prefix(gid(environment.files()))
         .ifPresent(
             prefix ->
@@ -106,12 +106,12 @@ final class PrivilegeFindings {
                     Remedy.prefix(prefix, true)
                         .withNote("applies to a single start and changes nothing on the host")));
     fixes.add(
-        remedy.outOfReach().isEmpty()
+        capabilityRemedy.outOfReach().isEmpty()
             ? Remedy.advice(
                 "run it as a systemd service with "
-                    + remedy.unitLines()
+                    + capabilityRemedy.unitLines()
                     + " (packaging/vexor.service)")
-            : Remedy.advice(remedy.line()));
+            : Remedy.advice(capabilityRemedy.line()));
     return fixes;
   }
 
@@ -162,7 +162,7 @@ final class PrivilegeFindings {
           removeCapabilitiesFix(path));
     }
     // The executable has all required file capabilities, but the kernel did not grant them.
-    if (remedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
+    if (capabilityRemedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
       return Finding.of(
           topic,
           State.PROBLEM,
@@ -217,9 +217,13 @@ final class PrivilegeFindings {
     if (containerIndicators.isEmpty()) {
       return Finding.of("container", State.OK, observation, "the checks apply to the host itself");
     }
-    return remedy.outOfReach().isEmpty()
+    return capabilityRemedy.outOfReach().isEmpty()
         ? Finding.of("container", State.OK, observation, meaning)
         : Finding.of(
-            "container", State.PROBLEM, observation, meaning, Remedy.advice(remedy.line()));
+            "container",
+            State.PROBLEM,
+            observation,
+            meaning,
+            Remedy.advice(capabilityRemedy.line()));
   }
 }

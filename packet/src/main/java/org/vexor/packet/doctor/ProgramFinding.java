@@ -26,19 +26,21 @@ final class ProgramFinding {
   /// @param executable the path of the executable. If it is empty or not a regular file, PATH is
   ///   searched
   Finding of(Optional<Path> executable) {
-    Optional<Path> found = executable.filter(Files::isRegularFile).or(this::inPath);
-    if (found.isEmpty()) {
+    Optional<Path> resolvedPath = executable.filter(Files::isRegularFile).or(this::findInPath);
+    if (resolvedPath.isEmpty()) {
       return Finding.of(
           TOPIC,
           State.UNKNOWN,
-          executable.map(path -> path + " does not exist").orElse("no " + names() + " in PATH"),
+          executable
+              .map(path -> path + " does not exist")
+              .orElse("no " + programNames() + " in PATH"),
           "cannot read its capabilities",
           Remedy.advice("specify the executable: --program PATH"));
     }
     if (validator.capabilities().isEmpty()) {
-      return Finding.of(TOPIC, State.OK, found.get().toString(), "it is started as root");
+      return Finding.of(TOPIC, State.OK, resolvedPath.get().toString(), "it is started as root");
     }
-    return capabilities(found.get());
+    return capabilities(resolvedPath.get());
   }
 
   private Finding capabilities(Path program) {
@@ -51,13 +53,16 @@ final class ProgramFinding {
     }
     List<Capability> missing =
         validator.capabilities().stream().filter(capability -> !capability.in(permitted)).toList();
-    String list =
+    String requiredNames =
         validator.capabilities().stream()
             .map(capability -> capability.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
     return missing.isEmpty()
         ? Finding.of(
-            TOPIC, State.OK, program + " has the file capabilities " + list, "enough for AF_XDP")
+            TOPIC,
+            State.OK,
+            program + " has the file capabilities " + requiredNames,
+            "enough for AF_XDP")
         : Finding.of(
             TOPIC,
             State.PROBLEM,
@@ -65,11 +70,11 @@ final class ProgramFinding {
                 + " lacks "
                 + missing.stream().map(Capability::name).collect(Collectors.joining(", ")),
             "AF_XDP fails unless it runs as root or its service sets AmbientCapabilities=",
-            Remedy.command("setcap " + list + "=p " + program, "setcap -r " + program)
+            Remedy.command("setcap " + requiredNames + "=p " + program, "setcap -r " + program)
                 .withNote("repeat after each upgrade of the executable"));
   }
 
-  private Optional<Path> inPath() {
+  private Optional<Path> findInPath() {
     String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
     return Stream.of(path.split(":", -1))
         .filter(directory -> !directory.isEmpty())
@@ -78,7 +83,7 @@ final class ProgramFinding {
         .findFirst();
   }
 
-  private String names() {
+  private String programNames() {
     return String.join(" or ", validator.programs());
   }
 }

@@ -16,12 +16,12 @@ final class ValidatorFindings {
 
   private final Validator validator;
   private final DeviceFacts device;
-  private final String name;
+  private final String interfaceName;
 
   ValidatorFindings(Validator validator, DeviceFacts device) {
     this.validator = validator;
     this.device = device;
-    name = device.link().name();
+    interfaceName = device.link().name();
   }
 
   /// Runs all checks that apply to the validator client.
@@ -38,22 +38,22 @@ final class ValidatorFindings {
   }
 
   /// Creates a finding about this interface.
-  private Finding on(
+  private Finding finding(
       String topic, State state, String observation, String meaning, Remedy... remedies) {
-    return Finding.on(name, topic, state, observation, meaning, remedies);
+    return Finding.on(interfaceName, topic, state, observation, meaning, remedies);
   }
 
   private Finding driver() {
     String driver = device.driver().map(info -> info.driver()).orElse("unknown driver");
     if (device.link().kind().equals("bond")) {
       return validator == Validator.AGAVE
-          ? on(
+          ? finding(
               "driver",
               State.WARN,
               driver + ": bond interface",
               "zero-copy works only on the bond's member interfaces",
               Remedy.advice("select the transmitting member: --xdp-interface IF"))
-          : on(
+          : finding(
               "driver",
               State.WARN,
               driver + ": bond interface",
@@ -61,14 +61,15 @@ final class ValidatorFindings {
               Remedy.advice("set net.xdp.native_bond, and let 'fdctl configure' raise miimon"));
     }
     if (device.features().isEmpty()) {
-      return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
+      return finding(
+          "driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     boolean zeroCopy =
         device.features().get().hasZeroCopy() && !UNRELIABLE_ZERO_COPY_DRIVERS.contains(driver);
     boolean nativeXdp =
         device.features().get().hasNativeXdp() && device.features().get().hasRedirect();
     if (driver.equals("ice")) {
-      return on(
+      return finding(
           "driver",
           State.WARN,
           driver + ": zero-copy is reported unsafe",
@@ -76,19 +77,19 @@ final class ValidatorFindings {
           Remedy.advice("leave zero-copy and native mode off"));
     }
     if (zeroCopy) {
-      return on(
+      return finding(
           "driver",
           State.OK,
           driver + ": zero-copy",
           "supported by the driver; test it with console access first");
     }
     return validator == Validator.AGAVE
-        ? on(
+        ? finding(
             "driver",
             State.OK,
             driver + ": no reliable zero-copy",
             "the validator can transmit in copy mode: omit --xdp-zero-copy")
-        : on(
+        : finding(
             "driver",
             nativeXdp ? State.OK : State.WARN,
             driver + (nativeXdp ? ": native XDP" : ": no native XDP"),
@@ -100,13 +101,14 @@ final class ValidatorFindings {
   /// Checks that no XDP program is attached to the interface.
   private Finding program() {
     if (device.program().isEmpty()) {
-      return on("xdp_program", State.OK, "none attached", "the validator can attach its program");
+      return finding(
+          "xdp_program", State.OK, "none attached", "the validator can attach its program");
     }
     String description =
         "program id "
             + device.program().get().programId()
             + (device.programName().isEmpty() ? "" : " (" + device.programName() + ")");
-    return on(
+    return finding(
         "xdp_program",
         State.PROBLEM,
         description + " is attached",
@@ -123,11 +125,12 @@ final class ValidatorFindings {
 
   private Finding queues() {
     if (device.takenQueues().isEmpty()) {
-      return on("queues", State.OK, "no queue has an AF_XDP socket", "all queues are available");
+      return finding(
+          "queues", State.OK, "no queue has an AF_XDP socket", "all queues are available");
     }
     String boundQueues =
         device.takenQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return on(
+    return finding(
         "queues",
         State.PROBLEM,
         "AF_XDP sockets are bound to queue " + boundQueues,
@@ -139,28 +142,29 @@ final class ValidatorFindings {
   /// is one of its networking processes. `fdctl configure init ethtool-channels` sets the count.
   private Finding channels() {
     int queues = device.receiveQueues();
-    boolean settable =
+    boolean isCountConfigurable =
         device.channels().map(Channels::maxCombined).filter(max -> max > 0).isPresent();
     String observation = queues + (queues == 1 ? " channel" : " channels");
-    return on(
+    return finding(
         "channels",
-        queues == 1 || settable ? State.OK : State.WARN,
+        queues == 1 || isCountConfigurable ? State.OK : State.WARN,
         observation,
-        queues == 1 || settable
+        queues == 1 || isCountConfigurable
             ? "Firedancer configures one channel per net tile (layout.net_tile_count)"
             : "the channel count is fixed: layout.net_tile_count must be " + queues);
   }
 
   private Finding offloads() {
     return device.has("rx-udp-gro-forwarding")
-        ? on(
+        ? finding(
             "offloads",
             State.WARN,
             "rx-udp-gro-forwarding on",
             "datagrams are coalesced before the validator's XDP program sees them",
             Remedy.command(
-                "ethtool -K " + name + " rx-udp-gro-forwarding off",
-                "ethtool -K " + name + " rx-udp-gro-forwarding on"))
-        : on("offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
+                "ethtool -K " + interfaceName + " rx-udp-gro-forwarding off",
+                "ethtool -K " + interfaceName + " rx-udp-gro-forwarding on"))
+        : finding(
+            "offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
   }
 }

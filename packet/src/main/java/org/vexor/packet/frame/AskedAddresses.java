@@ -23,8 +23,8 @@ public final class AskedAddresses {
 
   private final long[] entries;
 
-  private AskedAddresses(int count) {
-    entries = new long[LONGS_PER_ENTRY * count];
+  private AskedAddresses(int entryCount) {
+    entries = new long[LONGS_PER_ENTRY * entryCount];
   }
 
   /// Creates an empty cache.
@@ -39,11 +39,13 @@ public final class AskedAddresses {
       return;
     }
     long peerHash = peerHash(peerHigh, peerLow, peerPort);
-    int entry = entry(peerHash);
-    if (entries[entry] != peerHash || entries[entry + 2] != low || entries[entry + 1] != high) {
-      entries[entry] = peerHash;
-      entries[entry + 1] = high;
-      entries[entry + 2] = low;
+    int entryIndex = entryIndex(peerHash);
+    if (entries[entryIndex] != peerHash
+        || entries[entryIndex + 2] != low
+        || entries[entryIndex + 1] != high) {
+      entries[entryIndex] = peerHash;
+      entries[entryIndex + 1] = high;
+      entries[entryIndex + 2] = low;
     }
   }
 
@@ -54,18 +56,18 @@ public final class AskedAddresses {
       return UNKNOWN;
     }
     long peerHash = peerHash(peerHigh, peerLow, peerPort);
-    int entry = entry(peerHash);
-    return entries[entry] == peerHash ? entry : UNKNOWN;
+    int entryIndex = entryIndex(peerHash);
+    return entries[entryIndex] == peerHash ? entryIndex : UNKNOWN;
   }
 
   /// Returns the upper half of the local address in an entry.
-  public long high(int entry) {
-    return entries[entry + 1];
+  public long high(int entryIndex) {
+    return entries[entryIndex + 1];
   }
 
   /// Returns the lower half of the local address in an entry.
-  public long low(int entry) {
-    return entries[entry + 2];
+  public long low(int entryIndex) {
+    return entries[entryIndex + 2];
   }
 
   /// Returns a non-zero hash of an address and port. Collisions are negligible at 63 bits.
@@ -74,7 +76,7 @@ public final class AskedAddresses {
     return (hash ^ hash >>> 32 ^ high) * 0xC2B2_AE3D_27D4_EB4FL | 1;
   }
 
-  private static int entry(long peerHash) {
+  private static int entryIndex(long peerHash) {
     return (int) (peerHash >>> (Long.SIZE - INDEX_BITS)) * LONGS_PER_ENTRY;
   }
 }

@@ -29,7 +29,7 @@ public final class ByteRing {
   /// consumer has read. Both are masked to get an offset.
   private final AtomicLong writePosition = new AtomicLong();
 
-  private final AtomicLong read = new AtomicLong();
+  private final AtomicLong readPosition = new AtomicLong();
   private volatile boolean sleeping;
   private volatile boolean woken;
   private volatile @Nullable Thread consumer;
@@ -47,10 +47,10 @@ public final class ByteRing {
   ///
   /// @param capacityBytes the capacity, a power of two. One message, including its 8-byte header,
   ///   can use at most an eighth of it
-  public ByteRing(int bytes) {
-    memory = Arena.ofAuto().allocate(bytes, Long.BYTES);
-    capacity = bytes;
-    mask = bytes - 1;
+  public ByteRing(int capacityBytes) {
+    memory = Arena.ofAuto().allocate(capacityBytes, Long.BYTES);
+    capacity = capacityBytes;
+    mask = capacityBytes - 1;
   }
 
   /// Returns the memory that holds the messages.
@@ -62,18 +62,18 @@ public final class ByteRing {
   ///
   /// @return the offset in [#memory], or [#FULL] if there is no space or the message is too large
   public int claim(int length) {
-    int needed = HEADER_BYTES + (length + 7 & -8);
-    if (needed > capacity / 8) {
+    int slotBytes = HEADER_BYTES + (length + 7 & -8);
+    if (slotBytes > capacity / 8) {
       return FULL;
     }
     while (true) {
       long at = writePosition.get();
       int bytesToEnd = capacity - (int) (at & mask);
-      int padding = bytesToEnd < needed ? bytesToEnd : 0;
-      if (at + padding + needed - read.get() > capacity) {
+      int padding = bytesToEnd < slotBytes ? bytesToEnd : 0;
+      if (at + padding + slotBytes - readPosition.get() > capacity) {
         return FULL;
       }
-      if (writePosition.compareAndSet(at, at + padding + needed)) {
+      if (writePosition.compareAndSet(at, at + padding + slotBytes)) {
         if (padding > 0) {
           LENGTH.setRelease(memory, at & mask, -padding);
         }
@@ -94,31 +94,31 @@ public final class ByteRing {
   ///
   /// @return the number of messages delivered
   public int read(Reader reader, int limit) {
-    int messages = 0;
-    while (messages < limit) {
-      long from = read.get();
-      long at = from & mask;
+    int messageCount = 0;
+    while (messageCount < limit) {
+      long position = readPosition.get();
+      long at = position & mask;
       int length = (int) LENGTH.getAcquire(memory, at);
       if (length == 0) {
         break;
       }
-      int consumed = length < 0 ? -length : HEADER_BYTES + (length + 7 & -8);
+      int consumedBytes = length < 0 ? -length : HEADER_BYTES + (length + 7 & -8);
       try {
         if (length > 0) {
-          messages++;
+          messageCount++;
           reader.message((int) at + HEADER_BYTES, length);
         }
       } finally {
-        memory.asSlice(at, consumed).fill((byte) 0);
-        read.lazySet(from + consumed);
+        memory.asSlice(at, consumedBytes).fill((byte) 0);
+        readPosition.lazySet(position + consumedBytes);
       }
     }
-    return messages;
+    return messageCount;
   }
 
   /// Returns whether every claimed message has been read.
   public boolean isEmpty() {
-    return writePosition.get() == read.get();
+    return writePosition.get() == readPosition.get();
   }
 
   /// Wakes the consumer if it is waiting. Call it after committing. Thread-safe.

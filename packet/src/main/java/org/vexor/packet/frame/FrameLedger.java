@@ -24,7 +24,7 @@ public final class FrameLedger {
     }
   }
 
-  private final int[] free;
+  private final int[] freeFrames;
 
   /// The reference count of each retained frame. It includes one reference of the owner until the
   /// owner calls [#give].
@@ -35,7 +35,7 @@ public final class FrameLedger {
 
   /// Whether each frame is retained. It stays true after the last release, until the owner frees
   /// the frame.
-  private final boolean[] retained;
+  private final boolean[] isRetained;
 
   private final int reserve;
   private int freeCount;
@@ -53,13 +53,13 @@ public final class FrameLedger {
       throw new IllegalArgumentException(
           "the reserve (" + reserve + ") must be less than the frame count (" + frames + ")");
     }
-    this.free = new int[frames];
+    this.freeFrames = new int[frames];
     this.refCounts = new AtomicIntegerArray(frames);
     this.nextReturned = new int[frames];
-    this.retained = new boolean[frames];
+    this.isRetained = new boolean[frames];
     this.reserve = reserve;
     for (int frame = frames - 1; frame >= 0; frame--) {
-      free[freeCount++] = frame;
+      freeFrames[freeCount++] = frame;
     }
   }
 
@@ -70,14 +70,14 @@ public final class FrameLedger {
     if (freeCount == 0 && reclaim() == 0) {
       return NONE;
     }
-    return free[--freeCount];
+    return freeFrames[--freeCount];
   }
 
   /// Gives back a frame that was obtained from [#take]. It becomes free once it is no longer
   /// retained. Owner only.
   public void give(int frame) {
-    if (retainedCount == 0 || !retained[frame]) {
-      free[freeCount++] = frame;
+    if (retainedCount == 0 || !isRetained[frame]) {
+      freeFrames[freeCount++] = frame;
     } else if (refCounts.getAcquire(frame) == 1 || refCounts.decrementAndGet(frame) == 0) {
       // Only the owner's reference was left. The decrement covers the case that the last other
       // reference was released just after the count was read.
@@ -90,11 +90,11 @@ public final class FrameLedger {
   /// @return false if the frame was not retained, because all frames except the reserve are already
   ///   retained
   public boolean retain(int frame) {
-    if (!retained[frame]) {
+    if (!isRetained[frame]) {
       if (retainedCount >= refCounts.length() - reserve && reclaim() == 0) {
         return false;
       }
-      retained[frame] = true;
+      isRetained[frame] = true;
       retainedCount++;
       refCounts.setPlain(frame, 1);
     }
@@ -149,9 +149,9 @@ public final class FrameLedger {
   }
 
   private void freeRetained(int frame) {
-    retained[frame] = false;
+    isRetained[frame] = false;
     retainedCount--;
     refCounts.setPlain(frame, 0);
-    free[freeCount++] = frame;
+    freeFrames[freeCount++] = frame;
   }
 }

@@ -50,7 +50,7 @@ public final class FrameQueue {
   private final MemorySegment[] segments;
   private final long[] offsets;
   private final int[] lengths;
-  private final long[] frames;
+  private final long[] frameHandles;
   private final long[] receiveTimesNs;
   private final long[] sourceKeys;
 
@@ -81,7 +81,7 @@ public final class FrameQueue {
     segments = new MemorySegment[capacity];
     offsets = new long[capacity];
     lengths = new int[capacity];
-    frames = new long[capacity];
+    frameHandles = new long[capacity];
     receiveTimesNs = new long[capacity];
     sourceKeys = new long[capacity];
     indexes[PRODUCER_POSITION] = start;
@@ -91,10 +91,10 @@ public final class FrameQueue {
 
   /// Retains and enqueues a datagram. Call it from a handler on the engine's thread.
   public Offer offer(Datagram datagram) {
-    int at = indexes[PRODUCER_POSITION];
-    if (at - cachedConsumerIndex > mask) {
-      cachedConsumerIndex = acquire(CONSUMER_POSITION); // pairs with drain's release store
-      if (at - cachedConsumerIndex > mask) {
+    int producerIndex = indexes[PRODUCER_POSITION];
+    if (producerIndex - cachedConsumerIndex > mask) {
+      cachedConsumerIndex = getAcquire(CONSUMER_POSITION); // pairs with drain's release store
+      if (producerIndex - cachedConsumerIndex > mask) {
         return Offer.FULL;
       }
     }
@@ -105,14 +105,14 @@ public final class FrameQueue {
     if (frame == Datagram.NOT_RETAINED) {
       return Offer.NOT_RETAINED;
     }
-    int slot = at & mask;
+    int slot = producerIndex & mask;
     segments[slot] = datagram.segment();
     offsets[slot] = datagram.offset();
     lengths[slot] = datagram.length();
     receiveTimesNs[slot] = datagram.receivedNs();
-    frames[slot] = frame;
+    frameHandles[slot] = frame;
     sourceKeys[slot] = SourceKey.of(datagram);
-    release(PRODUCER_POSITION, at + 1); // pairs with drain's acquire load
+    setRelease(PRODUCER_POSITION, producerIndex + 1); // pairs with drain's acquire load
     return Offer.TAKEN;
   }
 
@@ -121,15 +121,15 @@ public final class FrameQueue {
   ///
   /// @return the number of frames passed to `taker`
   public int drain(Taker taker, int limit) {
-    int from = indexes[CONSUMER_POSITION];
-    int count = Math.min(acquire(PRODUCER_POSITION) - from, limit);
+    int consumerIndex = indexes[CONSUMER_POSITION];
+    int count = Math.min(getAcquire(PRODUCER_POSITION) - consumerIndex, limit);
     for (int i = 0; i < count; i++) {
-      int slot = (from + i) & mask;
-      long frame = frames[slot];
+      int slot = (consumerIndex + i) & mask;
+      long frame = frameHandles[slot];
       try {
         taker.onFrame(segments[slot], offsets[slot], lengths[slot], receiveTimesNs[slot]);
       } finally {
-        release(CONSUMER_POSITION, from + i + 1);
+        setRelease(CONSUMER_POSITION, consumerIndex + i + 1);
         engine.release(frame);
       }
     }
@@ -143,8 +143,8 @@ public final class FrameQueue {
 
   /// Returns the number of queued frames. Thread-safe.
   public int size() {
-    int drained = acquire(CONSUMER_POSITION);
-    return acquire(PRODUCER_POSITION) - drained;
+    int consumerIndex = getAcquire(CONSUMER_POSITION);
+    return getAcquire(PRODUCER_POSITION) - consumerIndex;
   }
 
   /// Rejects further offers. The consumer calls it, and then drains the remaining frames.
@@ -152,11 +152,11 @@ public final class FrameQueue {
     closed = true;
   }
 
-  private int acquire(int index) {
-    return (int) INDEX.getAcquire(indexes, index);
+  private int getAcquire(int position) {
+    return (int) INDEX.getAcquire(indexes, position);
   }
 
-  private void release(int index, int value) {
-    INDEX.setRelease(indexes, index, value);
+  private void setRelease(int position, int value) {
+    INDEX.setRelease(indexes, position, value);
   }
 }

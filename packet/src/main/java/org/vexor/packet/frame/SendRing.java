@@ -21,11 +21,11 @@ public final class SendRing {
   private final int headroomBytes;
   private final int maxPayloadBytes;
   private final int[] lengths;
-  private final long[] highs;
-  private final long[] lows;
-  private final int[] ports;
-  private final long[] fromHighs;
-  private final long[] fromLows;
+  private final long[] targetHighs;
+  private final long[] targetLows;
+  private final int[] targetPorts;
+  private final long[] sourceHighs;
+  private final long[] sourceLows;
   private final TrafficCounters counters;
   private int head;
   private int count;
@@ -61,11 +61,11 @@ public final class SendRing {
     this.headroomBytes = headroomBytes;
     this.maxPayloadBytes = maxPayloadBytes;
     this.lengths = new int[slots];
-    this.highs = new long[slots];
-    this.lows = new long[slots];
-    this.ports = new int[slots];
-    this.fromHighs = new long[slots];
-    this.fromLows = new long[slots];
+    this.targetHighs = new long[slots];
+    this.targetLows = new long[slots];
+    this.targetPorts = new int[slots];
+    this.sourceHighs = new long[slots];
+    this.sourceLows = new long[slots];
     this.counters = counters;
   }
 
@@ -116,11 +116,11 @@ public final class SendRing {
     reserved = false;
     int slot = slot(count++);
     lengths[slot] = lengthBytes;
-    highs[slot] = high;
-    lows[slot] = low;
-    ports[slot] = port;
-    fromHighs[slot] = fromHigh;
-    fromLows[slot] = fromLow;
+    targetHighs[slot] = high;
+    targetLows[slot] = low;
+    targetPorts[slot] = port;
+    sourceHighs[slot] = fromHigh;
+    sourceLows[slot] = fromLow;
   }
 
   /// Implements [PacketPort#cancel].
@@ -150,38 +150,38 @@ public final class SendRing {
 
   /// Returns the upper half of the destination address.
   public long high(int slot) {
-    return highs[slot];
+    return targetHighs[slot];
   }
 
   /// Returns the lower half of the destination address.
   public long low(int slot) {
-    return lows[slot];
+    return targetLows[slot];
   }
 
   /// Returns the destination port.
   public int port(int slot) {
-    return ports[slot];
+    return targetPorts[slot];
   }
 
   /// Returns the upper half of the source address. Both halves are 0 if it is unspecified.
   public long fromHigh(int slot) {
-    return fromHighs[slot];
+    return sourceHighs[slot];
   }
 
   /// Returns the lower half of the source address.
   public long fromLow(int slot) {
-    return fromLows[slot];
+    return sourceLows[slot];
   }
 
   /// Clears the source address of a slot.
   public void forgetFrom(int slot) {
-    fromHighs[slot] = 0;
-    fromLows[slot] = 0;
+    sourceHighs[slot] = 0;
+    sourceLows[slot] = 0;
   }
 
   /// Removes the given number of datagrams from the head of the queue.
-  public void pop(int datagrams) {
-    head = slot(datagrams);
-    count -= datagrams;
+  public void pop(int datagramCount) {
+    head = slot(datagramCount);
+    count -= datagramCount;
   }
 }

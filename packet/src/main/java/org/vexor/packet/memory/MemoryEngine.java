@@ -22,7 +22,7 @@ import org.vexor.packet.frame.FrameLedger;
 final class MemoryEngine implements PacketEngine {
   private final MemoryNetwork network;
   private final EngineOptions options;
-  private final Instant since = Instant.now();
+  private final Instant openedAt = Instant.now();
   private final FrameLedger ledger;
   private final MemorySegment frames;
   private final List<MemoryPort> ports = new CopyOnWriteArrayList<>();
@@ -97,7 +97,7 @@ final class MemoryEngine implements PacketEngine {
     return new BackendReport(
         Backend.MEMORY,
         "simulated network",
-        since,
+        openedAt,
         List.of(BackendReport.Attempt.inUse(Backend.MEMORY)));
   }
 

@@ -17,7 +17,7 @@ import org.vexor.packet.PortException;
 public final class MemoryNetwork {
   private static final int FIRST_EPHEMERAL_PORT = 49_152;
 
-  private final Map<Endpoint, MemoryPort> bound = new HashMap<>();
+  private final Map<Endpoint, MemoryPort> boundPorts = new HashMap<>();
   private final SplittableRandom random;
   private final LongSupplier clockNs;
   private Impairment impairment = Impairment.NONE;
@@ -59,18 +59,18 @@ public final class MemoryNetwork {
 
   /// Binds a port to the requested address, and returns the address with the actual port number.
   synchronized Endpoint bind(MemoryPort port, Endpoint requested) {
-    Endpoint endpoint = requested.port() == 0 ? ephemeral(requested) : requested;
-    if (bound.putIfAbsent(endpoint, port) != null) {
+    Endpoint endpoint = requested.port() == 0 ? findEphemeralEndpoint(requested) : requested;
+    if (boundPorts.putIfAbsent(endpoint, port) != null) {
       throw new PortException(
           "cannot bind simulated port " + endpoint + ": Address already in use");
     }
     return endpoint;
   }
 
-  private Endpoint ephemeral(Endpoint requested) {
-    for (int number = FIRST_EPHEMERAL_PORT; number <= 0xffff; number++) {
-      if (!bound.containsKey(requested.withPort(number))) {
-        return requested.withPort(number);
+  private Endpoint findEphemeralEndpoint(Endpoint requested) {
+    for (int portNumber = FIRST_EPHEMERAL_PORT; portNumber <= 0xffff; portNumber++) {
+      if (!boundPorts.containsKey(requested.withPort(portNumber))) {
+        return requested.withPort(portNumber);
       }
     }
     throw new PortException(
@@ -78,7 +78,7 @@ public final class MemoryNetwork {
   }
 
   synchronized void unbind(Endpoint endpoint) {
-    bound.remove(endpoint);
+    boundPorts.remove(endpoint);
   }
 
   /// Sends a copy of the payload, subject to the current [Impairment]. A datagram that is lost, has
@@ -99,7 +99,7 @@ public final class MemoryNetwork {
   }
 
   private void deliver(MemoryPort from, MemorySegment payload, Endpoint to) {
-    MemoryPort receiver = bound.get(to);
+    MemoryPort receiver = boundPorts.get(to);
     if (receiver == null) {
       from.onPortUnreachable(to);
       return;

@@ -26,7 +26,7 @@ final class MemoryPort extends RingPort {
   private final Endpoint local;
   private final PortOptions portOptions;
   private final DatagramHandler handler;
-  private final PriorityQueue<InFlight> inbound = new PriorityQueue<>();
+  private final PriorityQueue<InFlight> receiveQueue = new PriorityQueue<>();
   private final FrameDatagram datagram;
   private Optional<Endpoint> peer = Optional.empty();
 
@@ -58,11 +58,11 @@ final class MemoryPort extends RingPort {
   ///
   /// @return false if the port is closed or the queue already holds `limit` datagrams
   boolean enqueue(InFlight inFlight, int limit) {
-    synchronized (inbound) {
-      if (!isOpen() || inbound.size() >= limit) {
+    synchronized (receiveQueue) {
+      if (!isOpen() || receiveQueue.size() >= limit) {
         return false;
       }
-      inbound.add(inFlight);
+      receiveQueue.add(inFlight);
     }
     engine.wakeup();
     return true;
@@ -70,8 +70,8 @@ final class MemoryPort extends RingPort {
 
   /// Returns the time until the next datagram is due, or `Long.MAX_VALUE` if none is in flight.
   long dueInNs(long nowNs) {
-    synchronized (inbound) {
-      InFlight next = inbound.peek();
+    synchronized (receiveQueue) {
+      InFlight next = receiveQueue.peek();
       return next == null ? Long.MAX_VALUE : next.dueNs() - nowNs;
     }
   }
@@ -93,9 +93,9 @@ final class MemoryPort extends RingPort {
   }
 
   private @Nullable InFlight pollDue(long nowNs) {
-    synchronized (inbound) {
-      InFlight next = inbound.peek();
-      return next != null && next.dueNs() - nowNs <= 0 ? inbound.poll() : null;
+    synchronized (receiveQueue) {
+      InFlight next = receiveQueue.peek();
+      return next != null && next.dueNs() - nowNs <= 0 ? receiveQueue.poll() : null;
     }
   }
 
@@ -178,9 +178,9 @@ final class MemoryPort extends RingPort {
   @Override
   protected void release() {
     engine.network().unbind(local);
-    synchronized (inbound) {
-      counters().dropped(DropReason.RECEIVE_PORT_CLOSED, inbound.size());
-      inbound.clear();
+    synchronized (receiveQueue) {
+      counters().dropped(DropReason.RECEIVE_PORT_CLOSED, receiveQueue.size());
+      receiveQueue.clear();
     }
     engine.closed(this);
   }

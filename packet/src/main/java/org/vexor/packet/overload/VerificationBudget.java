@@ -27,7 +27,7 @@ public final class VerificationBudget {
   /// A bucket gains one token per `nsPerToken` after that time.
   private final long[] emptyAtNs = new long[PRIORITY + 1];
 
-  private final long costNs;
+  private final long nsPerToken;
   private final SourceScores scores;
 
   /// The bucket that was checked last, which [#wasted] charges.
@@ -41,7 +41,7 @@ public final class VerificationBudget {
     if (wastedPerSecond < 1) {
       throw new IllegalArgumentException("wastedPerSecond must be positive: " + wastedPerSecond);
     }
-    costNs = SECOND_NS / wastedPerSecond;
+    nsPerToken = SECOND_NS / wastedPerSecond;
     scores = new SourceScores(nowNs);
     Arrays.fill(emptyAtNs, nowNs - BURST_NS);
   }
@@ -82,7 +82,7 @@ public final class VerificationBudget {
   /// Records that the most recently admitted packet wasted `checks` signature checks. Takes that
   /// many tokens from the bucket that admitted it, and lowers the score of its source.
   public void wasted(long source, int checks) {
-    emptyAtNs[lastCheckedBucket] += checks * costNs;
+    emptyAtNs[lastCheckedBucket] += checks * nsPerToken;
     scores.lower(source);
   }
 

@@ -56,11 +56,11 @@ public final class DeviceProbe {
     if (conflictingQueues.isEmpty()) {
       return new Probe.Supported("");
     }
-    String numbers =
+    String queueList =
         conflictingQueues.stream().map(String::valueOf).collect(Collectors.joining(", "));
     return new Probe.Unsupported(
         Cause.QUEUE_TAKEN,
-        "another AF_XDP socket is bound to queue " + numbers + " of " + device.link().name(),
+        "another AF_XDP socket is bound to queue " + queueList + " of " + device.link().name(),
         "stop its process, or select other queues with --queues");
   }
 

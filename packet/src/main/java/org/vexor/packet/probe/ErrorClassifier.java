@@ -31,8 +31,8 @@ final class ErrorClassifier {
           isVerifierError(failure)
               ? verifierError(failure)
               : permissionDenied(failure, privileges.missing(needs));
-      case Errno.ENOSYS -> unknownCall(failure);
-      case Errno.EAFNOSUPPORT -> unknownFamily(failure);
+      case Errno.ENOSYS -> unsupportedSyscall(failure);
+      case Errno.EAFNOSUPPORT -> unsupportedAddressFamily(failure);
       case Errno.ENOBUFS, Errno.ENOMEM ->
           new Probe.Unsupported(Cause.LOCKED_MEMORY, failure.failure(), failure.remedy());
       default -> new Probe.Unsupported(Cause.KERNEL, failure.failure(), failure.remedy());
@@ -46,9 +46,11 @@ final class ErrorClassifier {
   /// Describes the rejection of a program by the BPF verifier. Only the last line of the verifier's
   /// log is included, because it holds the reason.
   private static Probe verifierError(KernelException failure) {
-    String last = failure.failure().lines().reduce("", (_, line) -> line);
+    String lastLine = failure.failure().lines().reduce("", (_, line) -> line);
     return new Probe.Unsupported(
-        Cause.KERNEL, "the BPF verifier rejected the XDP program: " + last, "run a newer kernel");
+        Cause.KERNEL,
+        "the BPF verifier rejected the XDP program: " + lastLine,
+        "run a newer kernel");
   }
 
   /// Classifies EPERM or EACCES. `missing` lists the required capabilities that the process lacks.
@@ -93,13 +95,13 @@ final class ErrorClassifier {
   /// Returns whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. The maps
   /// count against that limit only before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
   private boolean mapsExceedMemlock() {
-    boolean isBefore511 =
+    boolean isBeforeLinux511 =
         privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
-    return isBefore511
+    return isBeforeLinux511
         && Long.compareUnsigned(privileges.lockedMemory().soft(), MIN_MEMLOCK_BYTES) < 0;
   }
 
-  private Probe unknownCall(KernelException failure) {
+  private Probe unsupportedSyscall(KernelException failure) {
     // Every kernel that can run Vexor is recent enough for these calls, so ENOSYS means that a
     // seccomp filter blocks the call or the kernel was built without it.
     return privileges.isFiltered()
@@ -113,7 +115,7 @@ final class ErrorClassifier {
 
   /// Classifies EAFNOSUPPORT. The seccomp filter of systemd's `RestrictAddressFamilies=` causes the
   /// same error as a kernel that lacks the address family.
-  private Probe unknownFamily(KernelException failure) {
+  private Probe unsupportedAddressFamily(KernelException failure) {
     return privileges.isFiltered()
         ? new Probe.Unsupported(
             Cause.SECCOMP,

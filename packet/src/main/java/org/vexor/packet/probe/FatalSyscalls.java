@@ -58,12 +58,12 @@ final class FatalSyscalls {
     Set<Syscall> fatal = EnumSet.noneOf(Syscall.class);
     List<Syscall> remaining = new ArrayList<>(SyscallProbeProcess.CALLS);
     while (!remaining.isEmpty()) {
-      Optional<Syscall> last = findFatalCall(remaining);
-      if (last.isEmpty()) {
+      Optional<Syscall> fatalCall = findFatalCall(remaining);
+      if (fatalCall.isEmpty()) {
         return new FatalSyscalls(fatal);
       }
-      fatal.add(last.get());
-      remaining.subList(0, remaining.indexOf(last.get()) + 1).clear();
+      fatal.add(fatalCall.get());
+      remaining.subList(0, remaining.indexOf(fatalCall.get()) + 1).clear();
     }
     return new FatalSyscalls(fatal);
   }

@@ -42,7 +42,7 @@ public record JavaLauncher(
               program,
               FileCapabilities.of(program),
               isNosuid(program, files),
-              isFindable(libraries(program), files)));
+              canLoaderFindLibjli(libraries(program), files)));
     } catch (IOException | KernelException e) {
       return Optional.empty();
     }
@@ -74,7 +74,7 @@ public record JavaLauncher(
     return nosuid;
   }
 
-  private static boolean isFindable(Path libraries, HostFiles files) {
+  private static boolean canLoaderFindLibjli(Path libraries, HostFiles files) {
     // Entries in /etc/ld.so.conf.d take effect only through ldconfig's cache, which contains
     // NUL-terminated paths.
     String cache = files.read("etc/ld.so.cache").value().orElse("");

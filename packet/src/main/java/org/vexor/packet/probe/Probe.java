@@ -22,6 +22,6 @@ public sealed interface Probe {
 
   /// Returns this result if it is [Unsupported], and otherwise empty.
   default Optional<Unsupported> obstacle() {
-    return this instanceof Unsupported found ? Optional.of(found) : Optional.empty();
+    return this instanceof Unsupported unsupported ? Optional.of(unsupported) : Optional.empty();
   }
 }

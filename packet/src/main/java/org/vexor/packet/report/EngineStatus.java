@@ -80,41 +80,42 @@ public record EngineStatus(
   /// operator. Traffic and drops are not included.
   public String toText() {
     var text = new StringBuilder();
-    line(text, "port", ports.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
-    Optional<Device> inUse = deviceInUse();
-    if (inUse.isPresent()) {
-      Device device = inUse.get();
-      line(text, "interface", device.networkInterface() + ", " + queues(device));
-      line(text, "mode", device.modeObtained() + " (requested: " + device.modeAsked() + ")");
-      line(
+    appendLine(
+        text, "port", ports.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
+    Optional<Device> xdpDevice = deviceInUse();
+    if (xdpDevice.isPresent()) {
+      Device device = xdpDevice.get();
+      appendLine(text, "interface", device.networkInterface() + ", " + formatQueues(device));
+      appendLine(text, "mode", device.modeObtained() + " (requested: " + device.modeAsked() + ")");
+      appendLine(
           text,
           "driver",
           (device.driver().isEmpty() ? "unknown" : device.driver()) + ", kernel " + kernel);
     } else {
-      line(text, "interface", "any, through kernel sockets");
-      line(text, "mode", backend.mode());
-      line(text, "driver", "none, kernel " + kernel);
+      appendLine(text, "interface", "any, through kernel sockets");
+      appendLine(text, "mode", backend.mode());
+      appendLine(text, "driver", "none, kernel " + kernel);
     }
     for (Attempt attempt : obstacles()) {
-      line(text, "not " + attempt.backend().label(), attempt.outcome());
+      appendLine(text, "not " + attempt.backend().label(), attempt.outcome());
       if (!attempt.remedy().isEmpty()) {
-        line(text, "fix", attempt.remedy());
+        appendLine(text, "fix", attempt.remedy());
       }
     }
     for (Note note : backend.notes()) {
-      line(text, "note", note.what());
+      appendLine(text, "note", note.what());
       if (!note.remedy().isEmpty()) {
-        line(text, "fix", note.remedy());
+        appendLine(text, "fix", note.remedy());
       }
     }
     return text.toString();
   }
 
-  private static String queues(Device device) {
+  private static String formatQueues(Device device) {
     return (device.queues().size() == 1 ? "queue " : "queues ") + device.queueRanges();
   }
 
-  private static void line(StringBuilder text, String name, String value) {
+  private static void appendLine(StringBuilder text, String name, String value) {
     text.append("  %-13s %s%n".formatted(name, value));
   }
 }

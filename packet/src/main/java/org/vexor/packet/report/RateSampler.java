@@ -34,9 +34,9 @@ public final class RateSampler {
   /// The number of samples taken. The newest is at index `sampleCount - 1`, modulo [#MAX_SAMPLES].
   private int sampleCount;
 
-  private volatile Measured measured = new Measured(Optional.empty(), Optional.empty());
+  private volatile LatestRates latestRates = new LatestRates(Optional.empty(), Optional.empty());
 
-  private record Measured(Optional<Rates> second, Optional<Rates> minute) {}
+  private record LatestRates(Optional<Rates> second, Optional<Rates> minute) {}
 
   /// Creates a sampler and takes the first sample.
   ///
@@ -57,8 +57,8 @@ public final class RateSampler {
     }
     takeSample(nowNs);
     int newest = index(sampleCount - 1);
-    measured =
-        new Measured(
+    latestRates =
+        new LatestRates(
             Optional.of(ratesBetween(index(sampleCount - 2), newest)),
             Optional.of(
                 ratesBetween(index(sampleCount - Math.min(sampleCount, MAX_SAMPLES)), newest)));
@@ -66,14 +66,14 @@ public final class RateSampler {
   }
 
   private void takeSample(long nowNs) {
-    int at = index(sampleCount);
-    timesNs[at] = nowNs;
-    long[] into = counts[at];
-    into[RECEIVED] = counters.received();
-    into[RECEIVED_BYTES] = counters.receivedBytes();
-    into[SENT] = counters.sent();
-    into[SENT_BYTES] = counters.sentBytes();
-    into[DROPS] = counters.droppedInAll();
+    int sampleIndex = index(sampleCount);
+    timesNs[sampleIndex] = nowNs;
+    long[] sampleCounts = counts[sampleIndex];
+    sampleCounts[RECEIVED] = counters.received();
+    sampleCounts[RECEIVED_BYTES] = counters.receivedBytes();
+    sampleCounts[SENT] = counters.sent();
+    sampleCounts[SENT_BYTES] = counters.sentBytes();
+    sampleCounts[DROPS] = counters.droppedInAll();
     sampleCount++;
   }
 
@@ -95,11 +95,11 @@ public final class RateSampler {
 
   /// Returns the rates between the last two samples, or empty if there is only one. Thread-safe.
   public Optional<Rates> lastSecond() {
-    return measured.second();
+    return latestRates.second();
   }
 
   /// Returns the rates over up to 60 seconds, or empty if there is only one sample. Thread-safe.
   public Optional<Rates> lastMinute() {
-    return measured.minute();
+    return latestRates.minute();
   }
 }

@@ -40,7 +40,7 @@ final class FallbackChain {
       }
     }
     throw failure
-        .map(last -> unavailable(selection, last))
+        .map(lastFailure -> unavailable(selection, lastFailure))
         .orElseThrow(() -> new IllegalStateException("no backend matches " + selection));
   }
 
@@ -48,9 +48,11 @@ final class FallbackChain {
     return new Attempt(backend, "not tried, " + selection.wanted().word() + " was requested", "");
   }
 
-  private static PortException unavailable(Selection selection, PortException last) {
+  private static PortException unavailable(Selection selection, PortException lastFailure) {
     return new PortException(
-        selection.wanted().word() + " cannot be used: " + last.outcome(), last.remedy(), last);
+        selection.wanted().word() + " cannot be used: " + lastFailure.outcome(),
+        lastFailure.remedy(),
+        lastFailure);
   }
 
   /// Predicts the result of each attempt that [#open] could make, in order of preference.

@@ -35,15 +35,15 @@ final class GroupView extends ForwardingEngine {
   /// the slowest backend in the group, so that a fallback of any one engine is visible.
   @Override
   public BackendReport report() {
-    List<BackendReport> all = group.stream().map(PacketEngine::report).toList();
-    BackendReport slowest = Collections.max(all, Comparator.comparing(BackendReport::backend));
+    List<BackendReport> reports = group.stream().map(PacketEngine::report).toList();
+    BackendReport slowest = Collections.max(reports, Comparator.comparing(BackendReport::backend));
     List<Integer> queues =
-        all.stream()
+        reports.stream()
             .flatMap(report -> report.device().stream())
             .flatMap(device -> device.queues().stream())
             .toList();
     Map<String, Long> kernelCounters = new LinkedHashMap<>();
-    all.forEach(
+    reports.forEach(
         report ->
             report
                 .kernelCounters()
@@ -64,6 +64,6 @@ final class GroupView extends ForwardingEngine {
         slowest.since(),
         slowest.attempts(),
         kernelCounters,
-        all.stream().flatMap(report -> report.notes().stream()).distinct().toList());
+        reports.stream().flatMap(report -> report.notes().stream()).distinct().toList());
   }
 }

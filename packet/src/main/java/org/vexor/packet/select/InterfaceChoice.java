@@ -35,8 +35,8 @@ sealed interface InterfaceChoice {
   /// plausible, it chooses none.
   static InterfaceChoice of(
       NetworkSnapshot network, Endpoint bind, Optional<String> requestedName) {
-    Endpoint probe = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;
-    Route route = network.route(probe.high(), probe.low());
+    Endpoint probeAddress = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;
+    Route route = network.route(probeAddress.high(), probeAddress.low());
     Optional<Link> defaultRouteLink =
         route.kind() == RouteKind.UNICAST ? network.link(route.interfaceIndex()) : Optional.empty();
     return of(network.links(), network.addresses(), defaultRouteLink, bind, requestedName);
@@ -107,18 +107,18 @@ sealed interface InterfaceChoice {
     if (defaultRouteLink.isPresent()) {
       return requireEthernet(defaultRouteLink.get(), "it has the default route");
     }
-    List<Link> usable =
+    List<Link> usableLinks =
         links.stream().filter(link -> isEthernet(link) && link.isRunning()).toList();
-    if (usable.size() == 1) {
-      return requireEthernet(usable.getFirst(), "the only interface that is up");
+    if (usableLinks.size() == 1) {
+      return requireEthernet(usableLinks.getFirst(), "the only interface that is up");
     }
     return new None(
         "the port is bound to all addresses, and there is no default "
             + (bind.isIpv4() ? "IPv4" : "IPv6")
             + " route to select the interface",
-        usable.isEmpty()
+        usableLinks.isEmpty()
             ? "bring an interface up: ip link set dev IF up"
-            : "select one with --interface: " + names(usable));
+            : "select one with --interface: " + names(usableLinks));
   }
 
   private static InterfaceChoice requireEthernet(Link link, String why) {

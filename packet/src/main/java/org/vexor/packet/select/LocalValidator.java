@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /// @param needsProgram whether it attaches its own XDP program, as Firedancer always does and Agave
 ///   does in zero-copy mode; otherwise it needs only queue 0
 record LocalValidator(String evidence, boolean needsProgram) {
-  private static final Pattern PROGRAM =
+  private static final Pattern VALIDATOR_EXECUTABLE =
       Pattern.compile(
           "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");
   private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=(.*)");
@@ -30,10 +30,12 @@ record LocalValidator(String evidence, boolean needsProgram) {
   ///
   /// @param root the root directory of the file system
   static Optional<LocalValidator> find(Path root) {
-    List<LocalValidator> found = new ArrayList<>();
+    List<LocalValidator> validators = new ArrayList<>();
     for (Path process : list(root.resolve("proc"), "[0-9]*")) {
-      of(read(process.resolve("cmdline")).replace('\0', ' '), "process " + process.getFileName())
-          .ifPresent(found::add);
+      fromCommandLine(
+              read(process.resolve("cmdline")).replace('\0', ' '),
+              "process " + process.getFileName())
+          .ifPresent(validators::add);
     }
     for (Path unit :
         list(root.resolve("etc/systemd/system/multi-user.target.wants"), "*.service")) {
@@ -41,15 +43,17 @@ record LocalValidator(String evidence, boolean needsProgram) {
           .matcher(read(unit).replace("\\\n", " "))
           .results()
           .forEach(
-              line -> of(line.group(1), String.valueOf(unit.getFileName())).ifPresent(found::add));
+              line ->
+                  fromCommandLine(line.group(1), String.valueOf(unit.getFileName()))
+                      .ifPresent(validators::add));
     }
-    return found.stream().max(Comparator.comparing(LocalValidator::needsProgram));
+    return validators.stream().max(Comparator.comparing(LocalValidator::needsProgram));
   }
 
   /// Returns the validator that a command line starts, if any. `origin` names the process or
   /// systemd unit that the command line belongs to.
-  private static Optional<LocalValidator> of(String command, String origin) {
-    Matcher program = PROGRAM.matcher(command);
+  private static Optional<LocalValidator> fromCommandLine(String command, String origin) {
+    Matcher program = VALIDATOR_EXECUTABLE.matcher(command);
     if (!program.lookingAt()) {
       return Optional.empty();
     }

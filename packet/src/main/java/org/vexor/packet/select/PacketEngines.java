@@ -15,14 +15,14 @@ public final class PacketEngines {
   private PacketEngines() {}
 
   private static FallbackChain fallbackChain() {
-    List<Candidate> candidates = new ArrayList<>(onKernelSockets(UnaryOperator.identity()));
+    List<Candidate> candidates = new ArrayList<>(linuxCandidates(UnaryOperator.identity()));
     candidates.add(new SocketCandidates.Channel());
     return new FallbackChain(candidates);
   }
 
   /// Returns the AF_XDP, io_uring and recvmmsg candidates, in order of preference. `wrapping`
   /// decorates each socket engine that they open.
-  private static List<Candidate> onKernelSockets(UnaryOperator<SocketEngine> wrapping) {
+  private static List<Candidate> linuxCandidates(UnaryOperator<SocketEngine> wrapping) {
     var uring = new SocketCandidates.Uring(wrapping);
     var batch = new SocketCandidates.Batch(wrapping);
     return List.of(new XdpCandidate(List.of(uring, batch)), uring, batch);
@@ -44,7 +44,7 @@ public final class PacketEngines {
   ///   selection, and the returned engine uses the result of the last call
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
-    return new FallbackChain(onKernelSockets(wrapping)).open(selection);
+    return new FallbackChain(linuxCandidates(wrapping)).open(selection);
   }
 
   /// Opens one engine for each of up to `threads` receive threads. AF_XDP engines divide the NIC's
@@ -58,11 +58,15 @@ public final class PacketEngines {
         threads > 1
             && prospects(selection).getFirst() instanceof Prospect.Open(Backend backend, String _)
             && backend == Backend.AF_XDP;
-    List<Selection> shares = isXdp ? XdpCandidate.split(selection, threads) : List.of();
+    List<Selection> perEngineSelections =
+        isXdp ? XdpCandidate.split(selection, threads) : List.of();
     List<PacketEngine> engines = new ArrayList<>();
     try {
-      for (Selection share : shares.isEmpty() ? Collections.nCopies(threads, selection) : shares) {
-        engines.add(open(share));
+      for (Selection engineSelection :
+          perEngineSelections.isEmpty()
+              ? Collections.nCopies(threads, selection)
+              : perEngineSelections) {
+        engines.add(open(engineSelection));
       }
       return List.copyOf(engines);
     } catch (RuntimeException e) {

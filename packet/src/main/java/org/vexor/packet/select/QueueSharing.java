@@ -13,7 +13,7 @@ import org.vexor.packet.xdp.device.ChecksumPolicy;
 final class QueueSharing {
   /// On a physical NIC with at least this many queues, queue 0 is left free for a validator even if
   /// none is found.
-  private static final int MANY_QUEUES = 4;
+  private static final int MIN_QUEUES_TO_RESERVE_ONE = 4;
 
   private static final String CONFLICT_REMEDY =
       "use another --interface, or --queues all if the validator does not use XDP on this one";
@@ -21,11 +21,11 @@ final class QueueSharing {
   private QueueSharing() {}
 
   /// Returns the queues among `allQueues` that Vexor may use on this device.
-  static List<Integer> available(List<Integer> all, DeviceFacts device) {
+  static List<Integer> available(List<Integer> allQueues, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
     boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();
     return available(
-        all,
+        allQueues,
         device.receiveQueues(),
         device.takenQueues(),
         ChecksumPolicy.verifies(device.driverName()),
@@ -41,7 +41,7 @@ final class QueueSharing {
   /// @param validator the validator that was found on this host, if any
   /// @throws PortException if the validator needs the interface's XDP hook or its only queue
   static List<Integer> available(
-      List<Integer> all,
+      List<Integer> allQueues,
       int activeQueueCount,
       List<Integer> boundQueues,
       boolean isPhysical,
@@ -55,8 +55,10 @@ final class QueueSharing {
           CONFLICT_REMEDY);
     }
     int firstAllowedQueue =
-        validator.isPresent() || (isPhysical && activeQueueCount >= MANY_QUEUES) ? 1 : 0;
-    List<Integer> allowed = all.subList(firstAllowedQueue, all.size());
+        validator.isPresent() || (isPhysical && activeQueueCount >= MIN_QUEUES_TO_RESERVE_ONE)
+            ? 1
+            : 0;
+    List<Integer> allowed = allQueues.subList(firstAllowedQueue, allQueues.size());
     List<Integer> free = allowed.stream().filter(queue -> !boundQueues.contains(queue)).toList();
     // If no active queue is free, also return the occupied ones, so that binding them fails and
     // reports the conflict.

@@ -33,24 +33,25 @@ final class SelectedEngine extends ForwardingEngine {
 
   @Override
   public BackendReport report() {
-    BackendReport own = super.report();
-    List<Attempt> attempts = new ArrayList<>(own.attempts());
+    BackendReport engineReport = super.report();
+    List<Attempt> attempts = new ArrayList<>(engineReport.attempts());
     for (Attempt earlier : earlierAttempts) {
       boolean superseded =
-          own.attempts().stream().anyMatch(attempt -> attempt.backend() == earlier.backend());
-      if (!superseded || earlier.backend() == own.backend()) {
+          engineReport.attempts().stream()
+              .anyMatch(attempt -> attempt.backend() == earlier.backend());
+      if (!superseded || earlier.backend() == engineReport.backend()) {
         attempts.add(earlier);
       }
     }
     // Within a backend, the successful attempt comes after the failed ones.
     attempts.sort(Comparator.comparing(Attempt::backend).thenComparing(Attempt::isInUse));
     return new BackendReport(
-        own.backend(),
-        own.mode(),
-        own.device(),
-        own.since(),
+        engineReport.backend(),
+        engineReport.mode(),
+        engineReport.device(),
+        engineReport.since(),
         attempts,
-        own.kernelCounters(),
-        own.notes());
+        engineReport.kernelCounters(),
+        engineReport.notes());
   }
 }

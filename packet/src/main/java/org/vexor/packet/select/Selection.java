@@ -38,20 +38,20 @@ public record Selection(
   }
 
   /// Returns a copy that requests another backend.
-  public Selection withWanted(Wanted other) {
-    return new Selection(other, bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
+  public Selection withWanted(Wanted newValue) {
+    return new Selection(newValue, bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
   }
 
   public Selection withInterface(String name) {
     return new Selection(wanted, bind, Optional.of(name), xdpMode, queues, confirmSeconds, engine);
   }
 
-  public Selection withXdpMode(DeviceMode other) {
-    return new Selection(wanted, bind, networkInterface, other, queues, confirmSeconds, engine);
+  public Selection withXdpMode(DeviceMode newValue) {
+    return new Selection(wanted, bind, networkInterface, newValue, queues, confirmSeconds, engine);
   }
 
-  public Selection withQueues(QueueChoice other) {
-    return new Selection(wanted, bind, networkInterface, xdpMode, other, confirmSeconds, engine);
+  public Selection withQueues(QueueChoice newValue) {
+    return new Selection(wanted, bind, networkInterface, xdpMode, newValue, confirmSeconds, engine);
   }
 
   /// Returns a copy with another [#confirmSeconds] timeout.
@@ -59,7 +59,7 @@ public record Selection(
     return new Selection(wanted, bind, networkInterface, xdpMode, queues, seconds, engine);
   }
 
-  public Selection withEngine(EngineOptions other) {
-    return new Selection(wanted, bind, networkInterface, xdpMode, queues, confirmSeconds, other);
+  public Selection withEngine(EngineOptions newValue) {
+    return new Selection(wanted, bind, networkInterface, xdpMode, queues, confirmSeconds, newValue);
   }
 }

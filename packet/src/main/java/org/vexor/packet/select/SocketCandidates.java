@@ -30,11 +30,11 @@ final class SocketCandidates {
     /// Opens the socket engine.
     ///
     /// @throws PortException with the cause and a fix if the backend is unavailable
-    SocketEngine sockets(EngineOptions options);
+    SocketEngine openSocketEngine(EngineOptions options);
 
     @Override
     default Opened open(Selection selection) {
-      return new Opened(sockets(selection.engine()));
+      return new Opened(openSocketEngine(selection.engine()));
     }
   }
 
@@ -51,16 +51,16 @@ final class SocketCandidates {
         return new Prospect.Closed(Backend.IO_URING, "io_uring " + NEEDS_LINUX, "");
       }
       return switch (Surroundings.here().uring().receive()) {
-        case Probe.Supported(String how) -> new Prospect.Open(Backend.IO_URING, how);
-        case Probe.Unsupported(Cause _, String why, String remedy) ->
-            new Prospect.Closed(Backend.IO_URING, why, remedy);
-        case Probe.Unknown(String why) ->
-            new Prospect.Open(Backend.IO_URING, "support is unknown: " + why);
+        case Probe.Supported(String details) -> new Prospect.Open(Backend.IO_URING, details);
+        case Probe.Unsupported(Cause _, String reason, String remedy) ->
+            new Prospect.Closed(Backend.IO_URING, reason, remedy);
+        case Probe.Unknown(String reason) ->
+            new Prospect.Open(Backend.IO_URING, "support is unknown: " + reason);
       };
     }
 
     @Override
-    public SocketEngine sockets(EngineOptions options) {
+    public SocketEngine openSocketEngine(EngineOptions options) {
       if (!isLinux()) {
         throw new PortException("io_uring " + NEEDS_LINUX, "");
       }
@@ -72,8 +72,8 @@ final class SocketCandidates {
       } catch (PortException e) {
         // Run the io_uring probe, which can determine a more specific cause of the failure.
         if (environment.uring().receive()
-            instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
-          throw new PortException(why, remedy, e);
+            instanceof Probe.Unsupported(Cause _, String reason, String remedy)) {
+          throw new PortException(reason, remedy, e);
         }
         throw e;
       }
@@ -94,22 +94,22 @@ final class SocketCandidates {
       }
       // Probe whether recvmmsg and sendmmsg work on this host.
       return switch (Surroundings.here().batches().move()) {
-        case Probe.Supported(String how) -> new Prospect.Open(Backend.UDP, how);
-        case Probe.Unsupported(Cause _, String why, String remedy) ->
-            new Prospect.Closed(Backend.UDP, why, remedy);
-        case Probe.Unknown(String why) ->
-            new Prospect.Open(Backend.UDP, "support is unknown: " + why);
+        case Probe.Supported(String details) -> new Prospect.Open(Backend.UDP, details);
+        case Probe.Unsupported(Cause _, String reason, String remedy) ->
+            new Prospect.Closed(Backend.UDP, reason, remedy);
+        case Probe.Unknown(String reason) ->
+            new Prospect.Open(Backend.UDP, "support is unknown: " + reason);
       };
     }
 
     @Override
-    public SocketEngine sockets(EngineOptions options) {
+    public SocketEngine openSocketEngine(EngineOptions options) {
       // Probe recvmmsg and sendmmsg first. The engine would fail only on its first datagram, which
       // is too late for a fallback.
       if (isLinux()
           && Surroundings.here().batches().move()
-              instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
-        throw new PortException(why, remedy);
+              instanceof Probe.Unsupported(Cause _, String reason, String remedy)) {
+        throw new PortException(reason, remedy);
       }
       return wrapping.apply(new BatchEngine(options));
     }

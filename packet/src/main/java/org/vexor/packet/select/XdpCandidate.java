@@ -60,7 +60,8 @@ final class XdpCandidate implements Candidate {
     try {
       return switch (chooseInterface(selection)) {
         case InterfaceChoice.None(String outcome, String remedy) -> unavailable(outcome, remedy);
-        case InterfaceChoice.Chosen(Link link, String why) -> prospect(selection, link, why);
+        case InterfaceChoice.Chosen(Link link, String choiceReason) ->
+            prospect(selection, link, choiceReason);
       };
     } catch (KernelException e) {
       return unavailable(e.failure(), e.remedy());
@@ -69,45 +70,45 @@ final class XdpCandidate implements Candidate {
     }
   }
 
-  private static Prospect prospect(Selection selection, Link link, String why) {
+  private static Prospect prospect(Selection selection, Link link, String choiceReason) {
     Surroundings environment = Surroundings.here();
     DeviceFacts device = DeviceFacts.read(link, environment.files());
-    var probes = new DeviceProbe(environment.root());
-    Probe mode =
+    var deviceProbe = new DeviceProbe(environment.root());
+    Probe modeSupport =
         switch (selection.xdpMode()) {
           case AUTO, GENERIC -> new Probe.Supported("");
-          case NATIVE -> probes.nativeMode(device);
-          case ZERO_COPY -> probes.zeroCopy(device);
+          case NATIVE -> deviceProbe.nativeMode(device);
+          case ZERO_COPY -> deviceProbe.zeroCopy(device);
         };
     XdpOptions options = options(selection, device);
     long lockedBytes =
-        MemoryPlan.of(options, engine(selection, options.queues(), device)).lockedBytes(1);
+        MemoryPlan.of(options, engineOptions(selection, options.queues(), device)).lockedBytes(1);
     for (Probe probe :
         List.of(
             environment.xdp().socket(),
             environment.xdp().program(),
             environment.xdp().memory(lockedBytes),
-            probes.attach(device),
-            probes.queues(device, options.queues()),
-            mode)) {
+            deviceProbe.attach(device),
+            deviceProbe.queues(device, options.queues()),
+            modeSupport)) {
       if (probe.obstacle().isPresent()) {
         Probe.Unsupported unsupported = probe.obstacle().get();
         return unavailable(unsupported.why(), unsupported.remedy());
       }
     }
-    return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + why);
+    return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + choiceReason);
   }
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
   ///
   /// @throws PortException if a requested queue does not exist, or a validator needs the interface
   private static XdpOptions options(Selection selection, DeviceFacts device) {
-    String name = device.link().name();
-    List<Integer> queues = queueIds(selection.queues(), device, name);
+    String interfaceName = device.link().name();
+    List<Integer> queues = queueIds(selection.queues(), device, interfaceName);
     int ringEntries =
         ringEntries(
-            engine(selection, queues, device).receiveFrames() / activeCount(queues, device));
-    return XdpOptions.on(name)
+            engineOptions(selection, queues, device).receiveFrames() / activeCount(queues, device));
+    return XdpOptions.on(interfaceName)
         .withMode(selection.xdpMode())
         .withQueues(queues)
         .withRings(ringEntries, 2 * ringEntries, TRANSMIT_ENTRIES)
@@ -122,7 +123,7 @@ final class XdpCandidate implements Candidate {
   }
 
   /// Returns the engine options with enough frames for a burst on each queue.
-  private static EngineOptions engine(
+  private static EngineOptions engineOptions(
       Selection selection, List<Integer> queueIds, DeviceFacts device) {
     int queues = activeCount(queueIds, device);
     EngineOptions requested = selection.engine();
@@ -133,7 +134,7 @@ final class XdpCandidate implements Candidate {
 
   /// Divides the selected queues among at most `engineCount` selections, one for each engine.
   /// Returns an empty list if no interface can be chosen.
-  static List<Selection> split(Selection selection, int engines) {
+  static List<Selection> split(Selection selection, int engineCount) {
     if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
     }
@@ -142,12 +143,13 @@ final class XdpCandidate implements Candidate {
         queueIds(selection.queues(), device, link.name()).stream()
             .filter(queue -> queue < Math.max(1, device.receiveQueues()))
             .toList();
-    int parts = Math.min(engines, queues.size());
-    return IntStream.range(0, parts)
+    int partCount = Math.min(engineCount, queues.size());
+    return IntStream.range(0, partCount)
         .mapToObj(
             part ->
-                queues.subList(part * queues.size() / parts, (part + 1) * queues.size() / parts))
-        .map(share -> selection.withQueues(new QueueChoice.Only(share)))
+                queues.subList(
+                    part * queues.size() / partCount, (part + 1) * queues.size() / partCount))
+        .map(queuesOfPart -> selection.withQueues(new QueueChoice.Only(queuesOfPart)))
         .toList();
   }
 
@@ -172,27 +174,28 @@ final class XdpCandidate implements Candidate {
       return switch (chooseInterface(selection)) {
         case InterfaceChoice.None(String outcome, String remedy) ->
             throw new PortException(outcome, remedy);
-        case InterfaceChoice.Chosen(Link link, String why) -> open(selection, link, why);
+        case InterfaceChoice.Chosen(Link link, String choiceReason) ->
+            open(selection, link, choiceReason);
       };
     } catch (KernelException e) {
       throw PortException.of("AF_XDP", e);
     }
   }
 
-  private Opened open(Selection selection, Link link, String why) {
+  private Opened open(Selection selection, Link link, String choiceReason) {
     Surroundings environment = Surroundings.here();
     DeviceFacts device = DeviceFacts.read(link, environment.files());
     XdpOptions options = options(selection, device);
     List<Attempt> nestedAttempts = new ArrayList<>();
-    SocketEngine sockets = socketCandidates(selection, nestedAttempts);
+    SocketEngine sockets = openSocketEngine(selection, nestedAttempts);
     try {
       return new Opened(
-          XdpEngine.open(options, sockets, engine(selection, options.queues(), device)),
+          XdpEngine.open(options, sockets, engineOptions(selection, options.queues(), device)),
           nestedAttempts);
     } catch (PortException e) {
       sockets.close();
       // One errno can have several causes, which the probes distinguish.
-      if (prospect(selection, link, why)
+      if (prospect(selection, link, choiceReason)
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
       }
@@ -202,17 +205,18 @@ final class XdpCandidate implements Candidate {
 
   /// Opens the socket engine of the first candidate that works, and adds the failed attempts to
   /// `nestedAttempts`. Throws the last failure if no candidate works.
-  private SocketEngine socketCandidates(Selection selection, List<Attempt> nestedAttempts) {
-    PortException last = new PortException("AF_XDP needs a socket backend to fall back on", "");
+  private SocketEngine openSocketEngine(Selection selection, List<Attempt> nestedAttempts) {
+    PortException lastFailure =
+        new PortException("AF_XDP needs a socket backend to fall back on", "");
     for (SocketCandidate candidate : socketCandidates) {
       try {
-        return candidate.sockets(selection.engine());
+        return candidate.openSocketEngine(selection.engine());
       } catch (PortException e) {
         nestedAttempts.add(new Attempt(candidate.backend(), e.outcome(), e.remedy()));
-        last = e;
+        lastFailure = e;
       }
     }
-    throw last;
+    throw lastFailure;
   }
 
   /// Returns the size of a receive ring, between [#MIN_RING_ENTRIES] and [#MAX_RING_ENTRIES]. It is
@@ -222,9 +226,10 @@ final class XdpCandidate implements Candidate {
         Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);
   }
 
-  private static List<Integer> queueIds(QueueChoice choice, DeviceFacts device, String name) {
+  private static List<Integer> queueIds(
+      QueueChoice choice, DeviceFacts device, String interfaceName) {
     List<Integer> queueIds =
-        queueIds(choice, device.receiveQueues(), device.link().rxQueues(), name);
+        queueIds(choice, device.receiveQueues(), device.link().rxQueues(), interfaceName);
     return choice instanceof QueueChoice.Auto ? QueueSharing.available(queueIds, device) : queueIds;
   }
 
@@ -234,7 +239,8 @@ final class XdpCandidate implements Candidate {
   /// @param activeQueues the device's current number of receive queues, or 0 if unknown
   /// @param maxQueues the maximum number of receive queues of the device
   /// @param interfaceName the interface name, for error messages
-  static List<Integer> queueIds(QueueChoice choice, int activeQueues, int maxQueues, String name) {
+  static List<Integer> queueIds(
+      QueueChoice choice, int activeQueues, int maxQueues, String interfaceName) {
     List<Integer> selectedIds =
         switch (choice) {
           case QueueChoice.All _, QueueChoice.Auto _ ->
@@ -246,7 +252,7 @@ final class XdpCandidate implements Candidate {
     if (isExplicit && activeQueues > 0 && selectedIds.getLast() >= activeQueues) {
       throw new PortException(
           "queue %d of %s does not exist; the interface has %d"
-              .formatted(selectedIds.getLast(), name, activeQueues),
+              .formatted(selectedIds.getLast(), interfaceName, activeQueues),
           activeQueues == 1 ? "--queues 1" : "choose from --queues 0-" + (activeQueues - 1));
     }
     return selectedIds;

@@ -78,12 +78,12 @@ public final class BatchSender {
   public int flush() {
     int sent = 0;
     while (ring.size() > 0) {
-      int messages = prepare();
-      if (messages == 0) {
+      int messageCount = prepareMessages();
+      if (messageCount == 0) {
         drop(DropReason.SEND_UNREACHABLE);
         continue;
       }
-      int result = batch.send(socket.number(), 0, messages);
+      int result = batch.send(socket.number(), 0, messageCount);
       for (int message = 0; message < result; message++) {
         sent += completeMessage(message);
       }
@@ -112,55 +112,64 @@ public final class BatchSender {
   /// an unusable destination.
   ///
   /// @return the number of messages
-  private int prepare() {
-    int datagrams = Math.min(ring.size(), BATCH_SIZE);
-    int messages = 0;
-    int at = 0;
-    while (at < datagrams && sendable(ring.slot(at))) {
-      int count = gsoRunLength(at, datagrams);
-      for (int i = at; i < at + count; i++) {
+  private int prepareMessages() {
+    int datagramCount = Math.min(ring.size(), BATCH_SIZE);
+    int messageCount = 0;
+    int index = 0;
+    while (index < datagramCount && isSendable(ring.slot(index))) {
+      int count = gsoRunLength(index, datagramCount);
+      for (int i = index; i < index + count; i++) {
         int slot = ring.slot(i);
         batch.payload(i, ring.segment(), ring.offset(slot), ring.length(slot));
       }
-      int first = ring.slot(at);
+      int firstSlot = ring.slot(index);
       boolean _ =
-          batch.message(messages, at, count, ring.high(first), ring.low(first), ring.port(first));
+          batch.message(
+              messageCount,
+              index,
+              count,
+              ring.high(firstSlot),
+              ring.low(firstSlot),
+              ring.port(firstSlot));
       if (count > 1) {
-        batch.segment(messages, ring.length(first));
+        batch.segment(messageCount, ring.length(firstSlot));
       }
-      if (hasExplicitSource(first)) {
-        batch.from(messages, ring.fromHigh(first), ring.fromLow(first));
+      if (hasExplicitSource(firstSlot)) {
+        batch.from(messageCount, ring.fromHigh(firstSlot), ring.fromLow(firstSlot));
       }
-      segmentCounts[messages++] = count;
-      at += count;
+      segmentCounts[messageCount++] = count;
+      index += count;
     }
-    return messages;
+    return messageCount;
   }
 
   /// Returns whether the destination has a non-zero port and the socket's address family.
-  private boolean sendable(int slot) {
+  private boolean isSendable(int slot) {
     return ring.port(slot) != 0 && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4;
   }
 
   /// Returns how many datagrams from the queue position `index` up to `end` (exclusive) can be sent
   /// as one GSO message.
-  private int gsoRunLength(int at, int end) {
-    int first = ring.slot(at);
-    int length = ring.length(first);
-    if (at < noGsoCount
+  private int gsoRunLength(int index, int end) {
+    int firstSlot = ring.slot(index);
+    int length = ring.length(firstSlot);
+    if (index < noGsoCount
         || gsoFailures >= MAX_GSO_FAILURES
         || length == 0
         || length > maxSegmentBytes) {
       return 1;
     }
     int count = 1;
-    int total = length;
-    int last = length;
-    while (at + count < end && count < MAX_GSO_SEGMENTS && last == length) {
-      int slot = ring.slot(at + count);
-      last = ring.length(slot);
-      total += last;
-      if (last == 0 || last > length || total > MAX_GSO_BYTES || !sameAddresses(first, slot)) {
+    int totalBytes = length;
+    int lastLength = length;
+    while (index + count < end && count < MAX_GSO_SEGMENTS && lastLength == length) {
+      int slot = ring.slot(index + count);
+      lastLength = ring.length(slot);
+      totalBytes += lastLength;
+      if (lastLength == 0
+          || lastLength > length
+          || totalBytes > MAX_GSO_BYTES
+          || !sameAddresses(firstSlot, slot)) {
         return count;
       }
       count++;
@@ -218,7 +227,7 @@ public final class BatchSender {
       gsoFailures += isOfJoining(errno) ? 1 : 0;
       noGsoCount = segmentCounts[0];
     } else {
-      drop(reason(errno));
+      drop(dropReason(errno));
     }
     return true;
   }
@@ -231,7 +240,7 @@ public final class BatchSender {
 
   /// Returns whether an errno may have been caused by a non-local source address.
   private static boolean isSourceAddressError(int errno) {
-    return errno == Errno.EINVAL || reason(errno) == DropReason.SEND_UNREACHABLE;
+    return errno == Errno.EINVAL || dropReason(errno) == DropReason.SEND_UNREACHABLE;
   }
 
   private static boolean isTransient(int errno) {
@@ -242,7 +251,7 @@ public final class BatchSender {
   }
 
   /// Maps the errno of a failed send to a drop reason.
-  static DropReason reason(int errno) {
+  static DropReason dropReason(int errno) {
     return switch (errno) {
       case Errno.EMSGSIZE -> DropReason.SEND_TOO_LARGE;
       case Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EAFNOSUPPORT, Errno.EADDRNOTAVAIL ->
@@ -251,8 +260,8 @@ public final class BatchSender {
     };
   }
 
-  private void drop(DropReason reason) {
-    counters.dropped(reason, 1);
+  private void drop(DropReason dropReason) {
+    counters.dropped(dropReason, 1);
     pop(1);
   }
 

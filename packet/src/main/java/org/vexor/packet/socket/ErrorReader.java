@@ -24,21 +24,21 @@ final class ErrorReader {
   private static final int MAX_CALLS = 4;
 
   private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, QUOTED_BYTES);
-  private final ByteBuffer quoted = batch.payload().asByteBuffer().asReadOnlyBuffer();
+  private final ByteBuffer quotedPayload = batch.payload().asByteBuffer().asReadOnlyBuffer();
 
   /// Reads the queued errors of `port`, and passes each port unreachable error to
   /// [DatagramHandler#onUndelivered].
   void read(SocketPort port, DatagramHandler handler) {
-    int received = BATCH_SIZE;
-    for (int call = 0; call < MAX_CALLS && received == BATCH_SIZE && port.isOpen(); call++) {
-      received = batch.receiveErrors(port.number());
-      for (int i = 0; i < received && port.isOpen(); i++) {
+    int errorCount = BATCH_SIZE;
+    for (int call = 0; call < MAX_CALLS && errorCount == BATCH_SIZE && port.isOpen(); call++) {
+      errorCount = batch.receiveErrors(port.number());
+      for (int i = 0; i < errorCount && port.isOpen(); i++) {
         if (batch.reportedByHost(i) == Errno.ECONNREFUSED) {
           int offset = Math.toIntExact(batch.offset(i));
           handler.onUndelivered(
               port,
               new Endpoint(batch.sourceHigh(i), batch.sourceLow(i), batch.sourcePort(i)),
-              quoted.clear().position(offset).limit(offset + batch.length(i)));
+              quotedPayload.clear().position(offset).limit(offset + batch.length(i)));
         }
       }
     }

@@ -13,7 +13,7 @@ import org.vexor.linux.process.PollSet;
 /// only while the owner is waiting.
 public final class Sleeper implements AutoCloseable {
   private final EventFd event = new EventFd();
-  private PollSet set = pollSet(List.of());
+  private PollSet watchedFiles = pollSet(List.of());
   private volatile boolean sleeping;
   private volatile boolean woken;
   private boolean closed;
@@ -25,8 +25,8 @@ public final class Sleeper implements AutoCloseable {
 
   /// Replaces the set of descriptors to wait for. This method allocates memory.
   public void watch(List<FileDescriptor> files) {
-    set.close();
-    set = pollSet(files);
+    watchedFiles.close();
+    watchedFiles = pollSet(files);
   }
 
   private PollSet pollSet(List<FileDescriptor> files) {
@@ -44,18 +44,18 @@ public final class Sleeper implements AutoCloseable {
   /// @param input whether the wait ends when the descriptor is readable
   /// @param output whether the wait ends when the descriptor is writable
   public void interest(int index, boolean input, boolean output) {
-    set.watch(index + 1, (input ? PollSet.POLLIN : 0) | (output ? PollSet.POLLOUT : 0));
+    watchedFiles.watch(index + 1, (input ? PollSet.POLLIN : 0) | (output ? PollSet.POLLOUT : 0));
   }
 
   /// Waits until a descriptor is ready or [#wakeup] is called, for at most `timeoutNs`. Returns at
   /// once if the timeout is not positive, or if [#wakeup] was called since the last wait.
   public void await(long timeoutNs) {
     if (begin() && timeoutNs > 0) {
-      int ready = set.await(timeoutNs);
-      if (ready < 0 && ready != -Errno.EINTR) {
-        throw new KernelException("ppoll", -ready, "waiting for datagrams", "");
+      int readyCount = watchedFiles.await(timeoutNs);
+      if (readyCount < 0 && readyCount != -Errno.EINTR) {
+        throw new KernelException("ppoll", -readyCount, "waiting for datagrams", "");
       }
-      if (set.ready(0) != 0) {
+      if (watchedFiles.ready(0) != 0) {
         boolean _ = event.drain();
       }
     }
@@ -97,6 +97,6 @@ public final class Sleeper implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     event.close();
-    set.close();
+    watchedFiles.close();
   }
 }

@@ -178,9 +178,9 @@ public final class SocketPort extends RingPort {
   ///   received datagram, or a negative value if it is unavailable
   public void countLost(long counter) {
     if (counter >= 0) {
-      long lost = socket.lost(counter);
-      if (lost > 0) {
-        counters().dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
+      long newDrops = socket.lost(counter);
+      if (newDrops > 0) {
+        counters().dropped(DropReason.RECEIVE_BUFFER_FULL, newDrops);
       }
     }
   }

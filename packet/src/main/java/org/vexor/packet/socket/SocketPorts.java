@@ -20,7 +20,7 @@ import org.vexor.packet.TrafficCounters;
 ///
 /// Not thread-safe, except for [#wakeup], [#list] and [#counters].
 public final class SocketPorts implements AutoCloseable {
-  private static final SocketPort[] NONE = {};
+  private static final SocketPort[] NO_PORTS = {};
 
   /// While idle, the clock is read only every 16th cycle, because reading it costs as much as the
   /// rest of an idle cycle.
@@ -34,7 +34,7 @@ public final class SocketPorts implements AutoCloseable {
   private final TrafficCounters counters = new TrafficCounters();
   private List<FileDescriptor> extraDescriptors = List.of();
   private final List<Companion> companions = new ArrayList<>();
-  private volatile SocketPort[] ports = NONE;
+  private volatile SocketPort[] ports = NO_PORTS;
   private volatile boolean closed;
   private int idleCycles;
   private long lastDropPollNs = System.nanoTime();
@@ -51,13 +51,13 @@ public final class SocketPorts implements AutoCloseable {
   /// Opens a port.
   ///
   /// @param alsoCounted counters to which all of the port's counts are also added
-  /// @param closing called when the port is being closed, while its socket is still open
+  /// @param onClose called when the port is being closed, while its socket is still open
   /// @throws PortException if the address cannot be bound, or the engine is closed
   public SocketPort open(
       PortOptions portOptions,
       DatagramHandler handler,
       TrafficCounters[] alsoCounted,
-      Consumer<SocketPort> closing) {
+      Consumer<SocketPort> onClose) {
     if (closed) {
       throw new PortException("port " + portOptions.bind() + " not opened: the engine is closed");
     }
@@ -70,10 +70,10 @@ public final class SocketPorts implements AutoCloseable {
             options,
             handler,
             new TrafficCounters(parents),
-            closing.andThen(this::remove));
-    SocketPort[] grown = Arrays.copyOf(ports, ports.length + 1);
-    grown[ports.length] = port;
-    ports = grown;
+            onClose.andThen(this::remove));
+    SocketPort[] newPorts = Arrays.copyOf(ports, ports.length + 1);
+    newPorts[ports.length] = port;
+    ports = newPorts;
     updatePollSet();
     return port;
   }
@@ -159,19 +159,19 @@ public final class SocketPorts implements AutoCloseable {
   /// Returns whether the engine has to wait only for incoming datagrams: there are no additional
   /// descriptors, no companions and no unsent datagrams.
   public boolean awaitsNothingElse() {
-    boolean none = extraDescriptors.isEmpty() && companions.isEmpty();
+    boolean nothingElse = extraDescriptors.isEmpty() && companions.isEmpty();
     for (SocketPort port : ports) {
-      none &= port.queued() == 0;
+      nothingElse &= port.queued() == 0;
     }
-    return none;
+    return nothingElse;
   }
 
   /// Implements [org.vexor.packet.PacketEngine#await].
   public void await(long timeoutNs) {
     pollDropsIfDue();
-    SocketPort[] now = ports;
-    for (int i = 0; i < now.length; i++) {
-      sleeper.interest(i, awaitInput, now[i].queued() > 0);
+    SocketPort[] openPorts = ports;
+    for (int i = 0; i < openPorts.length; i++) {
+      sleeper.interest(i, awaitInput, openPorts[i].queued() > 0);
     }
     sleeper.await(timeoutNs);
   }

@@ -31,8 +31,8 @@ final class ProvidedBuffers {
 
   private final int bufferBytes;
   private final int ringEntries;
-  private final boolean[] provided;
-  private BufferRing buffers;
+  private final boolean[] isProvided;
+  private BufferRing bufferRing;
   private int providedCount;
 
   /// Allocates the frames, and registers an empty buffer ring with the io_uring.
@@ -47,9 +47,9 @@ final class ProvidedBuffers {
     // so most are never touched and use no physical memory.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
     baseAddress = frames.address();
-    provided = new boolean[frameCount];
+    isProvided = new boolean[frameCount];
     ringEntries = Integer.highestOneBit(Math.min(frameCount, maxProvided));
-    buffers = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
+    bufferRing = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
   FrameLedger ledger() {
@@ -60,8 +60,8 @@ final class ProvidedBuffers {
     return frames;
   }
 
-  BufferRing buffers() {
-    return buffers;
+  BufferRing bufferRing() {
+    return bufferRing;
   }
 
   /// Returns the offset of a frame in [#frames].
@@ -74,18 +74,18 @@ final class ProvidedBuffers {
   /// @return whether the buffer ring has at least one frame
   boolean refill() {
     if (providedCount < ringEntries) {
-      int before = providedCount;
+      int previousCount = providedCount;
       while (providedCount < ringEntries) {
         int frame = ledger.take();
         if (frame == FrameLedger.NONE) {
           break;
         }
-        provided[frame] = true;
+        isProvided[frame] = true;
         providedCount++;
-        buffers.add(baseAddress + offset(frame), bufferBytes, frame);
+        bufferRing.add(baseAddress + offset(frame), bufferBytes, frame);
       }
-      if (providedCount > before) {
-        buffers.publish();
+      if (providedCount > previousCount) {
+        bufferRing.publish();
       }
     }
     return providedCount > 0;
@@ -93,8 +93,8 @@ final class ProvidedBuffers {
 
   /// Records that the kernel has returned a frame in a completion. The caller must give the frame
   /// back to the ledger.
-  void received(int frame) {
-    provided[frame] = false;
+  void onCompletion(int frame) {
+    isProvided[frame] = false;
     providedCount--;
   }
 
@@ -102,15 +102,15 @@ final class ProvidedBuffers {
   /// new buffer ring with `ring`.
   void moveTo(IoUring ring) {
     close();
-    buffers = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
+    bufferRing = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
   /// Closes the buffer ring and reclaims all provided frames. The io_uring must already be closed.
   void close() {
-    buffers.close();
-    for (int frame = 0; frame < provided.length && providedCount > 0; frame++) {
-      if (provided[frame]) {
-        received(frame);
+    bufferRing.close();
+    for (int frame = 0; frame < isProvided.length && providedCount > 0; frame++) {
+      if (isProvided[frame]) {
+        onCompletion(frame);
         ledger.give(frame);
       }
     }

@@ -32,7 +32,7 @@ import org.vexor.packet.socket.SocketPorts;
 /// another thread starts calling them. If another thread closes a port while the owning thread is
 /// alive, the port stays bound until a few milliseconds after the io_uring is recreated or closed.
 public final class UringEngine implements SocketEngine {
-  private final Instant since;
+  private final Instant createdAt;
   private final UringReceiver receiver;
   private final SocketPorts ports;
 
@@ -41,7 +41,7 @@ public final class UringEngine implements SocketEngine {
   ///
   /// @throws PortException with a suggested fix if io_uring is missing, too old or disabled
   public UringEngine(EngineOptions options, Clock clock) {
-    since = clock.instant();
+    createdAt = clock.instant();
     if (UringProbe.run() instanceof UringProbe.Unsupported unsupported) {
       throw new PortException("io_uring not opened: " + unsupported.reason(), unsupported.remedy());
     }
@@ -111,11 +111,11 @@ public final class UringEngine implements SocketEngine {
         ports.endSleep();
       }
     } else {
-      receiver.signalling(true);
+      receiver.setSignalling(true);
       if (receiver.prepareToWait()) {
         ports.await(timeoutNs);
       }
-      receiver.signalling(false);
+      receiver.setSignalling(false);
     }
   }
 
@@ -134,7 +134,7 @@ public final class UringEngine implements SocketEngine {
     return new BackendReport(
         Backend.IO_URING,
         receiver.mode(),
-        since,
+        createdAt,
         List.of(BackendReport.Attempt.inUse(Backend.IO_URING)));
   }
 

@@ -40,26 +40,27 @@ final class UringReceiver {
   private static final long WAKEUP_REQUEST_ID = -1;
 
   private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
-  private final EventFd event;
+  private final EventFd wakeupEvent;
   private final ProvidedBuffers buffers;
   private final FrameDatagram datagram;
-  private final PacketInfo info = new PacketInfo();
+  private final PacketInfo packetInfo = new PacketInfo();
   private final List<PortRequest> requests = new ArrayList<>();
   private IoUring ring;
   private long nextRequestId;
   private int lastFoundIndex;
   private boolean allArmed = true;
   private boolean closed;
-  private boolean wakeArmed;
+  private boolean wakeupPollArmed;
 
   /// Opens the ring and its buffers.
   ///
-  /// @param event the wakeup eventfd, which completions also signal while [#signalling] is on
-  UringReceiver(EngineOptions options, EventFd event) {
-    this.event = event;
+  /// @param wakeupEvent the wakeup eventfd, which completions also signal if enabled with
+  ///   [#setSignalling]
+  UringReceiver(EngineOptions options, EventFd wakeupEvent) {
+    this.wakeupEvent = wakeupEvent;
     ring = IoUring.open(SUBMISSION_ENTRIES, COMPLETION_ENTRIES);
     try {
-      ring.signal(event);
+      ring.signal(wakeupEvent);
       buffers = new ProvidedBuffers(options, PROVIDED_BUFFERS, ring);
     } catch (KernelException e) {
       ring.close();
@@ -93,14 +94,14 @@ final class UringReceiver {
       int _ = ring.cancel(request.id());
       boolean _ = enter();
     }
-    int lost = 0;
+    int undeliveredCount = 0;
     for (int i = 0; i < ring.available(); i++) {
       if (ring.userData(i) == request.id() && IoUring.bufferId(ring.flags(i)) >= 0) {
-        lost++;
+        undeliveredCount++;
       }
     }
-    if (lost > 0) {
-      port.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, lost);
+    if (undeliveredCount > 0) {
+      port.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, undeliveredCount);
     }
   }
 
@@ -110,19 +111,19 @@ final class UringReceiver {
   int receive() {
     buffers.ledger().reclaim();
     int work = 0;
-    boolean more = true;
-    while (more && work < MAX_PER_CYCLE) {
+    boolean hasMoreWork = true;
+    while (hasMoreWork && work < MAX_PER_CYCLE) {
       prepare();
       int delivered = deliver();
       work += delivered;
-      more = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
+      hasMoreWork = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
     }
     return work;
   }
 
   /// Sets whether completions signal the eventfd.
-  void signalling(boolean on) {
-    ring.signalling(on);
+  void setSignalling(boolean enabled) {
+    ring.signalling(enabled);
   }
 
   /// Prepares the ring for a wait that ends when a datagram arrives.
@@ -146,8 +147,8 @@ final class UringReceiver {
   /// Waits in io_uring_enter for a datagram, a wakeup or the timeout. The kernel receives the
   /// datagrams during the same system call.
   void sleep(long timeoutNs) {
-    if (!wakeArmed) {
-      wakeArmed = ring.poll(event.file(), PollSet.POLLIN, WAKEUP_REQUEST_ID);
+    if (!wakeupPollArmed) {
+      wakeupPollArmed = ring.poll(wakeupEvent.file(), PollSet.POLLIN, WAKEUP_REQUEST_ID);
     }
     int _ = ring.enter(1, timeoutNs);
   }
@@ -158,14 +159,14 @@ final class UringReceiver {
     ring.enable();
     boolean hasBuffers = buffers.refill();
     if (!allArmed && hasBuffers) {
-      arm();
+      armRequests();
     }
     if (ring.needsEnter() && !enter() && ring.available() == 0) {
       recreateRing();
     }
   }
 
-  private void arm() {
+  private void armRequests() {
     allArmed = true;
     // This loop uses an index to avoid allocating an iterator, because under load it runs whenever
     // the buffer ring is exhausted.
@@ -173,7 +174,7 @@ final class UringReceiver {
       PortRequest request = requests.get(i);
       if (!request.armed()) {
         boolean queued =
-            receive.arm(ring, request.port().number(), buffers.buffers(), request.id());
+            receive.arm(ring, request.port().number(), buffers.bufferRing(), request.id());
         request.armed(queued);
         allArmed &= queued;
       }
@@ -199,10 +200,10 @@ final class UringReceiver {
     ring.close();
     ring = newRing;
     buffers.moveTo(newRing);
-    newRing.signal(event);
+    newRing.signal(wakeupEvent);
     requests.forEach(request -> request.armed(false));
     allArmed = false;
-    wakeArmed = false;
+    wakeupPollArmed = false;
     newRing.enable();
   }
 
@@ -217,23 +218,23 @@ final class UringReceiver {
       int flags = ring.flags(0);
       // Consume the completion first, because the handler may throw.
       ring.advance(1);
-      work += complete(requestId, result, flags, receivedNs);
+      work += handleCompletion(requestId, result, flags, receivedNs);
     }
     return work;
   }
 
   /// Handles one completion, and returns 1 if it carried a datagram for an open port, or else 0.
-  private int complete(long requestId, int result, int flags, long receivedNs) {
+  private int handleCompletion(long requestId, int result, int flags, long receivedNs) {
     if (requestId == WAKEUP_REQUEST_ID) {
-      wakeArmed = false;
-      boolean _ = event.drain();
+      wakeupPollArmed = false;
+      boolean _ = wakeupEvent.drain();
       return 0;
     }
     int frame = IoUring.bufferId(flags);
     if (frame >= 0) {
-      buffers.received(frame);
+      buffers.onCompletion(frame);
     }
-    int index = find(requestId);
+    int index = indexOfRequest(requestId);
     if (index < 0) {
       // The port is closed, and remove() has already counted this datagram as dropped.
       if (frame >= 0) {
@@ -254,7 +255,7 @@ final class UringReceiver {
     return 1;
   }
 
-  private int find(long requestId) {
+  private int indexOfRequest(long requestId) {
     if (lastFoundIndex < requests.size() && requests.get(lastFoundIndex).id() == requestId) {
       return lastFoundIndex;
     }
@@ -267,34 +268,35 @@ final class UringReceiver {
     return -1;
   }
 
-  private void deliver(SocketPort to, int frame, int result, long receivedNs) {
+  private void deliver(SocketPort port, int frame, int result, long receivedNs) {
     MemorySegment frames = buffers.frames();
     long offset = buffers.offset(frame);
     int length = MultishotReceive.length(result);
     try {
       if (length < 0) {
-        to.counters().dropped(DropReason.RECEIVE_MALFORMED, 1);
+        port.counters().dropped(DropReason.RECEIVE_MALFORMED, 1);
         return;
       }
-      to.countLost(MultishotReceive.dropped(frames, offset));
+      port.countLost(MultishotReceive.dropped(frames, offset));
       if (MultishotReceive.truncated(frames, offset)) {
-        to.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
+        port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
         return;
       }
-      if (!to.admits(
+      if (!port.admits(
           MultishotReceive.sourceHigh(frames, offset),
           MultishotReceive.sourceLow(frames, offset))) {
         return;
       }
-      to.counters().received(length);
+      port.counters().received(length);
       datagram.payload(frame, offset + MultishotReceive.PAYLOAD, length, receivedNs);
       datagram.source(
           MultishotReceive.sourceHigh(frames, offset),
           MultishotReceive.sourceLow(frames, offset),
           MultishotReceive.sourcePort(frames, offset));
-      boolean hasTarget = to.asksForTarget() && MultishotReceive.readTarget(frames, offset, info);
-      to.tellTarget(datagram, info, hasTarget);
-      to.handler().onDatagram(to, datagram);
+      boolean hasTarget =
+          port.asksForTarget() && MultishotReceive.readTarget(frames, offset, packetInfo);
+      port.tellTarget(datagram, packetInfo, hasTarget);
+      port.handler().onDatagram(port, datagram);
     } finally {
       buffers.ledger().give(frame);
     }

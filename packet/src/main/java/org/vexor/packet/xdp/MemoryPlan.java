@@ -22,63 +22,63 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
   private static final int KERNEL_HEADROOM_BYTES = 256;
 
   /// Computes the layout for the given options.
-  public static MemoryPlan of(XdpOptions xdp, EngineOptions options) {
+  public static MemoryPlan of(XdpOptions xdpOptions, EngineOptions options) {
     int maxFrameBytes =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
     // Zero-copy needs large frames: Intel drivers round a buffer down to whole KiB, so a small
     // frame would hold only 1024 bytes.
-    boolean zeroCopy = xdp.mode() == DeviceMode.ZERO_COPY;
+    boolean zeroCopy = xdpOptions.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
-        options.receiveFrames() + (zeroCopy ? hostFrames(xdp) : 0),
+        options.receiveFrames() + (zeroCopy ? hostFrames(xdpOptions) : 0),
         // Allocate enough transmit frames for a port to fill its send queue while the TX ring is
         // full of other ports' frames.
-        xdp.transmitEntries() + 2 * options.sendFrames(),
+        xdpOptions.transmitEntries() + 2 * options.sendFrames(),
         maxFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
   }
 
   /// Returns the number of frames, over all queues, that stay with the driver in zero-copy mode so
   /// that it can still receive the host's other traffic.
-  private static int hostFrames(XdpOptions xdp) {
-    NicLayout nic = NicLayout.read(xdp.networkInterface());
-    return nic.inUse(xdp.queues()) * nic.hostFrames(xdp.mode());
+  private static int hostFrames(XdpOptions xdpOptions) {
+    NicLayout nic = NicLayout.read(xdpOptions.networkInterface());
+    return nic.inUse(xdpOptions.queues()) * nic.hostFrames(xdpOptions.mode());
   }
 
   /// Allocates the UMEM. Handlers cannot retain the frames that were added for the driver, nor an
   /// eighth of the other receive frames.
   PacketMemory allocate(EngineOptions options) {
-    int notRetainable =
+    int reservedFrames =
         receiveFrames - options.receiveFrames() + Math.max(1, options.receiveFrames() / 8);
-    return new PacketMemory(receiveFrames, transmitFrames, notRetainable, frameBytes);
+    return new PacketMemory(receiveFrames, transmitFrames, reservedFrames, frameBytes);
   }
 
   /// Creates the engine's queues. Each active queue uses at most an equal share of the receive
   /// frames.
-  List<XdpQueue> queues(XdpOptions xdp, PacketMemory memory) {
-    NicLayout nic = NicLayout.read(xdp.networkInterface());
-    int hostFrames = nic.hostFrames(xdp.mode());
+  List<XdpQueue> queues(XdpOptions xdpOptions, PacketMemory memory) {
+    NicLayout nic = NicLayout.read(xdpOptions.networkInterface());
+    int hostFrames = nic.hostFrames(xdpOptions.mode());
     // The fill ring must be smaller than the UMEM.
     int fillRingEntries =
         Math.min(
-            Integer.highestOneBit(2 * (xdp.fillEntries() + hostFrames) - 1),
+            Integer.highestOneBit(2 * (xdpOptions.fillEntries() + hostFrames) - 1),
             Integer.highestOneBit(frames() - 1));
     // Keep the fill ring about a quarter empty. If it were full, adding a frame would each time
     // require reading the kernel's consumer index.
     int targetFilledFrames =
         Math.max(
                 fillRingEntries - fillRingEntries / 4,
-                Math.min(fillRingEntries, xdp.receiveEntries()))
+                Math.min(fillRingEntries, xdpOptions.receiveEntries()))
             + hostFrames;
-    int framesPerQueue = Math.max(1, receiveFrames / nic.inUse(xdp.queues()));
+    int framesPerQueue = Math.max(1, receiveFrames / nic.inUse(xdpOptions.queues()));
     var sizes =
         new RingSizes(
-            xdp.receiveEntries(),
+            xdpOptions.receiveEntries(),
             fillRingEntries,
-            xdp.transmitEntries(),
+            xdpOptions.transmitEntries(),
             Math.min(targetFilledFrames, framesPerQueue),
-            xdp.busyPollMicros());
-    return xdp.queues().stream()
+            xdpOptions.busyPollMicros());
+    return xdpOptions.queues().stream()
         .map(number -> new XdpQueue(number, memory, sizes, hostFrames))
         .toList();
   }

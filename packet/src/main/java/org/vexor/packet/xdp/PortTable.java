@@ -14,7 +14,7 @@ final class PortTable {
   private final short[] firstByNumber = new short[PORT_COUNT];
 
   /// For each entry of [#ports], the index of the next port with the same number, or -1.
-  private int[] next = {};
+  private int[] nextWithSameNumber = {};
 
   private volatile XdpPort[] ports = EMPTY;
 
@@ -27,16 +27,16 @@ final class PortTable {
 
   /// Returns the port that receives datagrams to this address and port number, or null if there is
   /// none.
-  @Nullable XdpPort find(long high, long low, int number) {
-    if (lastPort != null && number == lastNumber && low == lastLow && high == lastHigh) {
+  @Nullable XdpPort find(long high, long low, int portNumber) {
+    if (lastPort != null && portNumber == lastNumber && low == lastLow && high == lastHigh) {
       return lastPort;
     }
-    for (int i = firstByNumber[number] - 1; i >= 0; i = next[i]) {
+    for (int i = firstByNumber[portNumber] - 1; i >= 0; i = nextWithSameNumber[i]) {
       if (ports[i].matches(high, low)) {
         lastPort = ports[i];
         lastHigh = high;
         lastLow = low;
-        lastNumber = number;
+        lastNumber = portNumber;
         return lastPort;
       }
     }
@@ -49,26 +49,26 @@ final class PortTable {
   }
 
   void add(XdpPort port) {
-    XdpPort[] grown = Arrays.copyOf(ports, ports.length + 1);
-    grown[ports.length] = port;
-    replace(grown);
+    XdpPort[] newPorts = Arrays.copyOf(ports, ports.length + 1);
+    newPorts[ports.length] = port;
+    setPorts(newPorts);
   }
 
   void remove(XdpPort port) {
-    replace(Arrays.stream(ports).filter(other -> other != port).toArray(XdpPort[]::new));
+    setPorts(Arrays.stream(ports).filter(other -> other != port).toArray(XdpPort[]::new));
   }
 
-  private void replace(XdpPort[] updated) {
+  private void setPorts(XdpPort[] newPorts) {
     lastPort = null;
-    for (XdpPort old : ports) {
-      firstByNumber[old.localEndpoint().port()] = 0;
+    for (XdpPort oldPort : ports) {
+      firstByNumber[oldPort.localEndpoint().port()] = 0;
     }
-    next = new int[updated.length];
-    for (int i = 0; i < updated.length; i++) {
-      int number = updated[i].localEndpoint().port();
-      next[i] = firstByNumber[number] - 1;
-      firstByNumber[number] = (short) (i + 1);
+    nextWithSameNumber = new int[newPorts.length];
+    for (int i = 0; i < newPorts.length; i++) {
+      int portNumber = newPorts[i].localEndpoint().port();
+      nextWithSameNumber[i] = firstByNumber[portNumber] - 1;
+      firstByNumber[portNumber] = (short) (i + 1);
     }
-    ports = updated;
+    ports = newPorts;
   }
 }

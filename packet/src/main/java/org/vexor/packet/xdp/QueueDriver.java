@@ -46,7 +46,7 @@ final class QueueDriver {
   }
 
   /// Sets the counters to which the drops of the XDP program's shred filter are added.
-  void countFilteredIn(TrafficCounters portCounters) {
+  void setFilterDropCounters(TrafficCounters portCounters) {
     filterDropCounters = portCounters;
   }
 
@@ -59,11 +59,11 @@ final class QueueDriver {
   ///
   /// @param attachment the current attachment, as last seen by the engine
   Optional<QueueSession> poll(int attachment) {
-    Optional<QueueSession> now = queue.session();
-    if (now.isEmpty()) {
-      return now;
+    Optional<QueueSession> current = queue.session();
+    if (current.isEmpty()) {
+      return current;
     }
-    QueueSession session = now.get();
+    QueueSession session = current.get();
     switch (session.state()) {
       case BOUND -> {
         // The session may belong to a newer attachment than the engine has seen, so check the
@@ -71,7 +71,7 @@ final class QueueDriver {
         if (session.attachment() == attachment
             || session.attachment() == device.state().attachment()) {
           activeAttachment = session.attachment();
-          return now;
+          return current;
         }
         activeAttachment = 0;
         stale = true;
@@ -110,17 +110,17 @@ final class QueueDriver {
   }
 
   /// Adds the descriptor of the session in use, if any, to `descriptors`.
-  void addTo(List<FileDescriptor> descriptors) {
+  void addDescriptorTo(List<FileDescriptor> descriptors) {
     if (activeAttachment != 0) {
       queue.session().ifPresent(session -> descriptors.add(session.descriptor()));
     }
   }
 
   /// Makes the socket engine's `await` also return when one of these queues has a packet.
-  static void updatePollSet(QueueDriver[] all, SocketEngine socketEngine) {
+  static void updatePollSet(QueueDriver[] drivers, SocketEngine socketEngine) {
     List<FileDescriptor> descriptors = new ArrayList<>();
-    for (QueueDriver driver : all) {
-      driver.addTo(descriptors);
+    for (QueueDriver driver : drivers) {
+      driver.addDescriptorTo(descriptors);
     }
     socketEngine.alsoAwait(descriptors);
   }
@@ -128,8 +128,8 @@ final class QueueDriver {
   /// Counts the kernel's drops and checks for a transmit stall. Called once per second.
   ///
   /// @param isXdpActive whether AF_XDP is currently carrying traffic
-  void tick(boolean active) {
-    count(queue.sampled());
+  void tick(boolean isXdpActive) {
+    countDrops(queue.sampled());
 
     Optional<QueueSession> session = queue.session();
     if (activeAttachment == 0 || session.isEmpty()) {
@@ -137,7 +137,7 @@ final class QueueDriver {
       return;
     }
     boolean progressing =
-        !active
+        !isXdpActive
             || session.get().rings().sending() == 0
             || session.get().rings().completed() != completedAtLastTick;
     completedAtLastTick = session.get().rings().completed();
@@ -152,28 +152,28 @@ final class QueueDriver {
   /// Counts the drops of the AF_XDP socket and of the XDP program since the last call.
   ///
   /// @param current the queue's cumulative socket statistics
-  void count(XdpStatistics now) {
-    drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - countedStatistics.rxRingFull());
-    long dropped = now.rxDropped() - countedStatistics.rxDropped();
+  void countDrops(XdpStatistics current) {
+    addDrops(DropReason.RECEIVE_BUFFER_FULL, current.rxRingFull() - countedStatistics.rxRingFull());
+    long dropped = current.rxDropped() - countedStatistics.rxDropped();
     // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
-    long noFrame =
+    long noFrameDrops =
         device.asked() == DeviceMode.ZERO_COPY
             ? 0
-            : now.fillRingEmpty() - countedStatistics.fillRingEmpty();
-    drop(DropReason.RECEIVE_NO_FRAME, noFrame);
-    drop(DropReason.RECEIVE_TRUNCATED, dropped - noFrame);
-    countedStatistics = now;
+            : current.fillRingEmpty() - countedStatistics.fillRingEmpty();
+    addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);
+    addDrops(DropReason.RECEIVE_TRUNCATED, dropped - noFrameDrops);
+    countedStatistics = current;
 
     FilterDrops drops = queue.drops();
-    drop(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());
-    drop(DropReason.RECEIVE_BUFFER_FULL, drops.noCredit() - countedDrops.noCredit());
+    addDrops(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());
+    addDrops(DropReason.RECEIVE_BUFFER_FULL, drops.noCredit() - countedDrops.noCredit());
     filterDropCounters.filtered(
         drops.tooShort() - countedDrops.tooShort(),
         drops.wrongVersion() - countedDrops.wrongVersion());
     countedDrops = drops;
   }
 
-  private void drop(DropReason reason, long datagrams) {
+  private void addDrops(DropReason reason, long datagrams) {
     if (datagrams > 0) {
       counters.dropped(reason, datagrams);
     }

@@ -90,8 +90,8 @@ final class Receiver {
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
       return;
     }
-    int bytes = parser.payloadBytes();
-    if (bytes > maxPayloadBytes) {
+    int payloadBytes = parser.payloadBytes();
+    if (payloadBytes > maxPayloadBytes) {
       port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
       return;
     }
@@ -99,11 +99,11 @@ final class Receiver {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
       return;
     }
-    port.received(bytes);
-    datagram.payload(frame, parser.payloadOffset(), bytes, receivedNs);
+    port.received(payloadBytes);
+    datagram.payload(frame, parser.payloadOffset(), payloadBytes, receivedNs);
     datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
     datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);
-    port.asked(datagram);
+    port.rememberReplyAddress(datagram);
     port.handler().onDatagram(port, datagram);
   }
 }

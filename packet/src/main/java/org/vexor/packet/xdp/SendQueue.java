@@ -135,9 +135,9 @@ final class SendQueue {
 
   /// Removes the given number of datagrams from the head of the queue. The caller must already have
   /// passed their frames to the kernel or back to the pool.
-  void pop(int datagrams) {
-    head = slot(datagrams);
-    count -= datagrams;
+  void pop(int datagramCount) {
+    head = slot(datagramCount);
+    count -= datagramCount;
   }
 
   /// Drops all queued datagrams as [DropReason#PORT_CLOSED].

@@ -18,13 +18,13 @@ final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   static final long SOCKET_FRAME_TAG = 1L << 62;
 
   private final DatagramHandler handler;
-  private final SocketTrafficMonitor traffic;
+  private final SocketTrafficMonitor trafficMonitor;
   private Optional<XdpPort> xdpPort = Optional.empty();
-  private Datagram current = this;
+  private Datagram currentDatagram = this;
 
-  SocketHandlerAdapter(DatagramHandler handler, SocketTrafficMonitor traffic) {
+  SocketHandlerAdapter(DatagramHandler handler, SocketTrafficMonitor trafficMonitor) {
     this.handler = handler;
-    this.traffic = traffic;
+    this.trafficMonitor = trafficMonitor;
   }
 
   /// Sets the port that is passed to the handler.
@@ -34,9 +34,9 @@ final class SocketHandlerAdapter implements DatagramHandler, Datagram {
 
   @Override
   public void onDatagram(PacketPort port, Datagram datagram) {
-    current = datagram;
-    if (traffic.classify(datagram) && xdpPort.isPresent()) {
-      xdpPort.get().asked(datagram);
+    currentDatagram = datagram;
+    if (trafficMonitor.classify(datagram) && xdpPort.isPresent()) {
+      xdpPort.get().rememberReplyAddress(datagram);
     }
     handler.onDatagram(xdpPort.isPresent() ? xdpPort.get() : port, this);
   }
@@ -48,57 +48,57 @@ final class SocketHandlerAdapter implements DatagramHandler, Datagram {
 
   @Override
   public long targetHigh() {
-    return current.targetHigh();
+    return currentDatagram.targetHigh();
   }
 
   @Override
   public long targetLow() {
-    return current.targetLow();
+    return currentDatagram.targetLow();
   }
 
   @Override
   public int interfaceIndex() {
-    return current.interfaceIndex();
+    return currentDatagram.interfaceIndex();
   }
 
   @Override
   public MemorySegment segment() {
-    return current.segment();
+    return currentDatagram.segment();
   }
 
   @Override
   public long offset() {
-    return current.offset();
+    return currentDatagram.offset();
   }
 
   @Override
   public int length() {
-    return current.length();
+    return currentDatagram.length();
   }
 
   @Override
   public long sourceHigh() {
-    return current.sourceHigh();
+    return currentDatagram.sourceHigh();
   }
 
   @Override
   public long sourceLow() {
-    return current.sourceLow();
+    return currentDatagram.sourceLow();
   }
 
   @Override
   public int sourcePort() {
-    return current.sourcePort();
+    return currentDatagram.sourcePort();
   }
 
   @Override
   public long receivedNs() {
-    return current.receivedNs();
+    return currentDatagram.receivedNs();
   }
 
   @Override
   public long retain() {
-    long frame = current.retain();
+    long frame = currentDatagram.retain();
     return frame == NOT_RETAINED ? NOT_RETAINED : frame | SOCKET_FRAME_TAG;
   }
 }

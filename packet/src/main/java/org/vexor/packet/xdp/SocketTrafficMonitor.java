@@ -44,9 +44,9 @@ final class SocketTrafficMonitor {
   /// The half-life of the recent datagram counts on which the operator's [#note] is based.
   private static final int HALF_LIFE_SECONDS = 30;
 
-  private final TrafficCounters total;
+  private final TrafficCounters totalCounters;
   private final TrafficCounters socketCounters;
-  private final long[] counts = new long[Reason.values().length];
+  private final long[] countsByReason = new long[Reason.values().length];
 
   /// The part of each count that has decayed. The recent count is the difference.
   private final long[] decayedCounts = new long[Reason.values().length];
@@ -68,17 +68,18 @@ final class SocketTrafficMonitor {
 
   /// Creates a monitor for one engine.
   ///
-  /// @param total the counters of the AF_XDP engine, which include its socket traffic
+  /// @param totalCounters the counters of the AF_XDP engine, which include its socket traffic
   /// @param socketCounters the counters of its socket engine
-  SocketTrafficMonitor(TrafficCounters total, TrafficCounters socketCounters, DeviceState device) {
-    this.total = total;
+  SocketTrafficMonitor(
+      TrafficCounters totalCounters, TrafficCounters socketCounters, DeviceState device) {
+    this.totalCounters = totalCounters;
     this.socketCounters = socketCounters;
     this.device = device;
   }
 
   /// Sets the current device state.
-  void setDevice(DeviceState now) {
-    device = now;
+  void setDevice(DeviceState newState) {
+    device = newState;
   }
 
   /// Classifies and counts a datagram.
@@ -89,7 +90,7 @@ final class SocketTrafficMonitor {
     boolean isLocal =
         hasTarget && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
     Reason reason = reason(datagram, hasTarget);
-    counts[reason.ordinal()]++;
+    countsByReason[reason.ordinal()]++;
     if (reason == Reason.ADDRESS) {
       sampleHigh = datagram.targetHigh();
       sampleLow = datagram.targetLow();
@@ -107,8 +108,8 @@ final class SocketTrafficMonitor {
     if (hasTarget && !device.hasAddress(datagram.targetHigh(), datagram.targetLow())) {
       return Reason.ADDRESS;
     }
-    boolean fits = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
-    return fits ? Reason.NONE : Reason.FRAGMENTS;
+    boolean fitsMtu = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
+    return fitsMtu ? Reason.NONE : Reason.FRAGMENTS;
   }
 
   /// Updates the note and checks for a fault. Called once per second.
@@ -116,8 +117,8 @@ final class SocketTrafficMonitor {
   /// @return true if this call completes [#FAULT_SECONDS] consecutive faulty seconds, which means
   ///   that AF_XDP receives nothing
   boolean tick() {
-    long xdpCount = total.received() - socketCounters.received();
-    long unexplainedCount = counts[Reason.NONE.ordinal()];
+    long xdpCount = totalCounters.received() - socketCounters.received();
+    long unexplainedCount = countsByReason[Reason.NONE.ordinal()];
     boolean isFaulty =
         device.carrying()
             && device.allQueues()
@@ -136,9 +137,9 @@ final class SocketTrafficMonitor {
   private void decay(long xdpCount) {
     recentXdpCount = xdpCount - xdpCountAtDecay;
     xdpCountAtDecay = xdpCount;
-    for (int i = 0; i < counts.length; i++) {
-      long recent = counts[i] - decayedCounts[i];
-      decayedCounts[i] = counts[i] - recent / 2;
+    for (int i = 0; i < countsByReason.length; i++) {
+      long recentCount = countsByReason[i] - decayedCounts[i];
+      decayedCounts[i] = countsByReason[i] - recentCount / 2;
     }
   }
 
@@ -146,21 +147,23 @@ final class SocketTrafficMonitor {
   /// through kernel sockets.
   private Optional<Note> buildNote(long xdpCount) {
     Reason dominant = Reason.NONE;
-    long sum = 0;
+    long socketDatagrams = 0;
     for (Reason reason : Reason.values()) {
-      long recent = recent(reason);
-      sum += recent;
-      dominant = recent > recent(dominant) ? reason : dominant;
+      long recentCount = recentCount(reason);
+      socketDatagrams += recentCount;
+      dominant = recentCount > recentCount(dominant) ? reason : dominant;
     }
     long xdpDatagrams = xdpCount - xdpCountAtDecay + recentXdpCount;
-    if (!device.carrying() || sum < MIN_UNEXPLAINED_PER_SECOND || sum <= xdpDatagrams) {
+    if (!device.carrying()
+        || socketDatagrams < MIN_UNEXPLAINED_PER_SECOND
+        || socketDatagrams <= xdpDatagrams) {
       return Optional.empty();
     }
     return Optional.of(
         new Note(
             ("most datagrams (%d of the last %d) arrive through kernel sockets instead of"
                     + " AF_XDP: %s")
-                .formatted(sum, sum + xdpDatagrams, cause(dominant)),
+                .formatted(socketDatagrams, socketDatagrams + xdpDatagrams, cause(dominant)),
             dominant.remedy,
             true));
   }
@@ -180,8 +183,8 @@ final class SocketTrafficMonitor {
         Endpoint.address(sampleHigh, sampleLow).getHostAddress());
   }
 
-  private long recent(Reason reason) {
-    return counts[reason.ordinal()] - decayedCounts[reason.ordinal()];
+  private long recentCount(Reason reason) {
+    return countsByReason[reason.ordinal()] - decayedCounts[reason.ordinal()];
   }
 
   /// Returns the note that explains to the operator why most datagrams bypass AF_XDP, or empty if

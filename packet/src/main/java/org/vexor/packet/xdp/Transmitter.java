@@ -78,7 +78,7 @@ final class Transmitter {
     SendQueue pending = port.queue();
     PacketPort socket = port.socket();
     int sent = 0;
-    int forwarded = 0;
+    int copiedToSocket = 0;
     while (pending.size() > 0) {
       int ringSpace = rings.room(pending.size());
       int xdpCount = 0;
@@ -90,23 +90,23 @@ final class Transmitter {
       while (dequeued < pending.size()) {
         int slot = pending.slot(dequeued);
         int length = pending.length(slot);
-        Destination to =
+        Destination destination =
             destinations.find(
                 pending.high(slot),
                 pending.low(slot),
                 pending.fromHigh(slot),
                 pending.fromLow(slot));
         if (useXdp
-            && to.takes(length)
+            && destination.takes(length)
             && pending.port(slot) != 0
-            && port.hasFamily(to.header().isIpv4())) {
+            && port.hasFamily(destination.header().isIpv4())) {
           if (xdpCount == ringSpace) {
             break;
           }
-          put(rings, xdpCount++, pending, slot, port.writer(), to.header());
+          putOnTxRing(rings, xdpCount++, pending, slot, port.headerWriter(), destination.header());
           bytes += length;
         } else if (copyToSocket(pending, slot, socket)) {
-          forwarded++;
+          copiedToSocket++;
           useXdp = false;
         } else {
           break;
@@ -119,12 +119,12 @@ final class Transmitter {
         sent += xdpCount;
       }
       pending.pop(dequeued);
-      if (forwarded > 0) {
+      if (copiedToSocket > 0) {
         // Preserve order: frames on the TX ring are older, and may have the same destination.
         int _ = kick();
         int accepted = socket.flush();
         sent += accepted;
-        forwarded = 0;
+        copiedToSocket = 0;
       }
       if (dequeued == 0 && kick() == 0) {
         break;
@@ -133,7 +133,7 @@ final class Transmitter {
     return sent;
   }
 
-  private void put(
+  private void putOnTxRing(
       QueueRings rings,
       int index,
       SendQueue pending,
@@ -142,10 +142,10 @@ final class Transmitter {
       FrameHeader header) {
     int frame = pending.frame(slot);
     int length = pending.length(slot);
-    long payload = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
-    writer.write(segment, payload, length, header, pending.port(slot));
-    int headers = HeaderWriter.frameBytes(header.isIpv4());
-    rings.put(index, frame, payload - headers, headers + length);
+    long payloadOffset = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
+    writer.write(segment, payloadOffset, length, header, pending.port(slot));
+    int headerBytes = HeaderWriter.frameBytes(header.isIpv4());
+    rings.put(index, frame, payloadOffset - headerBytes, headerBytes + length);
   }
 
   private int sendViaSocket(XdpPort port) {
@@ -172,14 +172,14 @@ final class Transmitter {
   /// @return false if that queue is full
   private boolean copyToSocket(SendQueue pending, int slot, PacketPort socket) {
     int length = pending.length(slot);
-    long at = socket.reserve(length);
-    if (at == PacketPort.FULL) {
+    long offset = socket.reserve(length);
+    if (offset == PacketPort.FULL) {
       return false;
     }
     int frame = pending.frame(slot);
-    if (at >= 0) {
-      long payload = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
-      MemorySegment.copy(segment, payload, socket.sendSegment(), at, length);
+    if (offset >= 0) {
+      long payloadOffset = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
+      MemorySegment.copy(segment, payloadOffset, socket.sendSegment(), offset, length);
       socket.commit(
           length,
           pending.high(slot),
@@ -204,25 +204,25 @@ final class Transmitter {
     if (rings.sending() == 0) {
       return 0;
     }
-    int before = rings.pending();
-    int stillPending = before;
+    int pendingBefore = rings.pending();
+    int stillPending = pendingBefore;
     while (stillPending > 0) {
       int errno = -session.kick();
       int _ = rings.complete();
       int current = rings.pending();
-      boolean more = errno == Errno.EAGAIN && current < stillPending;
+      boolean shouldRetry = errno == Errno.EAGAIN && current < stillPending;
       stillPending = current;
-      if (!more) {
+      if (!shouldRetry) {
         break;
       }
     }
-    return before - stillPending;
+    return pendingBefore - stillPending;
   }
 
   /// Reclaims the frames of completed transmissions. The engine calls this only after it has sent
   /// the datagrams of a duty cycle, because other cores write to the completion ring and reading it
   /// is likely to miss the cache.
-  void complete() {
+  void reclaimCompleted() {
     if (isBound()) {
       int _ = queue.session().get().rings().complete();
     }

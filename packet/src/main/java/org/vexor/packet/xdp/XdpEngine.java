@@ -60,7 +60,7 @@ public final class XdpEngine implements PacketEngine {
           "restrict senders with --tvu-allow CIDR");
 
   private final EngineOptions engineOptions;
-  private final SocketEngine beneath;
+  private final SocketEngine socketEngine;
   private final PacketMemory memory;
   private final List<XdpQueue> queues;
   private final QueueDriver[] drivers;
@@ -85,12 +85,12 @@ public final class XdpEngine implements PacketEngine {
   private volatile boolean closed;
 
   private XdpEngine(
-      SocketEngine beneath,
+      SocketEngine socketEngine,
       EngineOptions engineOptions,
       PacketMemory memory,
       List<XdpQueue> queues,
       XdpDevice device) {
-    this.beneath = beneath;
+    this.socketEngine = socketEngine;
     this.engineOptions = engineOptions;
     this.memory = memory;
     this.queues = queues;
@@ -104,7 +104,7 @@ public final class XdpEngine implements PacketEngine {
     ticks = device.ticks();
     destinations = new Destinations(deviceState.network(), deviceState.link());
     transmitter = new Transmitter(memory, queues.getFirst(), destinations, deviceState);
-    traffic = new SocketTrafficMonitor(counters, beneath.counters(), deviceState);
+    traffic = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
     receiver =
         new Receiver(
             memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
@@ -113,22 +113,22 @@ public final class XdpEngine implements PacketEngine {
     for (QueueDriver driver : activeDrivers) {
       Optional<QueueSession> _ = driver.poll(deviceState.attachment());
     }
-    QueueDriver.updatePollSet(activeDrivers, beneath);
+    QueueDriver.updatePollSet(activeDrivers, socketEngine);
   }
 
   /// Opens an engine in the calling thread's network namespace.
   ///
-  /// @param beneath the socket engine. On success, this engine owns and closes it
+  /// @param socketEngine the socket engine. On success, this engine owns and closes it
   /// @param options the buffer sizes. The receive frames are shared by all queues
   /// @throws PortException with the cause and a fix if AF_XDP is unavailable. Nothing stays open,
-  ///   and `beneath` is unchanged
-  public static XdpEngine open(XdpOptions xdp, SocketEngine beneath, EngineOptions options) {
-    return open(xdp, beneath, options, Clock.systemUTC());
+  ///   and `socketEngine` is unchanged
+  public static XdpEngine open(XdpOptions xdp, SocketEngine socketEngine, EngineOptions options) {
+    return open(xdp, socketEngine, options, Clock.systemUTC());
   }
 
   /// Like [#open(XdpOptions, SocketEngine, EngineOptions)], with a clock for report timestamps.
   public static XdpEngine open(
-      XdpOptions xdp, SocketEngine beneath, EngineOptions options, Clock clock) {
+      XdpOptions xdp, SocketEngine socketEngine, EngineOptions options, Clock clock) {
     try {
       MemoryPlan plan = MemoryPlan.of(xdp, options);
       PacketMemory memory = plan.allocate(options);
@@ -139,10 +139,10 @@ public final class XdpEngine implements PacketEngine {
               xdp.mode(),
               xdp.confirmSeconds(),
               queues,
-              beneath::wakeup,
+              socketEngine::wakeup,
               clock);
       try {
-        return new XdpEngine(beneath, options, memory, queues, device);
+        return new XdpEngine(socketEngine, options, memory, queues, device);
       } catch (RuntimeException e) {
         device.leave(queues);
         throw e;
@@ -167,7 +167,7 @@ public final class XdpEngine implements PacketEngine {
     }
     var portCounters = new TrafficCounters(counters);
     var adapter = new SocketHandlerAdapter(handler, traffic);
-    PacketPort socket = beneath.open(portOptions, adapter, portCounters);
+    PacketPort socket = socketEngine.open(portOptions, adapter, portCounters);
     int maxPayloadBytes =
         Math.min(
             Math.min(engineOptions.maxPayloadBytes(), socket.maxPayloadBytes()),
@@ -187,13 +187,13 @@ public final class XdpEngine implements PacketEngine {
 
   void requireShreds(XdpPort port, int shredVersion) {
     for (QueueDriver driver : drivers) {
-      driver.countFilteredIn(port.counters());
+      driver.setFilterDropCounters(port.counters());
     }
     device.requireShreds(port.localEndpoint().port(), shredVersion);
   }
 
   /// Stops redirecting datagrams to a port that is being closed, and removes it.
-  void closed(XdpPort port) {
+  void onPortClosed(XdpPort port) {
     device.spare(port.localEndpoint(), queues);
     ports.remove(port);
   }
@@ -217,12 +217,12 @@ public final class XdpEngine implements PacketEngine {
     if (closed) {
       return 0;
     }
-    DeviceState now = device.state();
-    if (now.version() != deviceState.version()) {
-      deviceState = now;
-      transmitter.setDevice(now);
-      traffic.setDevice(now);
-      receiver.setDevice(now, device.driver());
+    DeviceState latestState = device.state();
+    if (latestState.version() != deviceState.version()) {
+      deviceState = latestState;
+      transmitter.setDevice(latestState);
+      traffic.setDevice(latestState);
+      receiver.setDevice(latestState, device.driver());
       activeDrivers = findActiveDrivers();
     }
     if (device.ticks() != ticks) {
@@ -234,7 +234,7 @@ public final class XdpEngine implements PacketEngine {
       int before = driver.activeAttachment();
       Optional<QueueSession> session = driver.poll(deviceState.attachment());
       if (driver.activeAttachment() != before) {
-        QueueDriver.updatePollSet(activeDrivers, beneath);
+        QueueDriver.updatePollSet(activeDrivers, socketEngine);
       }
       driver.giveUpIfStale();
       if (session.isPresent()) {
@@ -258,7 +258,7 @@ public final class XdpEngine implements PacketEngine {
       work += transmitter.offer(port);
     }
     int _ = transmitter.kick();
-    transmitter.complete();
+    transmitter.reclaimCompleted();
     return work;
   }
 
@@ -282,7 +282,7 @@ public final class XdpEngine implements PacketEngine {
     }
     lastSocketPollNs = now;
     hasWaitedSinceSocketPoll = false;
-    int work = beneath.doWork();
+    int work = socketEngine.doWork();
     if (work > 0) {
       lastSocketWorkNs = now;
       socketPollIntervalNs = MIN_SOCKET_POLL_NS;
@@ -323,7 +323,7 @@ public final class XdpEngine implements PacketEngine {
       }
     }
     hasWaitedSinceSocketPoll = true;
-    beneath.await(retry ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
+    socketEngine.await(retry ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
   }
 
   /// Returns whether a session's RX ring has a packet, after waking the NIC driver if necessary.
@@ -337,23 +337,23 @@ public final class XdpEngine implements PacketEngine {
 
   @Override
   public boolean attend(Companion companion) {
-    return beneath.attend(companion);
+    return socketEngine.attend(companion);
   }
 
   @Override
   public void leave(Companion companion) {
-    beneath.leave(companion);
+    socketEngine.leave(companion);
   }
 
   @Override
   public void wakeup() {
-    beneath.wakeup();
+    socketEngine.wakeup();
   }
 
   @Override
   public void release(long frame) {
     if ((frame & SocketHandlerAdapter.SOCKET_FRAME_TAG) != 0) {
-      beneath.release(frame & ~SocketHandlerAdapter.SOCKET_FRAME_TAG);
+      socketEngine.release(frame & ~SocketHandlerAdapter.SOCKET_FRAME_TAG);
     } else {
       memory.receive().release(Math.toIntExact(frame));
     }
@@ -366,7 +366,7 @@ public final class XdpEngine implements PacketEngine {
     if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(FIREWALL_BYPASS_NOTE);
     }
-    return XdpReport.of(device, queues, beneath.report(), notes);
+    return XdpReport.of(device, queues, socketEngine.report(), notes);
   }
 
   @Override
@@ -388,11 +388,11 @@ public final class XdpEngine implements PacketEngine {
       port.close();
     }
     closed = true;
-    beneath.alsoAwait(List.of());
+    socketEngine.alsoAwait(List.of());
     device.leave(queues);
     for (QueueDriver driver : drivers) {
-      driver.count(driver.queue().statistics());
+      driver.countDrops(driver.queue().statistics());
     }
-    beneath.close();
+    socketEngine.close();
   }
 }

@@ -65,10 +65,10 @@ public record XdpOptions(
         0);
   }
 
-  public XdpOptions withMode(DeviceMode other) {
+  public XdpOptions withMode(DeviceMode newMode) {
     return new XdpOptions(
         networkInterface,
-        other,
+        newMode,
         queues,
         receiveEntries,
         fillEntries,
@@ -77,11 +77,11 @@ public record XdpOptions(
         confirmSeconds);
   }
 
-  public XdpOptions withQueues(List<Integer> others) {
+  public XdpOptions withQueues(List<Integer> newQueues) {
     return new XdpOptions(
         networkInterface,
         mode,
-        others,
+        newQueues,
         receiveEntries,
         fillEntries,
         transmitEntries,

@@ -24,13 +24,13 @@ final class XdpPort implements PacketPort {
   private final TrafficCounters counters;
   private final SendQueue queue;
   private final MemorySegment frames;
-  private final HeaderWriter writer;
+  private final HeaderWriter headerWriter;
   private final boolean hasSpecificAddress;
   private final boolean allowsAllSenders;
 
   /// The local address that each recent peer sent to, if this port is bound to the wildcard
   /// address.
-  private final AskedAddresses asked;
+  private final AskedAddresses replyAddresses;
 
   private long deviceVersion = -1;
   private boolean canUseXdp;
@@ -58,8 +58,8 @@ final class XdpPort implements PacketPort {
     frames = engine.memory().segment();
     local = socket.localEndpoint();
     hasSpecificAddress = !local.isAnyLocal();
-    asked = hasSpecificAddress ? AskedAddresses.NONE : AskedAddresses.create();
-    writer = new HeaderWriter(hasSpecificAddress, local.high(), local.low(), local.port());
+    replyAddresses = hasSpecificAddress ? AskedAddresses.NONE : AskedAddresses.create();
+    headerWriter = new HeaderWriter(hasSpecificAddress, local.high(), local.low(), local.port());
   }
 
   /// Returns whether this port receives datagrams that are sent to the given local address. The
@@ -82,11 +82,11 @@ final class XdpPort implements PacketPort {
   }
 
   /// Remembers the local address that a peer sent a datagram to, as the source address for replies.
-  void asked(Datagram datagram) {
+  void rememberReplyAddress(Datagram datagram) {
     if (hasSpecificAddress) {
       return;
     }
-    asked.note(
+    replyAddresses.note(
         datagram.sourceHigh(),
         datagram.sourceLow(),
         datagram.sourcePort(),
@@ -153,8 +153,8 @@ final class XdpPort implements PacketPort {
     return queue;
   }
 
-  HeaderWriter writer() {
-    return writer;
+  HeaderWriter headerWriter() {
+    return headerWriter;
   }
 
   @Override
@@ -183,13 +183,14 @@ final class XdpPort implements PacketPort {
 
   @Override
   public void commit(int lengthBytes, long high, long low, int port) {
-    int entry = asked.find(high, low, port);
+    int entry = replyAddresses.find(high, low, port);
     if (hasSpecificAddress) {
       queue.commit(lengthBytes, high, low, port, local.high(), local.low());
     } else if (entry == AskedAddresses.UNKNOWN) {
       queue.commit(lengthBytes, high, low, port, 0, 0);
     } else {
-      queue.commit(lengthBytes, high, low, port, asked.high(entry), asked.low(entry));
+      queue.commit(
+          lengthBytes, high, low, port, replyAddresses.high(entry), replyAddresses.low(entry));
     }
   }
 
@@ -239,7 +240,7 @@ final class XdpPort implements PacketPort {
       case TRAFFIC_CLASS -> {
         boolean applied = socket.set(setting, value);
         if (applied) {
-          writer.trafficClass(value);
+          headerWriter.trafficClass(value);
         }
         yield applied;
       }
@@ -287,7 +288,7 @@ final class XdpPort implements PacketPort {
     open = false;
     publishCounts();
     queue.dropAll();
-    engine.closed(this);
+    engine.onPortClosed(this);
     socket.close();
   }
 }

@@ -31,7 +31,10 @@ final class XdpReport {
             new BackendReport.Device(
                 device.name(),
                 device.driver(),
-                queues.stream().map(XdpQueue::number).filter(n -> n < device.queues()).toList(),
+                queues.stream()
+                    .map(XdpQueue::number)
+                    .filter(queueId -> queueId < device.queues())
+                    .toList(),
                 device.asked().label(),
                 state.mode()));
     Map<String, Long> counters = counters(queues);
@@ -54,16 +57,16 @@ final class XdpReport {
 
   /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.
   private static Map<String, Long> counters(List<XdpQueue> queues) {
-    Map<String, Long> sum = new LinkedHashMap<>();
+    Map<String, Long> totals = new LinkedHashMap<>();
     for (XdpQueue queue : queues) {
-      XdpStatistics s = queue.statistics();
-      sum.merge("rx_dropped", s.rxDropped(), Long::sum);
-      sum.merge("rx_invalid_descs", s.rxInvalidDescriptors(), Long::sum);
-      sum.merge("tx_invalid_descs", s.txInvalidDescriptors(), Long::sum);
-      sum.merge("rx_ring_full", s.rxRingFull(), Long::sum);
-      sum.merge("rx_fill_ring_empty_descs", s.fillRingEmpty(), Long::sum);
-      sum.merge("tx_ring_empty_descs", s.txRingEmpty(), Long::sum);
+      XdpStatistics statistics = queue.statistics();
+      totals.merge("rx_dropped", statistics.rxDropped(), Long::sum);
+      totals.merge("rx_invalid_descs", statistics.rxInvalidDescriptors(), Long::sum);
+      totals.merge("tx_invalid_descs", statistics.txInvalidDescriptors(), Long::sum);
+      totals.merge("rx_ring_full", statistics.rxRingFull(), Long::sum);
+      totals.merge("rx_fill_ring_empty_descs", statistics.fillRingEmpty(), Long::sum);
+      totals.merge("tx_ring_empty_descs", statistics.txRingEmpty(), Long::sum);
     }
-    return sum;
+    return totals;
   }
 }

@@ -41,16 +41,18 @@ final class ChannelPacketPortTest extends PacketPortContract {
 
   @Test
   void countsWrongFamilyAndTruncatedDatagram() {
-    try (var large = new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(3000));
-        var small = new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1000))) {
-      var sender = large.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
-      var receiver = small.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
+    try (var largePayloadEngine =
+            new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(3000));
+        var smallPayloadEngine =
+            new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1000))) {
+      var sender = largePayloadEngine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
+      var receiver = smallPayloadEngine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
       var bytes = MemorySegment.ofArray(new byte[2000]);
       assertTrue(sender.send(bytes, 0, 2000, receiver.localEndpoint()));
       assertTrue(sender.send(bytes, 0, 10, Endpoint.parse("[::1]:9")));
       while (receiver.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 0) {
-        large.doWork();
-        small.doWork();
+        largePayloadEngine.doWork();
+        smallPayloadEngine.doWork();
       }
       assertEquals(1, sender.counters().dropped(DropReason.SEND_UNREACHABLE));
       assertEquals(0, receiver.counters().received());

@@ -80,11 +80,11 @@ final class ConnectedSocketsTest {
     engine.close();
   }
 
-  private void workUntil(BooleanSupplier done) {
+  private void workUntil(BooleanSupplier condition) {
     assertTimeoutPreemptively(
         TIMEOUT,
         () -> {
-          while (!done.getAsBoolean()) {
+          while (!condition.getAsBoolean()) {
             if (engine.doWork() == 0) {
               engine.await(1_000_000);
             }
@@ -156,14 +156,14 @@ final class ConnectedSocketsTest {
       ConnectedSocket socket =
           engine.sockets().open(peerAddress.withPort(gsoPeer.localPort()), handler);
       gsoPeer.connect(socket.local().high(), socket.local().low(), socket.local().port());
-      var gso = new SendBatch(arena, 1, AddressFamily.INET);
+      var gsoBatch = new SendBatch(arena, 1, AddressFamily.INET);
       MemorySegment bytes = arena.allocate(10 * 1200 + 7);
       for (int i = 0; i <= 10; i++) {
         bytes.set(ValueLayout.JAVA_BYTE, i * 1200L, (byte) i);
       }
-      gso.setConnected(0, bytes, 0, 10 * 1200 + 7);
-      gso.segment(0, 1200);
-      assertEquals(1, gso.send(gsoPeer.number(), 0, 1));
+      gsoBatch.setConnected(0, bytes, 0, 10 * 1200 + 7);
+      gsoBatch.segment(0, 1200);
+      assertEquals(1, gsoBatch.send(gsoPeer.number(), 0, 1));
       workUntil(() -> handler.payloads.size() == 11);
       for (int i = 0; i <= 10; i++) {
         assertEquals(i == 10 ? 7 : 1200, handler.payloads.get(i).length);
@@ -190,9 +190,11 @@ final class ConnectedSocketsTest {
     for (int i = 0; i < 700; i++) {
       peer.send(ByteBuffer.allocate(100), socket.local().toSocketAddress());
     }
-    int first = engine.sockets().receive();
-    assertTrue(first < 700, () -> "datagrams received in one cycle: " + first);
-    assertEquals(700 - first, engine.sockets().receive());
+    int receivedInFirstCycle = engine.sockets().receive();
+    assertTrue(
+        receivedInFirstCycle < 700,
+        () -> "datagrams received in one cycle: " + receivedInFirstCycle);
+    assertEquals(700 - receivedInFirstCycle, engine.sockets().receive());
   }
 
   @Test
@@ -219,8 +221,8 @@ final class ConnectedSocketsTest {
   @Test
   void ignoresOtherSenders() throws Exception {
     ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
-    try (DatagramChannel other = DatagramChannel.open()) {
-      other.send(ByteBuffer.allocate(3), socket.local().toSocketAddress());
+    try (DatagramChannel otherSender = DatagramChannel.open()) {
+      otherSender.send(ByteBuffer.allocate(3), socket.local().toSocketAddress());
       peer.send(ByteBuffer.allocate(5), socket.local().toSocketAddress());
       workUntil(() -> !handler.payloads.isEmpty());
       assertEquals(5, handler.payloads.getFirst().length);

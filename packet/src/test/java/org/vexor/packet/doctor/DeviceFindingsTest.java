@@ -19,8 +19,8 @@ import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.DeviceFacts;
 
 final class DeviceFindingsTest {
-  private static final int UP = 1;
-  private static final int RUNNING = 0x40;
+  private static final int IFF_UP = 1;
+  private static final int IFF_RUNNING = 0x40;
 
   /// The features NETDEV_XDP_ACT_BASIC (1), REDIRECT (2) and NDO_XMIT (4).
   private static final NetdevFeatures NATIVE_XDP_FEATURES = new NetdevFeatures(1 | 2 | 4, 0, 0);
@@ -40,14 +40,17 @@ final class DeviceFindingsTest {
 
   /// Returns an ixgbe NIC on NUMA node 1 that uses 8 of its 63 channels and has one VLAN interface.
   private static DeviceFacts device(
-      Link link, Optional<NetdevFeatures> features, List<String> enabledOffloads, int... rss) {
+      Link link,
+      Optional<NetdevFeatures> features,
+      List<String> enabledOffloads,
+      int... rssQueues) {
     return new DeviceFacts(
         link,
         Optional.of(new DriverInfo("ixgbe", "6.1", "", "0000:03:00.0")),
         Optional.of(new Channels(0, 0, 63, 0, 0, 8)),
         features,
         enabledOffloads.stream().map(name -> new Offload(name, true, true)).toList(),
-        IntStream.of(rss).boxed().toList(),
+        IntStream.of(rssQueues).boxed().toList(),
         List.of(),
         Optional.empty(),
         "",
@@ -56,7 +59,8 @@ final class DeviceFindingsTest {
   }
 
   private static DeviceFacts healthy() {
-    return device(link(UP | RUNNING, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of(), 0, 1);
+    return device(
+        link(IFF_UP | IFF_RUNNING, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of(), 0, 1);
   }
 
   private static DeviceFacts withXdpProgram(AttachedXdp program, String name) {
@@ -100,19 +104,20 @@ final class DeviceFindingsTest {
     assertEquals("sudo ip link set dev eth7 up", firstFixCommand(down));
     assertTrue(down.remedies().getFirst().disturbs());
     Finding noCarrier =
-        find(device(link(UP, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of()), "link");
+        find(device(link(IFF_UP, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of()), "link");
     assertEquals("up, without carrier", noCarrier.fact());
   }
 
   @Test
   void reportsForeignProgramIdAndMode() {
-    Finding found =
+    Finding finding =
         find(withXdpProgram(new AttachedXdp(XdpMode.GENERIC, 77), "cilium"), "xdp_program");
-    assertEquals(State.PROBLEM, found.state());
+    assertEquals(State.PROBLEM, finding.state());
     assertEquals(
-        "another XDP program id 77 (cilium) is attached to eth7, generic mode", found.fact());
+        "another XDP program id 77 (cilium) is attached to eth7, generic mode", finding.fact());
     assertTrue(
-        firstFixCommand(found).startsWith("sudo bpftool prog show id 77 "), firstFixCommand(found));
+        firstFixCommand(finding).startsWith("sudo bpftool prog show id 77 "),
+        firstFixCommand(finding));
     assertEquals(
         "another XDP program id 8 is attached to eth7, native mode",
         find(withXdpProgram(new AttachedXdp(XdpMode.NATIVE, 8), ""), "xdp_program").fact());
@@ -120,26 +125,34 @@ final class DeviceFindingsTest {
 
   @Test
   void suggestsReversibleMtuFixForNativeMode() {
-    Finding found =
-        find(device(link(UP | RUNNING, 9000), Optional.of(NATIVE_XDP_FEATURES), List.of()), "mtu");
-    assertEquals(State.WARN, found.state());
-    assertEquals("sudo ip link set dev eth7 mtu 1500", firstFixCommand(found));
-    assertEquals(Optional.of("ip link set dev eth7 mtu 9000"), found.remedies().getFirst().undo());
+    Finding finding =
+        find(
+            device(link(IFF_UP | IFF_RUNNING, 9000), Optional.of(NATIVE_XDP_FEATURES), List.of()),
+            "mtu");
+    assertEquals(State.WARN, finding.state());
+    assertEquals("sudo ip link set dev eth7 mtu 1500", firstFixCommand(finding));
+    assertEquals(
+        Optional.of("ip link set dev eth7 mtu 9000"), finding.remedies().getFirst().undo());
     assertEquals(
         State.OK,
-        find(device(link(UP | RUNNING, 9000), Optional.of(NO_XDP_FEATURES), List.of()), "mtu")
+        find(
+                device(link(IFF_UP | IFF_RUNNING, 9000), Optional.of(NO_XDP_FEATURES), List.of()),
+                "mtu")
             .state(),
         "generic mode supports every MTU");
   }
 
   @Test
   void unreportedFeaturesAreUnknown() {
-    DeviceFacts oldKernelDevice = device(link(UP | RUNNING, 1500), Optional.empty(), List.of());
+    DeviceFacts oldKernelDevice =
+        device(link(IFF_UP | IFF_RUNNING, 1500), Optional.empty(), List.of());
     assertEquals(State.UNKNOWN, find(oldKernelDevice, "driver").state());
     assertEquals(State.UNKNOWN, find(oldKernelDevice, "rss").state());
     assertEquals(
         State.WARN,
-        find(device(link(UP | RUNNING, 1500), Optional.of(NO_XDP_FEATURES), List.of()), "driver")
+        find(
+                device(link(IFF_UP | IFF_RUNNING, 1500), Optional.of(NO_XDP_FEATURES), List.of()),
+                "driver")
             .state());
   }
 
@@ -147,7 +160,7 @@ final class DeviceFindingsTest {
   void suggestsDisablingCoalescingAndVlanOffloads() {
     DeviceFacts coalescingDevice =
         device(
-            link(UP | RUNNING, 1500),
+            link(IFF_UP | IFF_RUNNING, 1500),
             Optional.of(NATIVE_XDP_FEATURES),
             List.of("rx-udp-gro-forwarding", "rx-lro", "rx-vlan-hw-parse"));
     Finding offloads = find(coalescingDevice, "offloads");
@@ -166,7 +179,7 @@ final class DeviceFindingsTest {
     Finding queues = find(healthy(), "queues");
     assertEquals("8 receive queues of 63 for 4 CPUs", queues.fact());
     assertEquals("sudo ethtool -L eth7 combined 4", firstFixCommand(queues));
-    Finding node = find(healthy(), "numa");
-    assertEquals("taskset -c 2,3 COMMAND", firstFixCommand(node));
+    Finding numaFinding = find(healthy(), "numa");
+    assertEquals("taskset -c 2,3 COMMAND", firstFixCommand(numaFinding));
   }
 }

@@ -17,12 +17,12 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Runs the doctor on virtual interfaces.
 final class DoctorTest {
-  private static final Selection V0 =
+  private static final Selection V0_SELECTION =
       Selection.automatic(Endpoint.parse("0.0.0.0:9004")).withInterface("v0");
 
   /// Runs the doctor on the interface `v0`, and returns the finding with this topic.
   private static Finding find(String topic) {
-    List<Finding> findings = new Doctor(Surroundings.here()).examine(V0).findings();
+    List<Finding> findings = new Doctor(Surroundings.here()).examine(V0_SELECTION).findings();
     return findings.stream()
         .filter(finding -> finding.topic().equals(topic))
         .findFirst()
@@ -31,12 +31,12 @@ final class DoctorTest {
 
   @Test
   void reportsMissingInterface() {
-    Selection missing = V0.withInterface("no-such-0");
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missing);
-    Finding found = diagnosis.findings().getLast();
-    assertEquals("interface", found.topic());
-    assertEquals(State.PROBLEM, found.state());
-    assertTrue(found.remedies().getFirst().text().contains("lo"), found::toString);
+    Selection missingInterface = V0_SELECTION.withInterface("no-such-0");
+    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missingInterface);
+    Finding result = diagnosis.findings().getLast();
+    assertEquals("interface", result.topic());
+    assertEquals(State.PROBLEM, result.state());
+    assertTrue(result.remedies().getFirst().text().contains("lo"), result::toString);
     assertTrue(diagnosis.choice().isPresent(), "a fallback backend is always available");
   }
 
@@ -48,11 +48,11 @@ final class DoctorTest {
           var _ = NetworkNamespace.enter(hosts.left().path());
           XdpFilter filter = XdpFilter.load(1, 1792, false);
           XdpLink _ = filter.attach(hosts.left().interfaceIndex(), mode)) {
-        Finding found = find("xdp_program");
-        assertEquals(State.PROBLEM, found.state());
+        Finding result = find("xdp_program");
+        assertEquals(State.PROBLEM, result.state());
         int id = filter.program().info().id();
-        assertTrue(found.fact().contains("program id " + id + " "), found.fact());
-        assertTrue(found.fact().endsWith(mode == XdpMode.NATIVE ? "native mode" : "generic mode"));
+        assertTrue(result.fact().contains("program id " + id + " "), result.fact());
+        assertTrue(result.fact().endsWith(mode == XdpMode.NATIVE ? "native mode" : "generic mode"));
       }
     }
   }
@@ -60,8 +60,8 @@ final class DoctorTest {
   @Test
   @RequiresRoot
   void reportsMtuLinkAndDriver() {
-    var jumbo = VirtualHosts.Options.standard().withMtu(9000).withQueues(2);
-    try (VirtualHosts hosts = VirtualHosts.create("doctor", jumbo);
+    var jumboOptions = VirtualHosts.Options.standard().withMtu(9000).withQueues(2);
+    try (VirtualHosts hosts = VirtualHosts.create("doctor", jumboOptions);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       assertEquals(State.OK, find("mtu").state(), "veth supports multi-buffer XDP");
       assertEquals("MTU 9000", find("mtu").fact());

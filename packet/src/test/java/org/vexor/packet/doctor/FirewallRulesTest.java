@@ -49,9 +49,9 @@ final class FirewallRulesTest {
 
   @Test
   void warnsAboutRuleForPort() {
-    Finding found = FirewallFindings.of(22001, Optional.of(NFT));
-    assertEquals(State.WARN, found.state());
-    assertTrue(found.fact().contains("udp dport 22001 drop"), found.fact());
+    Finding finding = FirewallFindings.of(22001, Optional.of(NFT));
+    assertEquals(State.WARN, finding.state());
+    assertTrue(finding.fact().contains("udp dport 22001 drop"), finding.fact());
     assertEquals(State.OK, FirewallFindings.of(7, Optional.of(NFT)).state());
     assertEquals(State.UNKNOWN, FirewallFindings.of(7, Optional.empty()).state());
   }

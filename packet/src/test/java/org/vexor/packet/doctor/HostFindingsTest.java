@@ -136,39 +136,46 @@ final class HostFindingsTest {
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
     Surroundings environment = surroundings(status(ALL_CAPABILITIES), java(Optional.empty(), true));
-    Finding found =
+    Finding result =
         find(new MemoryFindings(environment, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
-    assertEquals(State.WARN, found.state());
+    assertEquals(State.WARN, result.state());
     // 64 MiB need 32 huge pages, in addition to the 6 that are in use.
-    assertEquals("sysctl -w vm.nr_hugepages=38", found.remedies().getFirst().text());
+    assertEquals("sysctl -w vm.nr_hugepages=38", result.remedies().getFirst().text());
   }
 
   @Test
   void reportsMissingCapabilitiesWithFixes() {
     // Bit 13 is CAP_NET_RAW.
-    Finding found =
+    Finding result =
         privilegeFinding(status(1L << 13), java(Optional.empty(), false), "capabilities");
-    assertEquals(State.PROBLEM, found.state());
-    assertEquals("AF_XDP cannot be used: missing CAP_NET_ADMIN, CAP_BPF", found.meaning());
+    assertEquals(State.PROBLEM, result.state());
+    assertEquals("AF_XDP cannot be used: missing CAP_NET_ADMIN, CAP_BPF", result.meaning());
     assertEquals(
         List.of(Remedy.Kind.PREFIX, Remedy.Kind.ADVICE),
-        found.remedies().stream().map(Remedy::kind).toList());
+        result.remedies().stream().map(Remedy::kind).toList());
   }
 
   @Test
   void reportsFileCapabilitiesOnJava() {
-    FileCapabilities all = new FileCapabilities(ALL_CAPABILITIES, 0, true);
+    FileCapabilities allFileCapabilities = new FileCapabilities(ALL_CAPABILITIES, 0, true);
     Finding unstartable =
-        privilegeFinding(status(ALL_CAPABILITIES), java(Optional.of(all), false), "java_launcher");
+        privilegeFinding(
+            status(ALL_CAPABILITIES),
+            java(Optional.of(allFileCapabilities), false),
+            "java_launcher");
     assertEquals(State.PROBLEM, unstartable.state());
     assertTrue(unstartable.meaning().contains("libjli.so"), unstartable.meaning());
     assertTrue(
         unstartable.remedies().getFirst().text().startsWith("setcap -r "), unstartable::toString);
     assertEquals(
         State.WARN,
-        privilegeFinding(status(ALL_CAPABILITIES), java(Optional.of(all), true), "java_launcher")
+        privilegeFinding(
+                status(ALL_CAPABILITIES),
+                java(Optional.of(allFileCapabilities), true),
+                "java_launcher")
             .state());
-    Finding ignored = privilegeFinding(status(0), java(Optional.of(all), true), "java_launcher");
+    Finding ignored =
+        privilegeFinding(status(0), java(Optional.of(allFileCapabilities), true), "java_launcher");
     assertEquals(State.PROBLEM, ignored.state());
     assertTrue(ignored.meaning().contains("did not receive them"), ignored.meaning());
   }
@@ -176,8 +183,8 @@ final class HostFindingsTest {
   @Test
   void doesNotSuggestFileCapabilitiesUnderNoNewPrivs() {
     ProcessStatus restricted = new ProcessStatus(0, 0, 0, ALL_CAPABILITIES, Seccomp.OFF, true);
-    Finding found = privilegeFinding(restricted, java(Optional.empty(), true), "capabilities");
-    assertEquals(Remedy.Kind.PREFIX, found.remedies().getFirst().kind());
+    Finding result = privilegeFinding(restricted, java(Optional.empty(), true), "capabilities");
+    assertEquals(Remedy.Kind.PREFIX, result.remedies().getFirst().kind());
     assertEquals(
         State.PROBLEM,
         privilegeFinding(restricted, java(Optional.empty(), true), "no_new_privileges").state());

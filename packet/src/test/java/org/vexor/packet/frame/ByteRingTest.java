@@ -26,22 +26,25 @@ final class ByteRingTest {
     for (int iteration = 0; iteration < 500; iteration++) {
       byte[] message = new byte[1 + random.nextInt(CAPACITY_BYTES / 8 - 8)];
       random.nextBytes(message);
-      int at = ring.claim(message.length);
-      if (at != ByteRing.FULL) {
-        MemorySegment.copy(message, 0, ring.memory(), ValueLayout.JAVA_BYTE, at, message.length);
-        ring.commit(at, message.length);
+      int offset = ring.claim(message.length);
+      if (offset != ByteRing.FULL) {
+        MemorySegment.copy(
+            message, 0, ring.memory(), ValueLayout.JAVA_BYTE, offset, message.length);
+        ring.commit(offset, message.length);
         expected.add(message);
       }
-      if (at == ByteRing.FULL || random.nextBoolean()) {
+      if (offset == ByteRing.FULL || random.nextBoolean()) {
         int limit = 1 + random.nextInt(4);
-        int read =
+        int readCount =
             ring.read(
-                (from, length) ->
+                (messageOffset, length) ->
                     assertArrayEquals(
                         expected.remove(),
-                        ring.memory().asSlice(from, length).toArray(ValueLayout.JAVA_BYTE)),
+                        ring.memory()
+                            .asSlice(messageOffset, length)
+                            .toArray(ValueLayout.JAVA_BYTE)),
                 limit);
-        assertTrue(read > 0, "a non-empty ring must deliver a message");
+        assertTrue(readCount > 0, "a non-empty ring must deliver a message");
       }
     }
     ring.read((_, _) -> expected.remove(), Integer.MAX_VALUE);
@@ -69,32 +72,34 @@ final class ByteRingTest {
 
   @Test
   void deliversEachMessageOfConcurrentProducersOnce() throws InterruptedException {
-    int writers = 3;
-    int perWriter = 20_000;
-    var deliveryCounts = new AtomicIntegerArray(writers * perWriter);
-    var threads = new Thread[writers];
-    for (int writer = 0; writer < writers; writer++) {
-      int first = writer * perWriter;
+    int writerCount = 3;
+    int messagesPerWriter = 20_000;
+    var deliveryCounts = new AtomicIntegerArray(writerCount * messagesPerWriter);
+    var threads = new Thread[writerCount];
+    for (int writer = 0; writer < writerCount; writer++) {
+      int firstNumber = writer * messagesPerWriter;
       threads[writer] =
           Thread.ofPlatform()
               .start(
                   () -> {
-                    for (int number = first; number < first + perWriter; number++) {
-                      int at = ring.claim(Integer.BYTES);
-                      while (at == ByteRing.FULL) {
+                    for (int number = firstNumber;
+                        number < firstNumber + messagesPerWriter;
+                        number++) {
+                      int offset = ring.claim(Integer.BYTES);
+                      while (offset == ByteRing.FULL) {
                         Thread.onSpinWait();
-                        at = ring.claim(Integer.BYTES);
+                        offset = ring.claim(Integer.BYTES);
                       }
-                      ring.memory().set(ValueLayout.JAVA_INT, at, number);
-                      ring.commit(at, Integer.BYTES);
+                      ring.memory().set(ValueLayout.JAVA_INT, offset, number);
+                      ring.commit(offset, Integer.BYTES);
                     }
                   });
     }
-    for (int read = 0; read < writers * perWriter; ) {
-      read +=
+    for (int readCount = 0; readCount < writerCount * messagesPerWriter; ) {
+      readCount +=
           ring.read(
-              (at, _) ->
-                  deliveryCounts.incrementAndGet(ring.memory().get(ValueLayout.JAVA_INT, at)),
+              (offset, _) ->
+                  deliveryCounts.incrementAndGet(ring.memory().get(ValueLayout.JAVA_INT, offset)),
               64);
     }
     for (Thread thread : threads) {

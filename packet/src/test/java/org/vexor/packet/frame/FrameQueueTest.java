@@ -174,13 +174,13 @@ final class FrameQueueTest {
     done.set(true);
     consumer.join();
     assertEquals(50_000, offers.size());
-    int at = 0;
+    int drainedIndex = 0;
     for (int i = 0; i < offers.size(); i++) {
       if (offers.get(i) == Offer.TAKEN) {
-        assertEquals(i, drainedValues.get(at++));
+        assertEquals(i, drainedValues.get(drainedIndex++));
       }
     }
-    assertEquals(at, drainedValues.size());
-    assertTrue(at > 20_000, "too few offers were accepted: " + at);
+    assertEquals(drainedIndex, drainedValues.size());
+    assertTrue(drainedIndex > 20_000, "too few offers were accepted: " + drainedIndex);
   }
 }

@@ -24,7 +24,7 @@ final class MemoryNetworkTest {
   /// @param lost the number of datagrams that the network dropped deliberately
   /// @param queueFullDrops the number dropped because the receive queue was full
   /// @param duplicates the number of datagrams that were duplicated
-  private record Run(List<Integer> order, long lost, long full, long duplicates) {}
+  private record Run(List<Integer> arrivalOrder, long lost, long queueFullDrops, long duplicates) {}
 
   @Test
   void isDeterministicForSeed() {
@@ -36,68 +36,73 @@ final class MemoryNetworkTest {
   @Test
   void countersReconcileUnderLossDuplicationAndReordering() {
     Run run = run(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
-    assertEquals(DATAGRAM_COUNT + run.duplicates(), run.order().size() + run.lost() + run.full());
+    assertEquals(
+        DATAGRAM_COUNT + run.duplicates(),
+        run.arrivalOrder().size() + run.lost() + run.queueFullDrops());
     assertTrue(
         run.lost() > DATAGRAM_COUNT / 5 && run.lost() < DATAGRAM_COUNT / 2,
         () -> "lost " + run.lost());
     assertTrue(run.duplicates() > 0);
-    assertNotEquals(run.order().stream().sorted().toList(), run.order());
+    assertNotEquals(run.arrivalOrder().stream().sorted().toList(), run.arrivalOrder());
   }
 
   @Test
   void countsDropsWhenQueueIsFull() {
     Run run = run(5, Impairment.NONE.withDelay(1_000_000_000, 0).withQueue(10));
-    assertEquals(10, run.order().size());
-    assertEquals(DATAGRAM_COUNT - 10, run.full());
+    assertEquals(10, run.arrivalOrder().size());
+    assertEquals(DATAGRAM_COUNT - 10, run.queueFullDrops());
   }
 
   @Test
   void deliversOnlyAfterDelay() {
-    long[] now = {0};
-    var network = new MemoryNetwork(1, () -> now[0]);
+    long[] nowNs = {0};
+    var network = new MemoryNetwork(1, () -> nowNs[0]);
     network.impair(Impairment.NONE.withDelay(500, 0));
-    try (var a = network.engine(EngineOptions.DEFAULT);
-        var b = network.engine(EngineOptions.DEFAULT)) {
-      PacketPort sender = a.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
-      PacketPort receiver = b.open(PortOptions.bind(Endpoint.parse("10.0.0.2:1")), (_, _) -> {});
+    try (var senderEngine = network.engine(EngineOptions.DEFAULT);
+        var receiverEngine = network.engine(EngineOptions.DEFAULT)) {
+      PacketPort sender =
+          senderEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+      PacketPort receiver =
+          receiverEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.2:1")), (_, _) -> {});
       sender.send(MemorySegment.ofArray(new byte[1]), 0, 1, receiver.localEndpoint());
       sender.flush();
-      now[0] = 499;
-      assertEquals(0, b.doWork());
-      now[0] = 500;
-      assertEquals(1, b.doWork());
+      nowNs[0] = 499;
+      assertEquals(0, receiverEngine.doWork());
+      nowNs[0] = 500;
+      assertEquals(1, receiverEngine.doWork());
     }
   }
 
   /// Sends [#DATAGRAM_COUNT] numbered datagrams, one per simulated microsecond, and then delivers
   /// those that are still in flight.
   private static Run run(long seed, Impairment impairment) {
-    long[] now = {0};
-    var order = new ArrayList<Integer>();
-    var network = new MemoryNetwork(seed, () -> now[0]);
+    long[] nowNs = {0};
+    var arrivalOrder = new ArrayList<Integer>();
+    var network = new MemoryNetwork(seed, () -> nowNs[0]);
     network.impair(impairment);
-    try (var a = network.engine(EngineOptions.DEFAULT);
-        var b = network.engine(EngineOptions.DEFAULT)) {
-      PacketPort sender = a.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+    try (var senderEngine = network.engine(EngineOptions.DEFAULT);
+        var receiverEngine = network.engine(EngineOptions.DEFAULT)) {
+      PacketPort sender =
+          senderEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
       PacketPort receiver =
-          b.open(
+          receiverEngine.open(
               PortOptions.bind(Endpoint.parse("10.0.0.2:1")),
               (_, datagram) ->
-                  order.add(
+                  arrivalOrder.add(
                       datagram.segment().get(ValueLayout.JAVA_INT_UNALIGNED, datagram.offset())));
       for (int i = 0; i < DATAGRAM_COUNT; i++) {
         assertTrue(
             sender.send(MemorySegment.ofArray(new int[] {i}), 0, 4, receiver.localEndpoint()));
-        a.doWork();
-        now[0] += 1000;
-        b.doWork();
+        senderEngine.doWork();
+        nowNs[0] += 1000;
+        receiverEngine.doWork();
       }
-      now[0] += 10_000_000_000L;
-      while (b.doWork() > 0) {
-        now[0]++;
+      nowNs[0] += 10_000_000_000L;
+      while (receiverEngine.doWork() > 0) {
+        nowNs[0]++;
       }
       return new Run(
-          order,
+          arrivalOrder,
           sender.counters().dropped(DropReason.INJECTED_LOSS),
           sender.counters().dropped(DropReason.RECEIVE_BUFFER_FULL),
           network.duplicates());

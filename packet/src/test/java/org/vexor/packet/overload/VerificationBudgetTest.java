@@ -26,7 +26,7 @@ final class VerificationBudgetTest {
   }
 
   @Test
-  void oneBadSourceLeavesRoomForNewOnesAndIsNotBanned() {
+  void badSourceDoesNotBlockNewSourcesAndIsNotBanned() {
     var budget = new VerificationBudget(100, 0);
     while (budget.admits(7, 0)) {
       budget.wasted(7, 1);

@@ -25,7 +25,7 @@ final class ProbeTest {
   private static final long NO_CAPABILITIES = 0;
   private static final ContainerSigns NO_CONTAINER =
       new ContainerSigns(List.of(), Optional.of(false));
-  private static final Path JDK = Path.of("/opt/jdk/bin/java");
+  private static final Path JAVA_EXECUTABLE = Path.of("/opt/jdk/bin/java");
 
   /// Returns the privileges of a process of user 1000 with the given capability mask, an 8 MiB
   /// locked memory limit and Linux 6.1.
@@ -38,10 +38,10 @@ final class ProbeTest {
         KernelVersion.parse("6.1.0"));
   }
 
-  private static CapabilityRemedy remedy(Privileges privileges, boolean findable) {
+  private static CapabilityRemedy remedy(Privileges privileges, boolean isLibjliFindable) {
     return new CapabilityRemedy(
         privileges,
-        Optional.of(new JavaLauncher(JDK, Optional.empty(), false, findable)),
+        Optional.of(new JavaLauncher(JAVA_EXECUTABLE, Optional.empty(), false, isLibjliFindable)),
         AsRoot.SUDO);
   }
 
@@ -59,17 +59,17 @@ final class ProbeTest {
 
   @Test
   void attributesEpermToMissingCapability() {
-    Probe.Unsupported found =
+    Probe.Unsupported unsupported =
         classify(process(NO_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)
             .obstacle()
             .orElseThrow();
-    assertEquals(Cause.CAPABILITY, found.cause());
+    assertEquals(Cause.CAPABILITY, unsupported.cause());
     assertEquals(
         "loading XDP program: bpf() failed: EPERM, this process lacks CAP_BPF, CAP_NET_ADMIN",
-        found.why());
+        unsupported.why());
     assertEquals(
         "run it as a systemd service with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW CAP_IPC_LOCK CAP_BPF",
-        found.remedy());
+        unsupported.remedy());
   }
 
   @Test
@@ -106,14 +106,15 @@ final class ProbeTest {
   @Test
   void reportsLastVerifierLineAsKernelProblem() {
     Privileges process = process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
-    Probe.Unsupported found =
+    Probe.Unsupported unsupported =
         new ErrorClassifier(process, remedy(process, true))
             .classify(new KernelException("bpf", Errno.EACCES, "p (verifier: 1: a\n2: bad)", ""))
             .obstacle()
             .orElseThrow();
-    assertEquals(Cause.KERNEL, found.cause());
+    assertEquals(Cause.KERNEL, unsupported.cause());
     assertEquals(
-        "the BPF verifier rejected the XDP program: 2: bad): bpf() failed: EACCES", found.why());
+        "the BPF verifier rejected the XDP program: 2: bad): bpf() failed: EACCES",
+        unsupported.why());
   }
 
   @Test
@@ -224,6 +225,9 @@ final class ProbeTest {
   }
 
   private static boolean lacksCapability(Probe probe) {
-    return probe.obstacle().map(found -> found.cause() == Cause.CAPABILITY).orElse(false);
+    return probe
+        .obstacle()
+        .map(unsupported -> unsupported.cause() == Cause.CAPABILITY)
+        .orElse(false);
   }
 }

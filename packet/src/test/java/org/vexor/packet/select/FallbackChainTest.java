@@ -19,14 +19,14 @@ import org.vexor.packet.channel.ChannelEngine;
 final class FallbackChainTest {
   private static final Selection AUTO = Selection.automatic(Endpoint.loopback(0));
 
-  private final List<Backend> opened = new ArrayList<>();
+  private final List<Backend> attemptedBackends = new ArrayList<>();
 
   /// Returns a candidate that claims to be `backend` but opens JDK sockets.
-  private Candidate works(Backend backend) {
+  private Candidate workingCandidate(Backend backend) {
     return new FakeCandidate(backend, true);
   }
 
-  private Candidate fails(Backend backend) {
+  private Candidate failingCandidate(Backend backend) {
     return new FakeCandidate(backend, false);
   }
 
@@ -53,7 +53,7 @@ final class FallbackChainTest {
 
     @Override
     public Opened open(Selection selection) {
-      opened.add(backend);
+      attemptedBackends.add(backend);
       if (!works) {
         throw new PortException("no " + backend, "buy " + backend);
       }
@@ -65,7 +65,10 @@ final class FallbackChainTest {
   void usesFirstWorkingBackendAndReportsFailedOnes() {
     FallbackChain chain =
         new FallbackChain(
-            List.of(fails(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
+            List.of(
+                failingCandidate(Backend.AF_XDP),
+                failingCandidate(Backend.IO_URING),
+                workingCandidate(Backend.UDP)));
     try (PacketEngine engine = chain.open(AUTO)) {
       assertEquals(
           List.of(
@@ -78,22 +81,27 @@ final class FallbackChainTest {
 
   @Test
   void stopsAtFirstWorkingBackend() {
-    FallbackChain chain = new FallbackChain(List.of(works(Backend.IO_URING), works(Backend.UDP)));
+    FallbackChain chain =
+        new FallbackChain(
+            List.of(workingCandidate(Backend.IO_URING), workingCandidate(Backend.UDP)));
     chain.open(AUTO).close();
-    assertEquals(List.of(Backend.IO_URING), opened);
+    assertEquals(List.of(Backend.IO_URING), attemptedBackends);
   }
 
   @Test
   void triesOnlyRequestedBackend() {
     FallbackChain chain =
         new FallbackChain(
-            List.of(works(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
+            List.of(
+                workingCandidate(Backend.AF_XDP),
+                failingCandidate(Backend.IO_URING),
+                workingCandidate(Backend.UDP)));
     PortException error =
         assertThrows(
             PortException.class, () -> chain.open(AUTO.withWanted(Wanted.IO_URING)).close());
     assertEquals("io_uring cannot be used: no IO_URING", error.outcome());
     assertEquals("buy IO_URING", error.remedy());
-    assertEquals(List.of(Backend.IO_URING), opened);
+    assertEquals(List.of(Backend.IO_URING), attemptedBackends);
     try (PacketEngine engine = chain.open(AUTO.withWanted(Wanted.UDP))) {
       assertEquals("not tried, udp was requested", engine.report().attempts().getFirst().outcome());
     }
@@ -101,7 +109,8 @@ final class FallbackChainTest {
 
   @Test
   void reportsBothAttemptsOfSameBackendInOrder() {
-    FallbackChain chain = new FallbackChain(List.of(fails(Backend.UDP), works(Backend.UDP)));
+    FallbackChain chain =
+        new FallbackChain(List.of(failingCandidate(Backend.UDP), workingCandidate(Backend.UDP)));
     try (PacketEngine engine = chain.open(AUTO)) {
       assertEquals(
           List.of(new Attempt(Backend.UDP, "no UDP", "buy UDP"), Attempt.inUse(Backend.UDP)),
@@ -146,7 +155,8 @@ final class FallbackChainTest {
 
   @Test
   void prospectsMatchAttemptsWithoutOpening() {
-    FallbackChain chain = new FallbackChain(List.of(fails(Backend.AF_XDP), works(Backend.UDP)));
+    FallbackChain chain =
+        new FallbackChain(List.of(failingCandidate(Backend.AF_XDP), workingCandidate(Backend.UDP)));
     assertEquals(
         List.of(
             new Prospect.Closed(Backend.AF_XDP, "no AF_XDP", "buy AF_XDP"),
@@ -155,6 +165,6 @@ final class FallbackChainTest {
     assertEquals(
         List.of(new Prospect.Open(Backend.UDP, "memory")),
         chain.prospects(AUTO.withWanted(Wanted.UDP)));
-    assertEquals(List.of(), opened);
+    assertEquals(List.of(), attemptedBackends);
   }
 }

@@ -22,12 +22,12 @@ final class InterfaceChoiceTest {
       new Link(2, "eth0", 0x020000000001L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
   private static final Link ETH1 =
       new Link(3, "eth1", 0x020000000002L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
-  private static final Link DOWN = new Link(4, "eth2", 0x020000000003L, 1500, 0, 2, 1, 0, 0);
+  private static final Link ETH2_DOWN = new Link(4, "eth2", 0x020000000003L, 1500, 0, 2, 1, 0, 0);
 
   /// An interface without a MAC address (-1), which is therefore not an Ethernet device.
   private static final Link TUN = new Link(5, "tun0", -1, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
 
-  private static final List<Link> ALL_LINKS = List.of(LO, ETH0, ETH1, DOWN, TUN);
+  private static final List<Link> ALL_LINKS = List.of(LO, ETH0, ETH1, ETH2_DOWN, TUN);
   private static final List<OwnAddress> ADDRESSES =
       List.of(
           address("127.0.0.1:0", LO),
@@ -47,61 +47,79 @@ final class InterfaceChoiceTest {
         links, ADDRESSES, defaultRouteLink, Endpoint.parse(bind), Optional.empty());
   }
 
-  private static Link chosen(InterfaceChoice choice) {
+  private static Link chosenLink(InterfaceChoice choice) {
     return assertInstanceOf(InterfaceChoice.Chosen.class, choice).link();
   }
 
-  private static InterfaceChoice.None none(InterfaceChoice choice) {
+  private static InterfaceChoice.None assertNoneChosen(InterfaceChoice choice) {
     return assertInstanceOf(InterfaceChoice.None.class, choice);
   }
 
   @Test
   void choosesInterfaceThatHasTheAddress() {
-    assertEquals(ETH1, chosen(choose("10.0.0.5:9004", Optional.of(ETH0), ALL_LINKS)));
-    assertEquals(ETH1, chosen(choose("[fd77::1]:9004", Optional.empty(), ALL_LINKS)));
+    assertEquals(ETH1, chosenLink(choose("10.0.0.5:9004", Optional.of(ETH0), ALL_LINKS)));
+    assertEquals(ETH1, chosenLink(choose("[fd77::1]:9004", Optional.empty(), ALL_LINKS)));
   }
 
   @Test
-  void choosesDefaultRouteInterfaceForServiceAddress() {
-    assertEquals(ETH0, chosen(choose("10.7.7.7:9004", Optional.of(ETH0), ALL_LINKS)));
+  void choosesDefaultRouteInterfaceForAddressOnLoopback() {
+    assertEquals(ETH0, chosenLink(choose("10.7.7.7:9004", Optional.of(ETH0), ALL_LINKS)));
   }
 
   @Test
   void choosesDefaultRouteInterfaceForWildcard() {
-    assertEquals(ETH0, chosen(choose("0.0.0.0:9004", Optional.of(ETH0), ALL_LINKS)));
+    assertEquals(ETH0, chosenLink(choose("0.0.0.0:9004", Optional.of(ETH0), ALL_LINKS)));
   }
 
   @Test
   void withoutDefaultRouteChoosesOnlyIfUnambiguous() {
-    assertEquals(ETH0, chosen(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, DOWN, TUN))));
-    InterfaceChoice.None ambiguous = none(choose("0.0.0.0:9004", Optional.empty(), ALL_LINKS));
+    assertEquals(
+        ETH0, chosenLink(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, ETH2_DOWN, TUN))));
+    InterfaceChoice.None ambiguous =
+        assertNoneChosen(choose("0.0.0.0:9004", Optional.empty(), ALL_LINKS));
     assertEquals("select one with --interface: eth0, eth1", ambiguous.remedy());
   }
 
   @Test
   void rejectsLoopbackNonEthernetAndNonLocalAddresses() {
     assertTrue(
-        none(choose("127.0.0.1:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("127"));
+        assertNoneChosen(choose("127.0.0.1:9004", Optional.of(ETH0), ALL_LINKS))
+            .outcome()
+            .contains("127"));
     assertTrue(
-        none(choose("127.8.8.8:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("127"));
-    assertTrue(none(choose("10.7.7.7:9004", Optional.empty(), ALL_LINKS)).outcome().contains("lo"));
+        assertNoneChosen(choose("127.8.8.8:9004", Optional.of(ETH0), ALL_LINKS))
+            .outcome()
+            .contains("127"));
     assertTrue(
-        none(choose("10.9.0.1:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("tun0"));
+        assertNoneChosen(choose("10.7.7.7:9004", Optional.empty(), ALL_LINKS))
+            .outcome()
+            .contains("lo"));
     assertTrue(
-        none(choose("0.0.0.0:9004", Optional.of(TUN), ALL_LINKS)).outcome().contains("tun0"));
+        assertNoneChosen(choose("10.9.0.1:9004", Optional.of(ETH0), ALL_LINKS))
+            .outcome()
+            .contains("tun0"));
     assertTrue(
-        none(choose("8.8.8.8:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("8.8.8.8"));
+        assertNoneChosen(choose("0.0.0.0:9004", Optional.of(TUN), ALL_LINKS))
+            .outcome()
+            .contains("tun0"));
+    assertTrue(
+        assertNoneChosen(choose("8.8.8.8:9004", Optional.of(ETH0), ALL_LINKS))
+            .outcome()
+            .contains("8.8.8.8"));
   }
 
   @Test
   void choosesNamedInterface() {
-    Endpoint any = Endpoint.parse("0.0.0.0:9004");
+    Endpoint wildcard = Endpoint.parse("0.0.0.0:9004");
     assertEquals(
         ETH1,
-        chosen(
-            InterfaceChoice.of(ALL_LINKS, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth1"))));
+        chosenLink(
+            InterfaceChoice.of(
+                ALL_LINKS, ADDRESSES, Optional.of(ETH0), wildcard, Optional.of("eth1"))));
     InterfaceChoice.None absent =
-        none(InterfaceChoice.of(ALL_LINKS, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth9")));
+        assertNoneChosen(
+            InterfaceChoice.of(
+                ALL_LINKS, ADDRESSES, Optional.of(ETH0), wildcard, Optional.of("eth9")));
     assertEquals("interface eth9 does not exist", absent.outcome());
     assertEquals("choose one of: lo, eth0, eth1, eth2, tun0", absent.remedy());
   }

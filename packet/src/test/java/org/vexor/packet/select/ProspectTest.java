@@ -28,7 +28,7 @@ import org.vexor.testkit.net.VirtualHosts;
 final class ProspectTest {
   private static final Selection V0_SELECTION =
       Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
-  private static final VirtualHosts.Options LINK = VirtualHosts.Options.standard();
+  private static final VirtualHosts.Options LINK_OPTIONS = VirtualHosts.Options.standard();
 
   private static void assertPredictedAndOpened(Backend backend, Selection selection) {
     Backend predicted =
@@ -56,7 +56,7 @@ final class ProspectTest {
   @Test
   void agreeOnUnusedInterface() {
     runOnLeftHost(
-        LINK,
+        LINK_OPTIONS,
         host -> {
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION);
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.GENERIC));
@@ -71,7 +71,7 @@ final class ProspectTest {
   @Test
   void agreeOnAnInterfaceThatIsDown() {
     runOnLeftHost(
-        LINK,
+        LINK_OPTIONS,
         host -> {
           host.ip("link", "set", "v0", "down");
           assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
@@ -80,7 +80,7 @@ final class ProspectTest {
 
   @Test
   void agreeOnAnInterfaceWithoutCarrier() {
-    try (VirtualHosts hosts = VirtualHosts.create("prospect", LINK);
+    try (VirtualHosts hosts = VirtualHosts.create("prospect", LINK_OPTIONS);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.right().ip("link", "set", "v0", "down");
       assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
@@ -90,17 +90,17 @@ final class ProspectTest {
   @Test
   void agreeOnNativeModeWithJumboFrames() {
     runOnLeftHost(
-        LINK.withMtu(9000),
+        LINK_OPTIONS.withMtu(9000),
         host -> {
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION);
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE));
         });
     runOnLeftHost(
-        LINK.withMtu(DeviceProbe.NATIVE_MTU),
+        LINK_OPTIONS.withMtu(DeviceProbe.NATIVE_MTU),
         host ->
             assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE)));
     runOnLeftHost(
-        LINK.withMtu(DeviceProbe.NATIVE_MTU + 1),
+        LINK_OPTIONS.withMtu(DeviceProbe.NATIVE_MTU + 1),
         host ->
             assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE)));
   }
@@ -109,10 +109,10 @@ final class ProspectTest {
   void agreeOnInterfaceWithForeignProgram() {
     for (XdpMode mode : List.of(XdpMode.NATIVE, XdpMode.GENERIC)) {
       runOnLeftHost(
-          LINK,
+          LINK_OPTIONS,
           host -> {
-            try (XdpFilter foreign = XdpFilter.load(1, 1792, false);
-                XdpLink _ = foreign.attach(host.interfaceIndex(), mode)) {
+            try (XdpFilter foreignFilter = XdpFilter.load(1, 1792, false);
+                XdpLink _ = foreignFilter.attach(host.interfaceIndex(), mode)) {
               assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
             }
           });
@@ -122,10 +122,10 @@ final class ProspectTest {
   @Test
   void agreeOnQueueBoundByAnotherSocket() {
     runOnLeftHost(
-        LINK,
+        LINK_OPTIONS,
         host -> {
-          try (XdpSocket other = XdpSocket.open(XdpSocketOptions.symmetric(64))) {
-            other.bind(host.interfaceIndex(), 0, BindMode.COPY);
+          try (XdpSocket otherSocket = XdpSocket.open(XdpSocketOptions.symmetric(64))) {
+            otherSocket.bind(host.interfaceIndex(), 0, BindMode.COPY);
             assumeFalse(
                 NetdevQueues.withAfXdp(host.interfaceIndex()).isEmpty(),
                 "this kernel does not tell of AF_XDP sockets");

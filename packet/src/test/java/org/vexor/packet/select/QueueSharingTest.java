@@ -16,7 +16,7 @@ final class QueueSharingTest {
   private static final List<Integer> FOUR_QUEUES = List.of(0, 1, 2, 3);
 
   @Test
-  void leavesQueueZeroOfAPhysicalNicAndSkipsTakenQueues() {
+  void skipsQueueZeroOfPhysicalNicAndBoundQueues() {
     assertEquals(
         FOUR_QUEUES, QueueSharing.available(FOUR_QUEUES, 4, List.of(), false, Optional.empty()));
     assertEquals(
@@ -24,25 +24,28 @@ final class QueueSharingTest {
   }
 
   @Test
-  void yieldsToAValidatorThatHasNotStartedYet(@TempDir Path root) throws IOException {
+  void reservesQueueZeroForValidatorThatHasNotStartedYet(@TempDir Path root) throws IOException {
     Path units =
         Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
     Files.writeString(
         units.resolve("sol.service"), "[Service]\nExecStart=/home/sol/bin/validator.sh\n");
-    Optional<LocalValidator> found = LocalValidator.find(root);
-    assertEquals(List.of(1, 2, 3), QueueSharing.available(FOUR_QUEUES, 2, List.of(), false, found));
+    Optional<LocalValidator> validator = LocalValidator.find(root);
+    assertEquals(
+        List.of(1, 2, 3), QueueSharing.available(FOUR_QUEUES, 2, List.of(), false, validator));
     assertThrows(
-        PortException.class, () -> QueueSharing.available(FOUR_QUEUES, 1, List.of(), false, found));
+        PortException.class,
+        () -> QueueSharing.available(FOUR_QUEUES, 1, List.of(), false, validator));
   }
 
   @Test
-  void leavesTheInterfaceToAValidatorWithItsOwnProgram(@TempDir Path root) throws IOException {
-    Path command = Files.createDirectories(root.resolve("proc/7")).resolve("cmdline");
-    Files.writeString(command, "less\0/bin/agave-validator\0");
+  void rejectsInterfaceIfValidatorNeedsItsOwnXdpProgram(@TempDir Path root) throws IOException {
+    Path cmdlineFile = Files.createDirectories(root.resolve("proc/7")).resolve("cmdline");
+    Files.writeString(cmdlineFile, "less\0/bin/agave-validator\0");
     assertEquals(Optional.empty(), LocalValidator.find(root));
-    Files.writeString(command, "/bin/agave-validator\0--xdp-zero-copy\0");
-    Optional<LocalValidator> found = LocalValidator.find(root);
+    Files.writeString(cmdlineFile, "/bin/agave-validator\0--xdp-zero-copy\0");
+    Optional<LocalValidator> validator = LocalValidator.find(root);
     assertThrows(
-        PortException.class, () -> QueueSharing.available(FOUR_QUEUES, 4, List.of(), true, found));
+        PortException.class,
+        () -> QueueSharing.available(FOUR_QUEUES, 4, List.of(), true, validator));
   }
 }

@@ -295,24 +295,24 @@ final class TopologiesTest {
       PacketPort port = lab.openEcho("0.0.0.0");
       topology.addresses().forEach(lab::warmUp);
       // Test one server address at a time.
-      for (String addresses : topology.addresses()) {
+      for (String serverAddress : topology.addresses()) {
         long kernelDatagrams = kernelDatagrams(hosts.left());
-        long before = port.counters().received();
-        PacketPort client = lab.client(topology.client(), addresses);
+        long receivedBefore = port.counters().received();
+        PacketPort client = lab.client(topology.client(), serverAddress);
         for (int i = 0; i < REQUESTS; i += BATCH_SIZE) {
-          lab.roundTrip(client, addresses, BATCH_SIZE);
+          lab.roundTrip(client, serverAddress, BATCH_SIZE);
         }
         assertEquals(
-            REQUESTS, port.counters().received() - before, "no datagram is received twice");
+            REQUESTS, port.counters().received() - receivedBefore, "no datagram is received twice");
         // The kernel also counts VXLAN's outer packets as UDP datagrams, so subtract them.
         boolean encapsulated =
-            topology == Topology.VXLAN && addresses.equals(topology.addresses().getFirst());
+            topology == Topology.VXLAN && serverAddress.equals(topology.addresses().getFirst());
         long viaKernelSockets =
             kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
         if (viaKernelSockets > 0) {
           // Send more requests, because the report's note about kernel sockets appears only if most
           // datagrams arrive through them.
-          lab.roundTrip(client, addresses, BATCH_SIZE);
+          lab.roundTrip(client, serverAddress, BATCH_SIZE);
         }
         assertReportMatchesKernel(lab, topology, viaKernelSockets);
       }
@@ -323,7 +323,7 @@ final class TopologiesTest {
   /// Checks that the report agrees with the kernel's UDP counters.
   private static void assertReportMatchesKernel(
       EchoLab lab, Topology topology, long kernelDatagrams) {
-    BackendReport report = lab.near().report();
+    BackendReport report = lab.testedEngine().report();
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
     assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);
     assertTrue(
@@ -331,7 +331,7 @@ final class TopologiesTest {
         () -> kernelDatagrams + " datagrams arrived through kernel sockets; expected none or all");
     if (kernelDatagrams > 0) {
       lab.drive(
-          () -> hasKernelTrafficNote(lab.near().report()),
+          () -> hasKernelTrafficNote(lab.testedEngine().report()),
           "a report note about kernel socket traffic");
     } else {
       assertTrue(!hasKernelTrafficNote(report) || topology.addresses().size() > 1, report::toText);

@@ -41,36 +41,37 @@ final class MulticastPortTest {
 
   @ParameterizedTest
   @MethodSource("engines")
-  void receivesFromBoundGroup(Function<EngineOptions, PacketEngine> engine) {
+  void receivesFromBoundGroup(Function<EngineOptions, PacketEngine> engineFactory) {
     try (VirtualHosts hosts = VirtualHosts.create("packet-group")) {
       for (VirtualHosts.Host host : new VirtualHosts.Host[] {hosts.left(), hosts.right()}) {
         host.ip("route", "add", "239.0.0.0/8", "dev", "v0");
       }
       Endpoint group = Endpoint.parse("239.1.2.3:9004");
-      try (var receiverEngine = in(hosts.left(), () -> engine.apply(OPTIONS));
-          var senderEngine = in(hosts.right(), () -> new BatchEngine(OPTIONS))) {
-        PacketPort member =
-            in(hosts.left(), () -> receiverEngine.open(PortOptions.bind(group), (_, _) -> {}));
+      try (var receiverEngine = inNamespace(hosts.left(), () -> engineFactory.apply(OPTIONS));
+          var senderEngine = inNamespace(hosts.right(), () -> new BatchEngine(OPTIONS))) {
+        PacketPort groupMember =
+            inNamespace(
+                hosts.left(), () -> receiverEngine.open(PortOptions.bind(group), (_, _) -> {}));
         PacketPort sender =
-            in(
+            inNamespace(
                 hosts.right(),
                 () ->
                     senderEngine.open(
                         PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {}));
         long deadline = System.nanoTime() + TIMEOUT_NS;
-        while (member.counters().received() == 0 && System.nanoTime() - deadline < 0) {
+        while (groupMember.counters().received() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
           int _ = senderEngine.doWork();
           receiverEngine.await(1_000_000);
           int _ = receiverEngine.doWork();
         }
-        assertTrue(member.counters().received() > 0);
-        assertEquals(9, member.counters().receivedBytes() / member.counters().received());
+        assertTrue(groupMember.counters().received() > 0);
+        assertEquals(9, groupMember.counters().receivedBytes() / groupMember.counters().received());
       }
     }
   }
 
-  private static <T> T in(VirtualHosts.Host host, java.util.function.Supplier<T> action) {
+  private static <T> T inNamespace(VirtualHosts.Host host, java.util.function.Supplier<T> action) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return action.get();
     }

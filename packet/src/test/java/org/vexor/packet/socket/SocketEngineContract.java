@@ -68,14 +68,14 @@ public abstract class SocketEngineContract {
               engine,
               (_, datagram) -> {
                 assertEquals(length(receivedCount[0]), datagram.length());
-                int number = datagram.segment().get(INT, datagram.offset());
-                assertEquals(receivedCount[0]++, number);
+                int sequenceNumber = datagram.segment().get(INT, datagram.offset());
+                assertEquals(receivedCount[0]++, sequenceNumber);
               });
       PacketPort sender = open(engine, (_, _) -> {});
       for (int i = 0; i < 3000; i++) {
-        long at = sender.reserve(length(i));
-        assertTrue(at >= 0);
-        sender.sendSegment().set(INT, at, i);
+        long offset = sender.reserve(length(i));
+        assertTrue(offset >= 0);
+        sender.sendSegment().set(INT, offset, i);
         Endpoint to = receiver.localEndpoint();
         sender.commit(length(i), to.high(), to.low(), to.port());
         int committed = i + 1;
@@ -139,21 +139,23 @@ public abstract class SocketEngineContract {
       PacketPort sender = open(senderEngine, (_, _) -> {});
       PortOptions smallBufferOptions =
           PortOptions.bind(Endpoint.loopback(0)).withReceiveBufferBytes(20_000);
-      PacketPort idle = receiverEngine.open(smallBufferOptions, (_, _) -> {});
-      PacketPort closed = receiverEngine.open(smallBufferOptions, (_, _) -> {});
+      PacketPort openPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
+      PacketPort closedPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
       for (int i = 0; i < 200; i++) {
-        assertTrue(send(sender, 900, idle.localEndpoint()));
-        assertTrue(send(sender, 900, closed.localEndpoint()));
+        assertTrue(send(sender, 900, openPort.localEndpoint()));
+        assertTrue(send(sender, 900, closedPort.localEndpoint()));
       }
       drive(() -> sender.queued() == 0, senderEngine);
       int _ = receiverEngine.doWork();
-      closed.close();
+      closedPort.close();
       assertEquals(
           200,
-          closed.counters().received() + closed.counters().dropped(DropReason.RECEIVE_BUFFER_FULL));
+          closedPort.counters().received()
+              + closedPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL));
       drive(
           () ->
-              idle.counters().received() + idle.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
+              openPort.counters().received()
+                      + openPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
                   == 200,
           receiverEngine);
     }
@@ -162,14 +164,14 @@ public abstract class SocketEngineContract {
   @Test
   void receivesBurstLargerThanFramePoolWhileFramesAreRetained() {
     try (PacketEngine engine = engine(EngineOptions.DEFAULT.withFrames(16, 512))) {
-      var frames = new ArrayDeque<Long>();
+      var retainedFrames = new ArrayDeque<Long>();
       PacketPort receiver =
           open(
               engine,
               (_, datagram) -> {
                 long frame = datagram.retain();
                 if (frame != Datagram.NOT_RETAINED) {
-                  frames.add(frame);
+                  retainedFrames.add(frame);
                 }
               });
       PacketPort sender = open(engine, (_, _) -> {});
@@ -178,8 +180,8 @@ public abstract class SocketEngineContract {
       }
       drive(() -> receiver.counters().received() == 300, engine);
       // An eighth of the 16 frames is reserved and cannot be retained.
-      assertEquals(14, frames.size());
-      frames.forEach(engine::release);
+      assertEquals(14, retainedFrames.size());
+      retainedFrames.forEach(engine::release);
     }
   }
 
@@ -216,9 +218,10 @@ public abstract class SocketEngineContract {
       }
       assertEquals(100, sender.flush());
       for (int i = 0; i < 10; i++) {
-        int target = 10 * i + 1;
+        int expectedCount = 10 * i + 1;
         assertThrows(
-            IllegalStateException.class, () -> drive(() -> receivedCount[0] > target, engine));
+            IllegalStateException.class,
+            () -> drive(() -> receivedCount[0] > expectedCount, engine));
       }
       drive(() -> receivedCount[0] == 100, engine);
       assertEquals(100, receiver.counters().received());
@@ -249,8 +252,8 @@ public abstract class SocketEngineContract {
       for (int i = 1; i <= 3; i++) {
         signal.signal();
         engine.await(TIMEOUT_NS);
-        int target = i;
-        drive(() -> pollCount[0] == target, engine);
+        int expectedCount = i;
+        drive(() -> pollCount[0] == expectedCount, engine);
       }
       engine.leave(companion);
       signal.signal();
@@ -270,9 +273,9 @@ public abstract class SocketEngineContract {
   }
 
   /// Polls the engines until the condition holds, and fails after a timeout.
-  static void drive(BooleanSupplier until, PacketEngine... engines) {
+  static void drive(BooleanSupplier condition, PacketEngine... engines) {
     long start = System.nanoTime();
-    while (!until.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       for (PacketEngine engine : engines) {
         int _ = engine.doWork();
       }

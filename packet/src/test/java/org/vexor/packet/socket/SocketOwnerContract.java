@@ -26,16 +26,16 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void ownershipCanBeTransferred() throws InterruptedException {
     try (PacketEngine engine = engine(OPTIONS)) {
-      var seen = new int[1];
-      PacketPort receiver = open(engine, (_, _) -> seen[0]++);
+      var received = new int[1];
+      PacketPort receiver = open(engine, (_, _) -> received[0]++);
       PacketPort sender = open(engine, (_, _) -> {});
-      exchangeOne(engine, sender, receiver, seen, 1);
+      exchangeOne(engine, sender, receiver, received, 1);
       var handoff = new SynchronousQueue<Integer>();
       Thread second =
           new Thread(
               () -> {
                 try {
-                  exchangeOne(engine, sender, receiver, seen, 2);
+                  exchangeOne(engine, sender, receiver, received, 2);
                   handoff.put(2);
                   // Stay alive and idle, like a pooled thread.
                   handoff.put(3);
@@ -45,7 +45,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               });
       second.start();
       assertEquals(2, handoff.take());
-      exchangeOne(engine, sender, receiver, seen, 3);
+      exchangeOne(engine, sender, receiver, received, 3);
       receiver.close();
       assertEquals(3, handoff.take());
       second.join();
@@ -54,9 +54,13 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   }
 
   private static void exchangeOne(
-      PacketEngine engine, PacketPort sender, PacketPort receiver, int[] seen, int target) {
+      PacketEngine engine,
+      PacketPort sender,
+      PacketPort receiver,
+      int[] received,
+      int expectedCount) {
     assertTrue(send(sender, 40, receiver.localEndpoint()));
-    drive(() -> seen[0] == target, engine);
+    drive(() -> received[0] == expectedCount, engine);
   }
 
   /// Two threads exchange datagrams, and each waits for the other's datagram. A missed wakeup would
@@ -66,7 +70,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     int rounds = 300;
     try (PacketEngine clientEngine = engine(OPTIONS);
         PacketEngine serverEngine = engine(OPTIONS)) {
-      PacketPort echo =
+      PacketPort echoPort =
           open(
               serverEngine,
               (port, datagram) -> {
@@ -76,25 +80,26 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       var replies = new int[1];
       PacketPort client = open(clientEngine, (_, _) -> replies[0]++);
       long start = System.nanoTime();
-      Thread other =
+      Thread serverThread =
           new Thread(
               () -> {
-                while (echo.counters().sent() < rounds && System.nanoTime() - start < TIMEOUT_NS) {
+                while (echoPort.counters().sent() < rounds
+                    && System.nanoTime() - start < TIMEOUT_NS) {
                   if (serverEngine.doWork() == 0) {
                     serverEngine.await(TIMEOUT_NS);
                   }
                 }
               });
-      other.start();
+      serverThread.start();
       for (int round = 1; round <= rounds; round++) {
-        assertTrue(send(client, 40, echo.localEndpoint()));
+        assertTrue(send(client, 40, echoPort.localEndpoint()));
         while (replies[0] < round && System.nanoTime() - start < TIMEOUT_NS) {
           if (clientEngine.doWork() == 0) {
             clientEngine.await(TIMEOUT_NS);
           }
         }
       }
-      other.join();
+      serverThread.join();
       assertEquals(rounds, replies[0]);
       assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "a waiting thread was not woken");
     }
@@ -108,7 +113,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     PacketPort receiver = open(engine, (_, _) -> {});
     PacketPort sender = open(engine, (_, _) -> {});
     var handoff = new SynchronousQueue<Integer>();
-    Thread driver =
+    Thread ownerThread =
         new Thread(
             () -> {
               try {
@@ -120,15 +125,16 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                 Thread.currentThread().interrupt();
               }
             });
-    driver.start();
+    ownerThread.start();
     assertEquals(1, handoff.take());
     engine.close();
-    try (PacketEngine next = engine(OPTIONS)) {
+    try (PacketEngine newEngine = engine(OPTIONS)) {
       var bound = new boolean[1];
       drive(
           () -> {
             try {
-              PacketPort _ = next.open(PortOptions.bind(receiver.localEndpoint()), (_, _) -> {});
+              PacketPort _ =
+                  newEngine.open(PortOptions.bind(receiver.localEndpoint()), (_, _) -> {});
               bound[0] = true;
             } catch (PortException e) {
               assertTrue(e.outcome().contains("EADDRINUSE"), e::outcome);
@@ -137,7 +143,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
           });
     }
     assertEquals(2, handoff.take());
-    driver.join();
+    ownerThread.join();
   }
 
   /// Frames are retained on one thread and released on another. Each must keep its content until it
@@ -149,10 +155,10 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     var retainedFrames = new ArrayBlockingQueue<long[]>(64);
     var corruptedCount = new int[1];
     // The numbers of datagrams that `receiver` and `finalReceiver` have received.
-    var counts = new int[2];
+    var receivedCounts = new int[2];
     var random = new SplittableRandom(11);
     try (PacketEngine engine = engine(OPTIONS)) {
-      var frames = new MemorySegment[1];
+      var frameMemory = new MemorySegment[1];
       Thread releaser =
           new Thread(
               () -> {
@@ -162,7 +168,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                     if (frame.length == 0) {
                       return;
                     }
-                    if (frames[0].get(INT, frame[1]) != frame[2]) {
+                    if (frameMemory[0].get(INT, frame[1]) != frame[2]) {
                       corruptedCount[0]++;
                     }
                     engine.release(frame[0]);
@@ -175,15 +181,16 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
           open(
               engine,
               (_, datagram) -> {
-                counts[0]++;
-                frames[0] = datagram.segment();
+                receivedCounts[0]++;
+                frameMemory[0] = datagram.segment();
                 if (random.nextInt(3) > 0) {
                   return;
                 }
                 long frame = datagram.retain();
-                int number = datagram.segment().get(INT, datagram.offset());
+                int sequenceNumber = datagram.segment().get(INT, datagram.offset());
                 if (frame != Datagram.NOT_RETAINED
-                    && !retainedFrames.offer(new long[] {frame, datagram.offset(), number})) {
+                    && !retainedFrames.offer(
+                        new long[] {frame, datagram.offset(), sequenceNumber})) {
                   engine.release(frame);
                 }
               });
@@ -191,37 +198,37 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       releaser.start();
       Endpoint to = receiver.localEndpoint();
       for (int i = 0; i < 20_000; i++) {
-        long at = sender.reserve(100);
-        sender.sendSegment().set(INT, at, i);
+        long offset = sender.reserve(100);
+        sender.sendSegment().set(INT, offset, i);
         sender.commit(100, to.high(), to.low(), to.port());
         if (random.nextInt(40) == 0 || sender.queued() > 200) {
           int committed = i + 1;
-          drive(() -> counts[0] == committed, engine);
+          drive(() -> receivedCounts[0] == committed, engine);
         }
       }
-      drive(() -> counts[0] == 20_000, engine);
+      drive(() -> receivedCounts[0] == 20_000, engine);
       retainedFrames.put(new long[0]);
       releaser.join();
       assertEquals(0, corruptedCount[0]);
-      var finallyRetained = new ArrayDeque<Long>();
+      var retainedAtEnd = new ArrayDeque<Long>();
       PacketPort finalReceiver =
           open(
               engine,
               (_, datagram) -> {
-                counts[1]++;
+                receivedCounts[1]++;
                 long frame = datagram.retain();
                 if (frame != Datagram.NOT_RETAINED) {
-                  finallyRetained.add(frame);
+                  retainedAtEnd.add(frame);
                 }
               });
       for (int i = 1; i <= OPTIONS.receiveFrames(); i++) {
         assertTrue(send(sender, 10, finalReceiver.localEndpoint()));
-        int target = i;
-        drive(() -> counts[1] == target, engine);
+        int expectedCount = i;
+        drive(() -> receivedCounts[1] == expectedCount, engine);
       }
-      assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, finallyRetained.size());
-      assertEquals(finallyRetained.size(), finallyRetained.stream().distinct().count());
-      finallyRetained.forEach(engine::release);
+      assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, retainedAtEnd.size());
+      assertEquals(retainedAtEnd.size(), retainedAtEnd.stream().distinct().count());
+      retainedAtEnd.forEach(engine::release);
     }
   }
 
@@ -258,14 +265,14 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void allocatesNothingPerDatagram() {
     try (PacketEngine engine = engine(OPTIONS)) {
-      var seen = new long[1];
-      PacketPort receiver = open(engine, (_, datagram) -> seen[0] += datagram.length());
+      var received = new long[1];
+      PacketPort receiver = open(engine, (_, datagram) -> received[0] += datagram.length());
       PacketPort sender = open(engine, (_, _) -> {});
       // Datagrams are batched, so there is at most one system call per eight datagrams.
       Allocations.assertAtMost(
           () -> 5_000 + 50_000 / 8 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(() -> exchange(engine, sender, receiver, 50_000)));
-      assertEquals(receiver.counters().receivedBytes(), seen[0]);
+      assertEquals(receiver.counters().receivedBytes(), received[0]);
     }
   }
 
@@ -294,8 +301,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     long committed = sender.counters().sent();
     while (receiver.counters().received() < targetCount) {
       while (committed < targetCount && committed - receiver.counters().received() < 150) {
-        long at = sender.reserve(200);
-        sender.sendSegment().set(INT, at, (int) committed);
+        long offset = sender.reserve(200);
+        sender.sendSegment().set(INT, offset, (int) committed);
         // Every third datagram is shorter, so that both GSO and single messages are sent.
         sender.commit(committed % 3 == 0 ? 199 : 200, to.high(), to.low(), to.port());
         committed++;

@@ -34,26 +34,26 @@ final class SocketPortTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0:0|239.4.3.2", "[::]:0|ff01::4321"})
   void receivesFromAGroupWhileItIsAMember(String addresses) throws SocketException {
-    Endpoint any = Endpoint.parse(addresses.substring(0, addresses.indexOf('|')));
+    Endpoint wildcard = Endpoint.parse(addresses.substring(0, addresses.indexOf('|')));
     String group = addresses.substring(addresses.indexOf('|') + 1);
-    int index = multicastInterface(any.isIpv4());
+    int interfaceIndex = multicastInterface(wildcard.isIpv4());
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort member =
-          engine.open(PortOptions.bind(any), (_, datagram) -> lengths.add(datagram.length()));
-      PacketPort sender = engine.open(PortOptions.bind(any), (_, _) -> {});
-      assertTrue(sender.set(PortSetting.MULTICAST_INTERFACE, index));
-      Endpoint to =
+          engine.open(PortOptions.bind(wildcard), (_, datagram) -> lengths.add(datagram.length()));
+      PacketPort sender = engine.open(PortOptions.bind(wildcard), (_, _) -> {});
+      assertTrue(sender.set(PortSetting.MULTICAST_INTERFACE, interfaceIndex));
+      Endpoint target =
           Endpoint.parse((group.contains(":") ? "[" + group + "]" : group) + ":1")
               .withPort(member.localEndpoint().port());
-      assertTrue(member.join(to, index));
-      send(sender, 1, to);
+      assertTrue(member.join(target, interfaceIndex));
+      send(sender, 1, target);
       drive(engine, 1);
-      assertTrue(member.leave(to, index));
-      send(sender, 2, to);
+      assertTrue(member.leave(target, interfaceIndex));
+      send(sender, 2, target);
       // Send a unicast datagram as a marker. When it arrives, the second multicast datagram would
       // also have arrived if the port were still a member.
-      Endpoint unicastTarget = any.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
-      send(sender, 3, unicastTarget.withPort(to.port()));
+      Endpoint unicastTarget = wildcard.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
+      send(sender, 3, unicastTarget.withPort(target.port()));
       drive(engine, 2);
       assertEquals(List.of(1, 3), lengths);
     }
@@ -92,8 +92,8 @@ final class SocketPortTest {
           assertThrows(PortException.class, () -> port.set(PortSetting.MULTICAST_HOPS, 999));
       assertTrue(hopsError.outcome().contains("MULTICAST_HOPS=999"), hopsError.outcome());
       Endpoint unicast = Endpoint.parse("10.1.2.3:0");
-      var join = assertThrows(PortException.class, () -> port.join(unicast, 1));
-      assertTrue(join.outcome().contains("10.1.2.3"), join.outcome());
+      var joinError = assertThrows(PortException.class, () -> port.join(unicast, 1));
+      assertTrue(joinError.outcome().contains("10.1.2.3"), joinError.outcome());
     }
   }
 
@@ -109,8 +109,8 @@ final class SocketPortTest {
     }
   }
 
-  private static void send(PacketPort port, int lengthBytes, Endpoint to) {
-    assertTrue(port.send(MemorySegment.ofArray(new byte[8]), 0, lengthBytes, to));
+  private static void send(PacketPort port, int lengthBytes, Endpoint target) {
+    assertTrue(port.send(MemorySegment.ofArray(new byte[8]), 0, lengthBytes, target));
   }
 
   /// Polls the engine until the given total number of datagrams has been received.

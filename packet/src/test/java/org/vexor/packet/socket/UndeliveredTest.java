@@ -41,17 +41,17 @@ final class UndeliveredTest {
 
   private static final class Recorder implements DatagramHandler {
     private final List<Undelivered> undelivered = new ArrayList<>();
-    private int received;
-    private int refused;
+    private int receivedCount;
+    private int refusedCount;
 
     @Override
     public void onDatagram(PacketPort port, Datagram datagram) {
-      received++;
+      receivedCount++;
     }
 
     @Override
     public void onPeerRefused(PacketPort port) {
-      refused++;
+      refusedCount++;
     }
 
     @Override
@@ -97,8 +97,8 @@ final class UndeliveredTest {
   void reportsDatagramsSentToClosedPort(Backend backend, String address) throws Exception {
     var recorder = new Recorder();
     try (PacketEngine engine = engine(backend)) {
-      Endpoint any = Endpoint.of(InetAddress.getByName(address), 0);
-      PacketPort port = engine.open(PortOptions.bind(any), recorder);
+      Endpoint bindAddress = Endpoint.of(InetAddress.getByName(address), 0);
+      PacketPort port = engine.open(PortOptions.bind(bindAddress), recorder);
       assertTrue(port.set(PortSetting.REPORT_UNDELIVERED, 1));
       Endpoint unreachable = closedPort(address);
       for (int sent = 1; sent <= 3; sent++) {
@@ -110,8 +110,8 @@ final class UndeliveredTest {
             List.of((byte) 1, (byte) 2, (byte) 3), recorder.undelivered.getLast().quoted());
       }
       send(port, new byte[] {4}, port.localEndpoint());
-      await(engine, () -> recorder.received == 1);
-      assertEquals(0, recorder.refused, "an unconnected port must not report a refusal");
+      await(engine, () -> recorder.receivedCount == 1);
+      assertEquals(0, recorder.refusedCount, "an unconnected port must not report a refusal");
     }
   }
 
@@ -129,7 +129,7 @@ final class UndeliveredTest {
         int _ = port.flush();
         send(port, new byte[] {2}, listener.localEndpoint());
         int _ = port.flush();
-        await(engine, () -> recorder.received == expected);
+        await(engine, () -> recorder.receivedCount == expected);
       }
       await(engine, () -> recorder.undelivered.size() == 100);
       assertEquals(200, port.counters().sent());
@@ -144,8 +144,8 @@ final class UndeliveredTest {
       send(port, new byte[] {1}, closedPort("127.0.0.1"));
       int _ = port.flush();
       send(port, new byte[] {2}, port.localEndpoint());
-      await(engine, () -> recorder.received == 1);
-      assertEquals(0, recorder.undelivered.size() + recorder.refused);
+      await(engine, () -> recorder.receivedCount == 1);
+      assertEquals(0, recorder.undelivered.size() + recorder.refusedCount);
     }
   }
 }

@@ -42,28 +42,28 @@ final class UringRefusalTest {
   }
 
   private static Optional<PortException> openWithSetupBlocked(int errno) {
-    CompletableFuture<Optional<PortException>> outcome = new CompletableFuture<>();
+    CompletableFuture<Optional<PortException>> result = new CompletableFuture<>();
     Thread.ofPlatform()
         .start(
             () -> {
               try {
-                block(Syscall.IO_URING_SETUP, errno);
+                blockSyscall(Syscall.IO_URING_SETUP, errno);
                 new UringEngine(EngineOptions.DEFAULT).close();
-                outcome.complete(Optional.empty());
+                result.complete(Optional.empty());
               } catch (PortException e) {
-                outcome.complete(Optional.of(e));
+                result.complete(Optional.of(e));
               } catch (RuntimeException e) {
-                outcome.completeExceptionally(e);
+                result.completeExceptionally(e);
               }
             });
-    return outcome.join();
+    return result.join();
   }
 
   /// Makes a system call fail with `errno`, by installing a seccomp filter on the calling thread
   /// only. Each instruction (`struct sock_filter`) is written as two ints: a u16 opcode with two u8
   /// jump offsets, then a u32 operand. The program (`struct sock_fprog`) is a u16 length and a
   /// pointer.
-  private static void block(Syscall call, int errno) {
+  private static void blockSyscall(Syscall call, int errno) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment code =
           arena.allocateFrom(

@@ -21,7 +21,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
   private static final Path BPFTOOL = Path.of("/usr/sbin/bpftool");
 
   public static ForeignProgram attach(Host host, XdpMode mode) {
-    return XdpLab.in(
+    return XdpLab.inNamespace(
         host,
         () -> {
           byte[] code = new Assembler().move(Register.R0, XDP_PASS).exit().assemble();
@@ -38,7 +38,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
   public static void detachAny(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();
-    int id = XdpLab.in(host, () -> AttachedXdp.query(index)).orElseThrow().programId();
+    int id = XdpLab.inNamespace(host, () -> AttachedXdp.query(index)).orElseThrow().programId();
     Matcher link =
         Pattern.compile("\\{\"id\":(\\d+),\"type\":\"xdp\",\"prog_id\":" + id + "\\b")
             .matcher(host.run("bpftool", "-j", "link", "show"));
@@ -53,7 +53,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
   static void removeSocketFromMap(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();
-    int id = XdpLab.in(host, () -> AttachedXdp.query(index)).orElseThrow().programId();
+    int id = XdpLab.inNamespace(host, () -> AttachedXdp.query(index)).orElseThrow().programId();
     Matcher maps =
         Pattern.compile("\"map_ids\":\\[([0-9,]+)\\]")
             .matcher(host.run("bpftool", "-j", "prog", "show", "id", Integer.toString(id)));

@@ -14,7 +14,7 @@ final class RawSender implements AutoCloseable {
 
   RawSender(Host host) {
     socket =
-        XdpLab.in(
+        XdpLab.inNamespace(
             host,
             () -> {
               XdpSocket opened = XdpSocket.open(new XdpSocketOptions(16, 2048, 8, 8, 0, 8));

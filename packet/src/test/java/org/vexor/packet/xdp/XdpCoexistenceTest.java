@@ -39,18 +39,18 @@ final class XdpCoexistenceTest {
       // The pings also test ARP and IPv6 neighbor discovery.
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv4());
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv6());
-      var tcp = new InetSocketAddress(left.ipv4(), 7300);
-      var udp = new InetSocketAddress(left.ipv4(), 7301);
+      var tcpAddress = new InetSocketAddress(left.ipv4(), 7300);
+      var udpAddress = new InetSocketAddress(left.ipv4(), 7301);
       ServerSocketChannel server;
       DatagramChannel receiver;
       try (var _ = NetworkNamespace.enter(left.path())) {
-        server = ServerSocketChannel.open().bind(tcp);
-        receiver = DatagramChannel.open().bind(udp);
+        server = ServerSocketChannel.open().bind(tcpAddress);
+        receiver = DatagramChannel.open().bind(udpAddress);
       }
       SocketChannel client;
       DatagramChannel sender;
       try (var _ = NetworkNamespace.enter(lab.hosts().right().path())) {
-        client = SocketChannel.open(tcp);
+        client = SocketChannel.open(tcpAddress);
         sender = DatagramChannel.open();
       }
       try (server;
@@ -63,7 +63,7 @@ final class XdpCoexistenceTest {
         while (stream.hasRemaining()) {
           assertTrue(accepted.read(stream) > 0);
         }
-        sender.send(ByteBuffer.wrap(new byte[17]), udp);
+        sender.send(ByteBuffer.wrap(new byte[17]), udpAddress);
         ByteBuffer datagram = ByteBuffer.allocate(100);
         receiver.receive(datagram);
         assertEquals(17, datagram.position());
@@ -83,21 +83,21 @@ final class XdpCoexistenceTest {
   @EnumSource(names = {"NATIVE", "GENERIC"})
   void acceptsVlanTagAndCountsMalformedFrames(DeviceMode mode) {
     try (XdpLab lab = new XdpLab(mode);
-        RawSender raw = new RawSender(lab.hosts().right())) {
+        RawSender rawSender = new RawSender(lab.hosts().right())) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 7400);
       byte[] frame = frame(lab, xdpPort, "plain");
-      raw.send(frame);
+      rawSender.send(frame);
       lab.await(() -> lab.received().contains("plain"), "the untagged frame is received");
-      raw.send(tagged(frame(lab, xdpPort, "tagged")));
+      rawSender.send(tagged(frame(lab, xdpPort, "tagged")));
       lab.await(() -> lab.received().contains("tagged"), "the VLAN-tagged frame is received");
       // The XDP program does not validate lengths and checksums; the parser does. Byte 38 is part
       // of the UDP length, and byte 24 is part of the IPv4 header checksum.
       byte[] badLength = frame.clone();
       badLength[38] = 0x7f;
-      raw.send(badLength);
+      rawSender.send(badLength);
       byte[] badChecksum = frame.clone();
       badChecksum[24]++;
-      raw.send(badChecksum);
+      rawSender.send(badChecksum);
       lab.await(
           () -> lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED) == 2,
           "both malformed frames are counted");
@@ -132,16 +132,16 @@ final class XdpCoexistenceTest {
         source.low());
     new HeaderWriter(false, 0, 0, source.port())
         .write(memory, HeaderWriter.HEADROOM_BYTES, payload.length, header, target.port());
-    int headers = HeaderWriter.frameBytes(true);
+    int headerBytes = HeaderWriter.frameBytes(true);
     return memory
-        .asSlice(HeaderWriter.HEADROOM_BYTES - headers, headers + payload.length)
+        .asSlice(HeaderWriter.HEADROOM_BYTES - headerBytes, headerBytes + payload.length)
         .toArray(ValueLayout.JAVA_BYTE);
   }
 
   private static long mac(Host host) {
     long mac = 0;
-    for (byte part : host.mac()) {
-      mac = mac << 8 | (part & 0xff);
+    for (byte octet : host.mac()) {
+      mac = mac << 8 | (octet & 0xff);
     }
     return mac;
   }

@@ -137,21 +137,21 @@ final class XdpFaultTest {
         new XdpLab(
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withConfirmation(1),
-            XdpLab.FRAMES)) {
+            XdpLab.ENGINE_OPTIONS)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
-      lab.exchange(peerPort, "before", to);
+      Endpoint xdpAddress = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.exchange(peerPort, "before", xdpAddress);
       assertEquals(0, lab.socketEngine().counters().received());
       lab.await(() -> !isXdpActive(lab), "AF_XDP is inactive after the confirmation timeout");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
       assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
       int index = lab.hosts().left().interfaceIndex();
-      assertTrue(XdpLab.in(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
-      lab.exchange(peerPort, "during fallback", to);
+      assertTrue(XdpLab.inNamespace(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
+      lab.exchange(peerPort, "during fallback", xdpAddress);
       lab.xdp().confirm();
       lab.await(() -> isXdpActive(lab), "AF_XDP is active after the confirmation");
-      lab.exchange(peerPort, "after", to);
+      lab.exchange(peerPort, "after", xdpAddress);
       assertEquals(1, lab.socketEngine().counters().received());
     }
   }
@@ -161,13 +161,13 @@ final class XdpFaultTest {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
-      lab.exchange(peerPort, "before", to);
+      Endpoint xdpAddress = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.exchange(peerPort, "before", xdpAddress);
       ForeignProgram.removeSocketFromMap(lab.hosts().left());
       lab.await(
           () -> {
-            XdpLab.send(peerPort, "via kernel socket", to);
-            lab.exchange(peerPort, "probe " + System.nanoTime(), to);
+            XdpLab.send(peerPort, "via kernel socket", xdpAddress);
+            lab.exchange(peerPort, "probe " + System.nanoTime(), xdpAddress);
             long receivedViaXdp =
                 xdpPort.counters().received() - XdpLab.socketCounters(xdpPort).received();
             return receivedViaXdp > 1;
@@ -187,12 +187,17 @@ final class XdpFaultTest {
         new XdpLab(
             VirtualHosts.Options.standard().withQueues(2),
             options -> options.withMode(DeviceMode.NATIVE),
-            XdpLab.FRAMES)) {
-      XdpOptions other = XdpLab.rings().withMode(DeviceMode.NATIVE).withQueues(List.of(1));
+            XdpLab.ENGINE_OPTIONS)) {
+      XdpOptions secondQueueOptions =
+          XdpLab.smallRingOptions().withMode(DeviceMode.NATIVE).withQueues(List.of(1));
       XdpEngine idleEngine =
-          XdpLab.in(
+          XdpLab.inNamespace(
               lab.hosts().left(),
-              () -> XdpEngine.open(other, new BatchEngine(XdpLab.FRAMES), XdpLab.FRAMES));
+              () ->
+                  XdpEngine.open(
+                      secondQueueOptions,
+                      new BatchEngine(XdpLab.ENGINE_OPTIONS),
+                      XdpLab.ENGINE_OPTIONS));
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.hosts().cut();
@@ -202,17 +207,18 @@ final class XdpFaultTest {
       lab.exchange(xdpPort, "outbound", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
       lab.exchange(peerPort, "inbound", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       XdpEngine resumedEngine = lab.register(idleEngine);
-      PacketPort second =
-          XdpLab.in(lab.hosts().left(), () -> lab.open(resumedEngine, "0.0.0.0", 0));
+      PacketPort resumedPort =
+          XdpLab.inNamespace(lab.hosts().left(), () -> lab.open(resumedEngine, "0.0.0.0", 0));
       lab.await(
           () -> {
             // Use many source ports, so that RSS sends some flows to the second queue.
-            PacketPort flow = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+            PacketPort flowPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
             lab.exchange(
-                flow,
-                "flow " + flow.localEndpoint(),
-                lab.endpointOf(lab.hosts().left().ipv4(), second));
-            return second.counters().received() > XdpLab.socketCounters(second).received();
+                flowPort,
+                "flow " + flowPort.localEndpoint(),
+                lab.endpointOf(lab.hosts().left().ipv4(), resumedPort));
+            return resumedPort.counters().received()
+                > XdpLab.socketCounters(resumedPort).received();
           },
           "the resumed engine receives through AF_XDP");
     }

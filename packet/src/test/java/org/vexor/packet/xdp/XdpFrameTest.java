@@ -37,7 +37,7 @@ final class XdpFrameTest {
         new XdpLab(
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withRings(8, fillEntries, 64),
-            XdpLab.FRAMES)) {
+            XdpLab.ENGINE_OPTIONS)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
@@ -54,7 +54,7 @@ final class XdpFrameTest {
       assertEquals(
           lab.xdp().counters().dropped(DropReason.RECEIVE_NO_FRAME),
           lab.xdp().report().kernelCounters().get("rx_fill_ring_empty_descs"));
-      for (int i = 0; i < 3 * XdpLab.FRAMES.receiveFrames(); i++) {
+      for (int i = 0; i < 3 * XdpLab.ENGINE_OPTIONS.receiveFrames(); i++) {
         lab.exchange(peerPort, "after " + i, to);
       }
     }
@@ -73,7 +73,7 @@ final class XdpFrameTest {
     try (lab) {
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort xdpPort =
-          XdpLab.in(
+          XdpLab.inNamespace(
               lab.hosts().left(),
               () ->
                   lab.xdp()
@@ -111,7 +111,7 @@ final class XdpFrameTest {
       var retainedFrames = new long[] {Datagram.NOT_RETAINED, 0, 0};
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort xdpPort =
-          XdpLab.in(
+          XdpLab.inNamespace(
               lab.hosts().left(),
               () ->
                   lab.xdp()
@@ -127,7 +127,7 @@ final class XdpFrameTest {
       MemorySegment segment = xdpPort.sendSegment();
       XdpLab.send(peerPort, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       lab.await(() -> retainedFrames[0] != Datagram.NOT_RETAINED, "a frame is retained");
-      long at = xdpPort.reserve(20);
+      long offset = xdpPort.reserve(20);
       lab.hosts().cut();
       lab.await(
           () -> !lab.xdp().report().toText().startsWith("AF_XDP"),
@@ -137,7 +137,7 @@ final class XdpFrameTest {
           () -> lab.xdp().report().toText().startsWith("AF_XDP"),
           "AF_XDP is active after the interface is recreated");
       assertEquals(segment.address(), xdpPort.sendSegment().address());
-      segment.setString(at, "across");
+      segment.setString(offset, "across");
       xdpPort.commit(
           6,
           peerPort.localEndpoint().high(),
@@ -156,29 +156,32 @@ final class XdpFrameTest {
 
   @Test
   void largeFramesCarryLargePayloadsThroughXdp() {
-    EngineOptions large = EngineOptions.DEFAULT.withFrames(256, 64).withMaxPayloadBytes(3500);
+    EngineOptions largePayloadOptions =
+        EngineOptions.DEFAULT.withFrames(256, 64).withMaxPayloadBytes(3500);
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard().withMtu(9000),
             options -> options.withMode(DeviceMode.GENERIC),
-            large)) {
+            largePayloadOptions)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
       lab.warmUp(xdpPort, peerPort.localEndpoint());
-      long sent = XdpLab.socketCounters(xdpPort).sent();
+      long sentViaSocket = XdpLab.socketCounters(xdpPort).sent();
       lab.exchange(xdpPort, "l".repeat(3500), peerPort.localEndpoint());
       lab.exchange(peerPort, "m".repeat(3500), to);
-      assertEquals(sent, XdpLab.socketCounters(xdpPort).sent());
+      assertEquals(sentViaSocket, XdpLab.socketCounters(xdpPort).sent());
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
       // A packet that exceeds the frame size goes to the kernel socket, which counts it as
       // truncated.
-      try (BatchEngine jumbo =
+      try (BatchEngine jumboEngine =
           lab.register(
-              XdpLab.in(
-                  lab.hosts().right(), () -> new BatchEngine(large.withMaxPayloadBytes(8900))))) {
+              XdpLab.inNamespace(
+                  lab.hosts().right(),
+                  () -> new BatchEngine(largePayloadOptions.withMaxPayloadBytes(8900))))) {
         PacketPort sender =
-            XdpLab.in(lab.hosts().right(), () -> lab.open(jumbo, lab.hosts().right().ipv4(), 0));
+            XdpLab.inNamespace(
+                lab.hosts().right(), () -> lab.open(jumboEngine, lab.hosts().right().ipv4(), 0));
         XdpLab.send(sender, "n".repeat(8000), to);
         lab.await(
             () -> xdpPort.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 1,
@@ -193,7 +196,7 @@ final class XdpFrameTest {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       var receivedBytes = new long[1];
       PacketPort xdpPort =
-          XdpLab.in(
+          XdpLab.inNamespace(
               lab.hosts().left(),
               () ->
                   lab.xdp()
@@ -201,7 +204,7 @@ final class XdpFrameTest {
                           PortOptions.bind(XdpLab.endpoint("0.0.0.0", 0)),
                           (_, datagram) -> receivedBytes[0] += datagram.length()));
       PacketPort peerPort =
-          XdpLab.in(
+          XdpLab.inNamespace(
               lab.hosts().right(),
               () ->
                   lab.peer()
@@ -225,8 +228,8 @@ final class XdpFrameTest {
 
   private static void sendBurst(XdpLab lab, PacketPort from, Endpoint to) {
     for (int i = 0; i < 32; i++) {
-      long at = from.reserve(100);
-      if (at >= 0) {
+      long offset = from.reserve(100);
+      if (offset >= 0) {
         from.commit(100, to.high(), to.low(), to.port());
       }
     }

@@ -28,7 +28,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// The ports that this fixture opens record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {
   private static final long TIMEOUT_NS = 10_000_000_000L;
-  static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(256, 64);
+  static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
 
   private final VirtualHosts hosts;
   private final List<PacketEngine> engines = new ArrayList<>();
@@ -38,30 +38,36 @@ final class XdpLab implements AutoCloseable {
   private final SocketEngine peer;
 
   XdpLab(DeviceMode mode) {
-    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES);
+    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), ENGINE_OPTIONS);
   }
 
   /// Creates the fixture, and runs `setup` on the left host before the AF_XDP engine is opened.
   XdpLab(DeviceMode mode, Consumer<VirtualHosts.Host> setup) {
-    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES, setup);
+    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), ENGINE_OPTIONS, setup);
   }
 
-  XdpLab(VirtualHosts.Options link, UnaryOperator<XdpOptions> options, EngineOptions frames) {
-    this(link, options, frames, _ -> {});
+  XdpLab(
+      VirtualHosts.Options linkOptions,
+      UnaryOperator<XdpOptions> options,
+      EngineOptions engineOptions) {
+    this(linkOptions, options, engineOptions, _ -> {});
   }
 
   private XdpLab(
-      VirtualHosts.Options link,
+      VirtualHosts.Options linkOptions,
       UnaryOperator<XdpOptions> options,
-      EngineOptions frames,
+      EngineOptions engineOptions,
       Consumer<VirtualHosts.Host> setup) {
-    hosts = VirtualHosts.create("packet-xdp", link);
+    hosts = VirtualHosts.create("packet-xdp", linkOptions);
     try {
       setup.accept(hosts.left());
-      socketEngine = in(hosts.left(), () -> new BatchEngine(frames));
-      xdp = in(hosts.left(), () -> XdpEngine.open(options.apply(rings()), socketEngine, frames));
+      socketEngine = inNamespace(hosts.left(), () -> new BatchEngine(engineOptions));
+      xdp =
+          inNamespace(
+              hosts.left(),
+              () -> XdpEngine.open(options.apply(smallRingOptions()), socketEngine, engineOptions));
       engines.add(xdp);
-      peer = in(hosts.right(), () -> new BatchEngine(frames));
+      peer = inNamespace(hosts.right(), () -> new BatchEngine(engineOptions));
       engines.add(peer);
     } catch (RuntimeException e) {
       hosts.close();
@@ -70,7 +76,7 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Returns options for the interface `v0` with small rings.
-  static XdpOptions rings() {
+  static XdpOptions smallRingOptions() {
     return XdpOptions.on("v0").withRings(128, 128, 64);
   }
 
@@ -92,7 +98,7 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Runs an action in a host's network namespace.
-  static <T> T in(VirtualHosts.Host host, Supplier<T> action) {
+  static <T> T inNamespace(VirtualHosts.Host host, Supplier<T> action) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return action.get();
     }
@@ -106,12 +112,12 @@ final class XdpLab implements AutoCloseable {
 
   /// Opens a port of the AF_XDP engine.
   PacketPort openXdpPort(String address, int port) {
-    return in(hosts.left(), () -> open(xdp, address, port));
+    return inNamespace(hosts.left(), () -> open(xdp, address, port));
   }
 
   /// Opens a port of the peer.
   PacketPort openPeerPort(String address, int port) {
-    return in(hosts.right(), () -> open(peer, address, port));
+    return inNamespace(hosts.right(), () -> open(peer, address, port));
   }
 
   PacketPort open(PacketEngine engine, String address, int port) {
@@ -138,7 +144,7 @@ final class XdpLab implements AutoCloseable {
 
   /// Opens an SO_REUSEPORT port on an AF_XDP engine.
   PacketPort openSharedXdpPort(XdpEngine engine, String address, int port) {
-    return in(
+    return inNamespace(
         hosts.left(),
         () ->
             engine.open(PortOptions.bind(endpoint(address, port)).withReusePort(), this::collect));
@@ -151,16 +157,16 @@ final class XdpLab implements AutoCloseable {
 
   /// Sends datagrams until the kernel has resolved the neighbor's MAC address, so that later ones
   /// leave through AF_XDP.
-  void warmUp(PacketPort openXdpPort, Endpoint to) {
+  void warmUp(PacketPort xdpPort, Endpoint to) {
     await(
         () -> {
-          send(openXdpPort, "warm-up", to);
-          int _ = openXdpPort.flush();
-          return openXdpPort.counters().sent() > socketCounters(openXdpPort).sent();
+          send(xdpPort, "warm-up", to);
+          int _ = xdpPort.flush();
+          return xdpPort.counters().sent() > socketCounters(xdpPort).sent();
         },
         "a datagram is sent through AF_XDP");
     await(
-        () -> openXdpPort.queued() == 0 && received.contains("warm-up"),
+        () -> xdpPort.queued() == 0 && received.contains("warm-up"),
         "the send queue is empty and a warm-up datagram is received");
   }
 
@@ -191,9 +197,9 @@ final class XdpLab implements AutoCloseable {
   /// Polls all engines until the condition holds.
   ///
   /// @param description the expected condition, for the failure message after a timeout
-  void await(BooleanSupplier until, String what) {
+  void await(BooleanSupplier condition, String description) {
     long start = System.nanoTime();
-    while (!until.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       int work = 0;
       for (PacketEngine engine : engines) {
         work += engine.doWork();
@@ -204,7 +210,7 @@ final class XdpLab implements AutoCloseable {
       if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
             "timed out: "
-                + what
+                + description
                 + "; "
                 + xdp.report().toText()
                 + "; drops "

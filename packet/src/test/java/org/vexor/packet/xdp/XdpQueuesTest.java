@@ -28,38 +28,38 @@ final class XdpQueuesTest {
         Selection.automatic(Endpoint.parse("0.0.0.0:0"))
             .withWanted(Wanted.AF_XDP)
             .withInterface("v0");
-    return XdpLab.in(hosts.left(), () -> PacketEngines.open(selection));
+    return XdpLab.inNamespace(hosts.left(), () -> PacketEngines.open(selection));
   }
 
   @Test
   void bindsQueuesThatBecomeActive() {
-    var link = VirtualHosts.Options.standard().withQueues(4);
-    try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", link)) {
+    var linkOptions = VirtualHosts.Options.standard().withQueues(4);
+    try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", linkOptions)) {
       hosts.left().run("ethtool", "-L", "v0", "rx", "1", "tx", "1");
       try (PacketEngine underTest = engine(hosts)) {
         assertEquals(List.of(0), underTest.report().device().orElseThrow().queues());
         hosts.left().run("ethtool", "-L", "v0", "rx", "4", "tx", "4");
         long deadline = System.nanoTime() + TIMEOUT_NS;
-        List<Integer> all = List.of(0, 1, 2, 3);
-        boolean usesAll = false;
-        while (!usesAll && System.nanoTime() - deadline < 0) {
+        List<Integer> allQueues = List.of(0, 1, 2, 3);
+        boolean usesAllQueues = false;
+        while (!usesAllQueues && System.nanoTime() - deadline < 0) {
           int _ = underTest.doWork();
-          usesAll =
+          usesAllQueues =
               underTest.report().backend() == Backend.AF_XDP
-                  && underTest.report().device().orElseThrow().queues().equals(all);
+                  && underTest.report().device().orElseThrow().queues().equals(allQueues);
         }
-        assertTrue(usesAll, () -> underTest.report().toText());
+        assertTrue(usesAllQueues, () -> underTest.report().toText());
       }
     }
   }
 
   @Test
-  void aGroupDividesTheQueues() {
+  void engineGroupDividesQueues() {
     try (var hosts =
         VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(4))) {
       Selection selection = Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
       List<PacketEngine> group =
-          XdpLab.in(hosts.left(), () -> PacketEngines.openGroup(selection, 2));
+          XdpLab.inNamespace(hosts.left(), () -> PacketEngines.openGroup(selection, 2));
       try {
         assertEquals(
             List.of(List.of(0, 1), List.of(2, 3)),
@@ -76,7 +76,9 @@ final class XdpQueuesTest {
         KernelVersion.read(HostFiles.here()).orElseThrow().isAtLeast(6, 3), "needs Linux 6.3");
     try (var lab =
         new XdpLab(
-            VirtualHosts.Options.standard().withMtu(9000), options -> options, XdpLab.FRAMES)) {
+            VirtualHosts.Options.standard().withMtu(9000),
+            options -> options,
+            XdpLab.ENGINE_OPTIONS)) {
       PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
       lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), underTest.localEndpoint());
       assertEquals("native, copy", lab.xdp().report().mode());
@@ -88,7 +90,9 @@ final class XdpQueuesTest {
   void countsFilteredDatagramsOnQueuesWithoutASocket() {
     try (var lab =
         new XdpLab(
-            VirtualHosts.Options.standard().withQueues(4), options -> options, XdpLab.FRAMES)) {
+            VirtualHosts.Options.standard().withQueues(4),
+            options -> options,
+            XdpLab.ENGINE_OPTIONS)) {
       PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
       assertTrue(underTest.requireShreds(1));
       for (int flow = 0; flow < 16; flow++) {

@@ -38,12 +38,12 @@ final class XdpRefusalTest {
   }
 
   private static XdpEngine open(XdpOptions options) {
-    return XdpLab.in(
+    return XdpLab.inNamespace(
         hosts.left(),
         () -> {
-          var socketEngine = new BatchEngine(XdpLab.FRAMES);
+          var socketEngine = new BatchEngine(XdpLab.ENGINE_OPTIONS);
           try {
-            return XdpEngine.open(options, socketEngine, XdpLab.FRAMES);
+            return XdpEngine.open(options, socketEngine, XdpLab.ENGINE_OPTIONS);
           } catch (RuntimeException e) {
             socketEngine.close();
             throw e;
@@ -55,7 +55,7 @@ final class XdpRefusalTest {
     PortException error = assertThrows(PortException.class, () -> open(options).close());
     assertFalse(error.remedy().isEmpty(), error::getMessage);
     // If the failed attempt leaked nothing, an engine in generic mode opens at once.
-    open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close();
+    open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC)).close();
     return error;
   }
 
@@ -75,7 +75,9 @@ final class XdpRefusalTest {
   @Test
   void reportsMissingQueue() {
     assertMessageContains(
-        assertOpenFails(XdpLab.rings().withQueues(List.of(5))), "queue 5 does not exist", "0 to 0");
+        assertOpenFails(XdpLab.smallRingOptions().withQueues(List.of(5))),
+        "queue 5 does not exist",
+        "0 to 0");
   }
 
   @Test
@@ -84,10 +86,11 @@ final class XdpRefusalTest {
     hosts.right().ip("link", "set", "v0", "mtu", "9000");
     try {
       assertMessageContains(
-          assertOpenFails(XdpLab.rings().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");
-      try (XdpEngine automatic = open(XdpLab.rings())) {
-        assertEquals("generic, copy", automatic.report().mode(), "must fall back to generic mode");
-        assertEquals("auto", automatic.report().device().orElseThrow().modeAsked());
+          assertOpenFails(XdpLab.smallRingOptions().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");
+      try (XdpEngine autoModeEngine = open(XdpLab.smallRingOptions())) {
+        assertEquals(
+            "generic, copy", autoModeEngine.report().mode(), "must fall back to generic mode");
+        assertEquals("auto", autoModeEngine.report().device().orElseThrow().modeAsked());
       }
     } finally {
       hosts.right().ip("link", "set", "v0", "mtu", "1500");
@@ -97,7 +100,9 @@ final class XdpRefusalTest {
   @Test
   void reportsUnsupportedZeroCopy() {
     assertMessageContains(
-        assertOpenFails(XdpLab.rings().withMode(DeviceMode.ZERO_COPY)), "EOPNOTSUPP", "copy mode");
+        assertOpenFails(XdpLab.smallRingOptions().withMode(DeviceMode.ZERO_COPY)),
+        "EOPNOTSUPP",
+        "copy mode");
   }
 
   @Test
@@ -113,22 +118,25 @@ final class XdpRefusalTest {
       for (DeviceMode requested : new DeviceMode[] {DeviceMode.AUTO, DeviceMode.GENERIC}) {
         PortException error =
             assertThrows(
-                PortException.class, () -> open(XdpLab.rings().withMode(requested)).close());
+                PortException.class,
+                () -> open(XdpLab.smallRingOptions().withMode(requested)).close());
         assertMessageContains(
             error, "program id " + foreign.id() + " (foreign)", "bpftool prog show");
       }
     }
-    open(XdpLab.rings()).close();
+    open(XdpLab.smallRingOptions()).close();
   }
 
   @Test
   void reportsQueueAndModeConflicts() {
-    try (XdpEngine first = open(XdpLab.rings().withMode(DeviceMode.GENERIC))) {
-      PortException queue =
+    try (XdpEngine first = open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC))) {
+      PortException queueError =
           assertThrows(
-              PortException.class, () -> open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close());
-      assertMessageContains(queue, "queue 0", "different queues");
-      PortException mode = assertThrows(PortException.class, () -> open(XdpLab.rings()).close());
+              PortException.class,
+              () -> open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC)).close());
+      assertMessageContains(queueError, "queue 0", "different queues");
+      PortException mode =
+          assertThrows(PortException.class, () -> open(XdpLab.smallRingOptions()).close());
       assertMessageContains(mode, "attached in mode generic");
       assertTrue(first.report().toText().startsWith("AF_XDP"));
     }
@@ -136,13 +144,14 @@ final class XdpRefusalTest {
 
   @Test
   void rejectsSshPortAndPortSharedWithAnotherProcess() throws IOException {
-    try (XdpEngine engine = open(XdpLab.rings().withMode(DeviceMode.GENERIC))) {
-      Endpoint ssh = XdpLab.endpoint("0.0.0.0", 22);
+    try (XdpEngine engine = open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC))) {
+      Endpoint sshAddress = XdpLab.endpoint("0.0.0.0", 22);
       assertMessageContains(
-          assertThrows(PortException.class, () -> engine.open(PortOptions.bind(ssh), (_, _) -> {})),
+          assertThrows(
+              PortException.class, () -> engine.open(PortOptions.bind(sshAddress), (_, _) -> {})),
           "22",
           "another port");
-      Process other =
+      Process otherProcess =
           new ProcessBuilder(
                   "ip",
                   "netns",
@@ -160,18 +169,20 @@ final class XdpRefusalTest {
                   """)
               .start();
       try {
-        assertEquals("bound", other.inputReader().readLine());
-        Endpoint shared = XdpLab.endpoint(hosts.left().ipv4(), 7001);
+        assertEquals("bound", otherProcess.inputReader().readLine());
+        Endpoint sharedAddress = XdpLab.endpoint(hosts.left().ipv4(), 7001);
         PortException error =
-            XdpLab.in(
+            XdpLab.inNamespace(
                 hosts.left(),
                 () ->
                     assertThrows(
                         PortException.class,
-                        () -> engine.open(PortOptions.bind(shared).withReusePort(), (_, _) -> {})));
+                        () ->
+                            engine.open(
+                                PortOptions.bind(sharedAddress).withReusePort(), (_, _) -> {})));
         assertMessageContains(error, "another program's socket", "ss -uanpe");
       } finally {
-        other.destroy();
+        otherProcess.destroy();
       }
     }
   }

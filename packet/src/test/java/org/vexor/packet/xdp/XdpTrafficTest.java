@@ -30,13 +30,13 @@ final class XdpTrafficTest {
           lab.endpointOf(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), xdpPort);
       // The first datagram uses the kernel socket, which resolves the neighbor.
       lab.warmUp(xdpPort, peerPort.localEndpoint());
-      long viaSocket = lab.socketEngine().counters().sent();
+      long socketDatagrams = lab.socketEngine().counters().sent();
       for (int i = 0; i < 200; i++) {
         lab.exchange(xdpPort, "out " + "x".repeat(i * 7) + i, peerPort.localEndpoint());
         lab.exchange(peerPort, "in " + "y".repeat(i * 7) + i, xdpAddress);
       }
       assertEquals(
-          viaSocket,
+          socketDatagrams,
           lab.socketEngine().counters().sent(),
           "datagrams sent through the kernel socket");
       assertEquals(
@@ -73,7 +73,7 @@ final class XdpTrafficTest {
         new XdpLab(
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withBusyPoll(20),
-            XdpLab.FRAMES)) {
+            XdpLab.ENGINE_OPTIONS)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       lab.warmUp(xdpPort, peerPort.localEndpoint());
@@ -89,22 +89,22 @@ final class XdpTrafficTest {
   void fallsBackToSocketForLocalMulticastUnresolvedAndOversized() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort bound = lab.openXdpPort(lab.hosts().left().ipv4(), 0);
-      PacketPort loopback = lab.openXdpPort("127.0.0.1", 0);
+      PacketPort boundPort = lab.openXdpPort(lab.hosts().left().ipv4(), 0);
+      PacketPort loopbackPort = lab.openXdpPort("127.0.0.1", 0);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.warmUp(xdpPort, lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
-      lab.exchange(bound, "xdp", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
-      assertEquals(0, XdpLab.socketCounters(bound).sent());
-      long before = XdpLab.socketCounters(xdpPort).sent();
-      lab.exchange(xdpPort, "to a local address", bound.localEndpoint());
-      lab.exchange(xdpPort, "to the loopback", loopback.localEndpoint());
-      lab.exchange(loopback, "from the loopback", loopback.localEndpoint());
-      assertEquals(before + 2, XdpLab.socketCounters(xdpPort).sent());
+      lab.exchange(boundPort, "xdp", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+      assertEquals(0, XdpLab.socketCounters(boundPort).sent());
+      long sentBefore = XdpLab.socketCounters(xdpPort).sent();
+      lab.exchange(xdpPort, "to a local address", boundPort.localEndpoint());
+      lab.exchange(xdpPort, "to the loopback", loopbackPort.localEndpoint());
+      lab.exchange(loopbackPort, "from the loopback", loopbackPort.localEndpoint());
+      assertEquals(sentBefore + 2, XdpLab.socketCounters(xdpPort).sent());
       lab.hosts().left().ip("route", "add", "224.0.0.0/4", "dev", "v0");
       XdpLab.send(xdpPort, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
       XdpLab.send(xdpPort, "unresolved", XdpLab.endpoint("10.77.0.99", 9));
       lab.await(
-          () -> XdpLab.socketCounters(xdpPort).sent() == before + 4,
+          () -> XdpLab.socketCounters(xdpPort).sent() == sentBefore + 4,
           "the multicast and unresolved datagrams use the kernel socket");
       // A datagram above the MTU goes to the kernel, which fragments it.
       lab.hosts().left().ip("link", "set", "v0", "mtu", "600");
@@ -127,17 +127,19 @@ final class XdpTrafficTest {
       String first = lab.hosts().left().ipv4();
       String second = "10.77.0.9";
       PacketPort wildcardPort = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort bound = lab.openXdpPort(first, 7000);
+      PacketPort boundPort = lab.openXdpPort(first, 7000);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.exchange(peerPort, "wildcard, first", lab.endpointOf(first, wildcardPort));
-      lab.exchange(peerPort, "bound, first", lab.endpointOf(first, bound));
+      lab.exchange(peerPort, "bound, first", lab.endpointOf(first, boundPort));
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
-      try (BatchEngine other =
-          lab.register(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
+      try (BatchEngine otherEngine =
+          lab.register(
+              XdpLab.inNamespace(
+                  lab.hosts().left(), () -> new BatchEngine(XdpLab.ENGINE_OPTIONS)))) {
         // A datagram to the same port number on another address must reach the socket that is bound
         // there.
         PacketPort otherEnginePort =
-            XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
+            XdpLab.inNamespace(lab.hosts().left(), () -> lab.open(otherEngine, second, 7000));
         lab.exchange(peerPort, "other, second", lab.endpointOf(second, otherEnginePort));
         assertEquals(1, otherEnginePort.counters().received());
         lab.await(
@@ -154,7 +156,7 @@ final class XdpTrafficTest {
                   > viaXdp;
             },
             "datagrams to the new address arrive through AF_XDP");
-        assertEquals(0, XdpLab.socketCounters(bound).received());
+        assertEquals(0, XdpLab.socketCounters(boundPort).received());
       }
     }
   }
@@ -187,13 +189,15 @@ final class XdpTrafficTest {
     try (XdpLab lab = queues(List.of(0))) {
       XdpEngine second =
           lab.register(
-              XdpLab.in(
+              XdpLab.inNamespace(
                   lab.hosts().left(),
                   () ->
                       XdpEngine.open(
-                          XdpLab.rings().withMode(DeviceMode.NATIVE).withQueues(List.of(1)),
-                          new BatchEngine(XdpLab.FRAMES),
-                          XdpLab.FRAMES)));
+                          XdpLab.smallRingOptions()
+                              .withMode(DeviceMode.NATIVE)
+                              .withQueues(List.of(1)),
+                          new BatchEngine(XdpLab.ENGINE_OPTIONS),
+                          XdpLab.ENGINE_OPTIONS)));
       PacketPort firstSharedPort = lab.openSharedXdpPort(lab.xdp(), "0.0.0.0", 7100);
       PacketPort secondSharedPort = lab.openSharedXdpPort(second, "0.0.0.0", 7100);
       PacketPort unsharedPort = lab.openXdpPort("0.0.0.0", 7200);
@@ -214,10 +218,10 @@ final class XdpTrafficTest {
       assertEquals(flows, unsharedPort.counters().received());
       // These datagrams arrived on the second engine's queue. That engine does not have the port,
       // so they were passed to the kernel socket.
-      long viaSocket = XdpLab.socketCounters(unsharedPort).received();
+      long socketDatagrams = XdpLab.socketCounters(unsharedPort).received();
       assertTrue(
-          viaSocket > 0 && viaSocket < flows,
-          viaSocket + " of " + flows + " arrived through the socket");
+          socketDatagrams > 0 && socketDatagrams < flows,
+          socketDatagrams + " of " + flows + " arrived through the socket");
       second.close();
       lab.exchange(
           lab.openPeerPort(lab.hosts().right().ipv4(), 0),
@@ -233,6 +237,6 @@ final class XdpTrafficTest {
     return new XdpLab(
         VirtualHosts.Options.standard().withQueues(2),
         options -> options.withMode(DeviceMode.NATIVE).withQueues(queues),
-        XdpLab.FRAMES);
+        XdpLab.ENGINE_OPTIONS);
   }
 }

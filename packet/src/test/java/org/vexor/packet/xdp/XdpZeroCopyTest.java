@@ -57,17 +57,18 @@ final class XdpZeroCopyTest extends PacketPortContract {
 
   /// Waits until the NIC has come back from its reset, and a datagram arrives through AF_XDP.
   private void awaitLink(PacketEngine engine, EngineOptions options) {
-    try (PacketEngine sender = nearEngine(options);
-        PacketPort to = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
+    try (PacketEngine senderEngine = nearEngine(options);
+        PacketPort receiverPort = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
 
       long start = System.nanoTime();
-      while (to.counters().received() == XdpLab.socketCounters(to).received()
+      while (receiverPort.counters().received() == XdpLab.socketCounters(receiverPort).received()
           || engine.report().backend() != Backend.AF_XDP) {
         assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> engine.report().toText());
         // Use a new source port each time, because RSS may direct a flow to a queue that has no
         // AF_XDP socket.
-        try (PacketPort from = sender.open(PortOptions.bind(nearAddress()), (_, _) -> {})) {
-          XdpLab.send(from, "probe", to.localEndpoint());
+        try (PacketPort senderPort =
+            senderEngine.open(PortOptions.bind(nearAddress()), (_, _) -> {})) {
+          XdpLab.send(senderPort, "probe", receiverPort.localEndpoint());
         }
         engine.await(200_000_000);
         int _ = engine.doWork();

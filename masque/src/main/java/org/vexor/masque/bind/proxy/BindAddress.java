@@ -14,9 +14,10 @@ public record BindAddress(InetAddress local, InetAddress announced) {
   ///
   /// @throws IllegalArgumentException if `text` has another form or contains a wildcard address
   public static BindAddress parse(String text) {
-    int equals = text.indexOf('=');
-    InetAddress local = address(text, equals < 0 ? text : text.substring(0, equals));
-    return new BindAddress(local, equals < 0 ? local : address(text, text.substring(equals + 1)));
+    int equalsIndex = text.indexOf('=');
+    InetAddress local = address(text, equalsIndex < 0 ? text : text.substring(0, equalsIndex));
+    return new BindAddress(
+        local, equalsIndex < 0 ? local : address(text, text.substring(equalsIndex + 1)));
   }
 
   /// Parses `text` as an IP address other than the wildcard address.

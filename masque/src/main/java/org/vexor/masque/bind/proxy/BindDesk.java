@@ -39,8 +39,8 @@ public final class BindDesk implements TunnelService {
 
   private final Gatekeeper gatekeeper;
   private final TargetSockets sockets;
-  private final AddressAllocator addresses;
-  private final BindService service;
+  private final AddressAllocator addressAllocator;
+  private final BindService config;
   private final AtomicInteger nextPortOffset = new AtomicInteger();
 
   /// Maps the public address of each open bound port to its local address; `publicByLocal` is the
@@ -50,11 +50,11 @@ public final class BindDesk implements TunnelService {
 
   private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();
 
-  public BindDesk(Gatekeeper gatekeeper, TargetSockets sockets, BindService service) {
+  public BindDesk(Gatekeeper gatekeeper, TargetSockets sockets, BindService config) {
     this.gatekeeper = gatekeeper;
-    this.service = service;
+    this.config = config;
     this.sockets = sockets;
-    this.addresses = new AddressAllocator(service.addresses());
+    this.addressAllocator = new AddressAllocator(config.addresses());
   }
 
   /// Returns whether this service handles a request: it must ask for bound UDP, with a wildcard as
@@ -63,19 +63,21 @@ public final class BindDesk implements TunnelService {
   @Override
   public boolean takes(RequestHead head) {
     return BoundRequest.isOne(head)
-        && target(head.path()).filter(values -> values.contains(BoundRequest.ANY)).isPresent();
+        && targetHostAndPort(head.path())
+            .filter(values -> values.contains(BoundRequest.ANY))
+            .isPresent();
   }
 
   /// Returns the target host and port in `path`, in that order, or empty if the path matches no URI
   /// template.
-  private Optional<List<String>> target(String path) {
+  private Optional<List<String>> targetHostAndPort(String path) {
     return gatekeeper.settings().templates().stream()
         .flatMap(template -> template.match(path).stream())
         .findFirst()
-        .map(BindDesk::target);
+        .map(BindDesk::targetHostAndPort);
   }
 
-  private static List<String> target(Map<String, String> values) {
+  private static List<String> targetHostAndPort(Map<String, String> values) {
     return List.of(
         values.getOrDefault(UriTemplate.TARGET_HOST, ""),
         values.getOrDefault(UriTemplate.TARGET_PORT, ""));
@@ -96,23 +98,25 @@ public final class BindDesk implements TunnelService {
 
   @Override
   public StreamListener open(ServerStream stream, RequestHead head, Session session) {
-    if (target(head.path()).filter(List.of(BoundRequest.ANY, BoundRequest.ANY)::equals).isEmpty()) {
+    if (targetHostAndPort(head.path())
+        .filter(List.of(BoundRequest.ANY, BoundRequest.ANY)::equals)
+        .isEmpty()) {
       stream.refuseDatagrams();
       session.refuse(
           Refusal.of(RefusalReason.BAD_REQUEST, "target host and port must both be * or neither"));
       return Unheard.STREAM;
     }
-    var tunnel = new BindSession(this, stream, session);
+    var bindSession = new BindSession(this, stream, session);
     // Deferred, because the stream gets its listener only when this method returns.
-    stream.eventLoop().execute(tunnel::begin);
-    return tunnel.listener();
+    stream.eventLoop().execute(bindSession::begin);
+    return bindSession.listener();
   }
 
   /// Opens a free port of the configured range on address `local`, or an ephemeral port if no range
   /// is configured. The stage completes on `loop`.
   CompletionStage<PublicPort> openPort(
       EventLoop loop, InetAddress local, PublicPort.Listener listener) {
-    return service.minPort() == 0
+    return config.minPort() == 0
         ? sockets.openPublic(loop, Endpoint.of(local, 0), listener)
         : openInRange(loop, local, listener, 1);
   }
@@ -123,23 +127,23 @@ public final class BindDesk implements TunnelService {
   /// @param attempt the number of this bind attempt, starting at 1
   private CompletionStage<PublicPort> openInRange(
       EventLoop loop, InetAddress local, PublicPort.Listener listener, int attempt) {
-    int size = service.maxPort() - service.minPort();
-    int first = nextPortOffset.get();
-    for (int i = 0; i < size; i++) {
-      int offset = (first + i) % size;
-      Endpoint bind = Endpoint.of(local, service.minPort() + offset);
-      if (!publicByLocal.containsKey(bind)) {
+    int rangeSize = config.maxPort() - config.minPort();
+    int firstOffset = nextPortOffset.get();
+    for (int i = 0; i < rangeSize; i++) {
+      int offset = (firstOffset + i) % rangeSize;
+      Endpoint candidate = Endpoint.of(local, config.minPort() + offset);
+      if (!publicByLocal.containsKey(candidate)) {
         nextPortOffset.set(offset + 1);
-        CompletionStage<PublicPort> opened = sockets.openPublic(loop, bind, listener);
+        CompletionStage<PublicPort> openStage = sockets.openPublic(loop, candidate, listener);
         return attempt == MAX_BIND_ATTEMPTS
-            ? opened
-            : opened.exceptionallyComposeAsync(
+            ? openStage
+            : openStage.exceptionallyComposeAsync(
                 _ -> openInRange(loop, local, listener, attempt + 1), loop);
       }
     }
     return CompletableFuture.failedStage(
         new PortException(
-            "all ports in " + service.minPort() + "-" + service.maxPort() + " are in use",
+            "all ports in " + config.minPort() + "-" + config.maxPort() + " are in use",
             "widen --bound-udp-ports"));
   }
 
@@ -147,8 +151,8 @@ public final class BindDesk implements TunnelService {
     return sockets;
   }
 
-  AddressAllocator addresses() {
-    return addresses;
+  AddressAllocator addressAllocator() {
+    return addressAllocator;
   }
 
   /// Registers an open bound port under its local and its advertised (public) address.

@@ -43,16 +43,16 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private static final int MAX_BLOCKED_RESPONSES = 1_024;
 
   /// The maximum number of cached access control decisions.
-  private static final int CACHED_VERDICTS = 4_096;
+  private static final int MAX_CACHED_DECISIONS = 4_096;
 
   private static final long NO_CONTEXT = -1;
 
-  private final BindDesk service;
+  private final BindDesk bindDesk;
   private final ServerStream stream;
   private final Session session;
-  private final PeerFilter filter;
-  private final boolean behindNat;
-  private final BindAddress address;
+  private final PeerFilter peerFilter;
+  private final boolean isBehindNat;
+  private final BindAddress bindAddress;
   private final UdpFlow flow;
   private final PeerHeader header = new PeerHeader();
   private final Long2ObjectHashMap<Endpoint> peersByContext = new Long2ObjectHashMap<>();
@@ -65,15 +65,15 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private Optional<PublicPort> port = Optional.empty();
   private boolean isClosed;
 
-  BindSession(BindDesk service, ServerStream stream, Session session) {
-    this.service = service;
+  BindSession(BindDesk bindDesk, ServerStream stream, Session session) {
+    this.bindDesk = bindDesk;
     this.stream = stream;
     this.session = session;
-    this.filter = new PeerFilter(session, CACHED_VERDICTS);
-    this.address = service.addresses().acquire(session.owner());
-    this.behindNat = !address.local().equals(address.announced());
+    this.peerFilter = new PeerFilter(session, MAX_CACHED_DECISIONS);
+    this.bindAddress = bindDesk.addressAllocator().acquire(session.owner());
+    this.isBehindNat = !bindAddress.local().equals(bindAddress.announced());
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(service.sockets().flows(stream.eventLoop())));
+        new UdpFlow(stream, this, new FlowCounters(bindDesk.sockets().flows(stream.eventLoop())));
   }
 
   StreamListener listener() {
@@ -86,18 +86,18 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return;
     }
     var _ =
-        service
-            .openPort(stream.eventLoop(), address.local(), this)
+        bindDesk
+            .openPort(stream.eventLoop(), bindAddress.local(), this)
             .whenComplete(
-                (opened, failure) -> {
-                  if (opened == null) {
+                (openedPort, failure) -> {
+                  if (openedPort == null) {
                     Throwable cause =
                         failure instanceof CompletionException ? failure.getCause() : failure;
                     refuse(String.valueOf(Objects.requireNonNullElse(cause, failure).getMessage()));
                   } else if (isClosed) {
-                    opened.close();
+                    openedPort.close();
                   } else {
-                    onPortOpened(opened);
+                    onPortOpened(openedPort);
                   }
                 });
   }
@@ -107,16 +107,16 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       System.getLogger(BindSession.class.getName())
           .log(
               System.Logger.Level.WARNING,
-              "cannot bind a port on " + address.local() + ": " + reason);
+              "cannot bind a port on " + bindAddress.local() + ": " + reason);
       session.refuse(Refusal.of(RefusalReason.NO_SOCKET, "the proxy cannot bind a port"));
       flow.close();
     }
   }
 
-  private void onPortOpened(PublicPort opened) {
-    port = Optional.of(opened);
-    Endpoint advertised = Endpoint.of(address.announced(), opened.local().port());
-    service.add(opened.local(), advertised);
+  private void onPortOpened(PublicPort openedPort) {
+    port = Optional.of(openedPort);
+    Endpoint advertised = Endpoint.of(bindAddress.announced(), openedPort.local().port());
+    bindDesk.add(openedPort.local(), advertised);
     session.assigned(List.of(advertised.toString()));
     session.granted();
     stream.respond(BoundRequest.granted(List.of(advertised)), false);
@@ -162,10 +162,11 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       flow.abort(StreamError.EXCESSIVE_LOAD, "too many unread responses to COMPRESSION_ASSIGN");
       return false;
     }
-    boolean allowed =
+    boolean isAllowed =
         request.peer().isEmpty()
-            || (peersByContext.size() < MAX_CONTEXTS && route(request.peer().get()) != null);
-    if (allowed) {
+            || (peersByContext.size() < MAX_CONTEXTS
+                && destinationFor(request.peer().get()) != null);
+    if (isAllowed) {
       request
           .peer()
           .ifPresentOrElse(
@@ -175,7 +176,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
               },
               () -> uncompressedContext = context);
     }
-    BindCapsule response = allowed ? new BindCapsule.Ack(context) : new BindCapsule.Close(context);
+    BindCapsule response =
+        isAllowed ? new BindCapsule.Ack(context) : new BindCapsule.Close(context);
     stream.write(response.encode(stream.allocator()));
     stream.flush();
     return true;
@@ -194,15 +196,15 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// Returns the address to which datagrams for `peer` are sent: the local address if `peer` is a
   /// bound port of this proxy, and otherwise `peer` itself. Returns null if the peer has port 0, is
   /// denied by access control, or has a different IP version than this session's port.
-  private @Nullable Endpoint route(Endpoint peer) {
-    if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
+  private @Nullable Endpoint destinationFor(Endpoint peer) {
+    if (peer.port() == 0 || peer.isIpv4() != (bindAddress.local() instanceof Inet4Address)) {
       return null;
     }
-    Endpoint boundPort = service.localEndpointOf(peer);
-    if (boundPort != null) {
-      return boundPort;
+    Endpoint localEndpoint = bindDesk.localEndpointOf(peer);
+    if (localEndpoint != null) {
+      return localEndpoint;
     }
-    return filter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
+    return peerFilter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
   }
 
   /// Aborts the stream. This method receives datagrams with context ID 0, which is reserved for a
@@ -221,12 +223,12 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (peer == null && (context != uncompressedContext || !header.read(payload))) {
       return false;
     }
-    Endpoint destination = route(peer == null ? header.endpoint() : peer);
+    Endpoint destination = destinationFor(peer == null ? header.endpoint() : peer);
     if (port.isEmpty()) {
       session.dropped(TunnelDrop.EARLY_FULL);
     } else if (destination == null) {
       session.dropped(TunnelDrop.PROHIBITED);
-    } else if (!filter.maySend(destination.high(), destination.low())) {
+    } else if (!peerFilter.maySend(destination.high(), destination.low())) {
       session.dropped(TunnelDrop.UNANSWERED);
     } else if (!session.withinRate(payload.readableBytes())) {
       session.dropped(TunnelDrop.RATE);
@@ -247,13 +249,13 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// @param packet a [PeerHeader] with the sender's address, followed by the payload
   @Override
   public void received(ByteBuf packet) {
-    int start = packet.readerIndex();
+    int headerIndex = packet.readerIndex();
     if (isClosed || !header.read(packet)) {
       return;
     }
-    filter.received(header.high(), header.low());
+    peerFilter.received(header.high(), header.low());
     // If the sender is another bound port of this proxy, report its public address.
-    Endpoint publicSender = behindNat ? service.publicEndpointOf(header.endpoint()) : null;
+    Endpoint publicSender = isBehindNat ? bindDesk.publicEndpointOf(header.endpoint()) : null;
     Long context =
         contextsByPeer.isEmpty()
             ? null
@@ -265,7 +267,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     } else if (context != null) {
       UdpFlow.Sent _ = flow.send(context, packet);
     } else if (publicSender == null) {
-      UdpFlow.Sent _ = flow.send(uncompressedContext, packet.readerIndex(start));
+      UdpFlow.Sent _ = flow.send(uncompressedContext, packet.readerIndex(headerIndex));
     } else {
       ByteBuf copy = stream.allocator().directBuffer(PeerHeader.MAX_BYTES + packet.readableBytes());
       PeerHeader.write(copy, publicSender.high(), publicSender.low(), publicSender.port());
@@ -283,11 +285,11 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   public void ended(FlowEnd end) {
     isClosed = true;
     port.ifPresent(
-        open -> {
-          service.remove(open.local());
-          open.close();
+        openPort -> {
+          bindDesk.remove(openPort.local());
+          openPort.close();
         });
-    service.addresses().release(session.owner());
+    bindDesk.addressAllocator().release(session.owner());
     session.over(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }
 }

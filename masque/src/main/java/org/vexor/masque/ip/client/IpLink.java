@@ -48,7 +48,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   /// Requests for an arbitrary IPv4 address and an arbitrary IPv6 address, with request IDs 1 and
   /// 2.
-  private static final List<AssignedAddress> ANY_ADDRESSES =
+  private static final List<AssignedAddress> ANY_ADDRESS_REQUESTS =
       List.of(
           new AssignedAddress(1, Network.parse("0.0.0.0/32")),
           new AssignedAddress(2, Network.parse("::/128")));
@@ -107,7 +107,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     var _ =
         stream
             .eventLoop()
-            .schedule(this::requestAddresses, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
+            .schedule(
+                this::requestAddressesIfUnassigned, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
     return newFlow;
   }
 
@@ -125,31 +126,32 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     tunnel.onLost(failure.toString());
   }
 
-  private void requestAddresses() {
+  private void requestAddressesIfUnassigned() {
     if (advertisedRules.sources().isEmpty() && offeredAddresses.isEmpty()) {
-      flow.ifPresent(each -> each.send(new IpCapsule.AddressRequest(ANY_ADDRESSES)));
+      flow.ifPresent(each -> each.send(new IpCapsule.AddressRequest(ANY_ADDRESS_REQUESTS)));
     }
   }
 
   /// Requests the addresses that the tunnel had before it reconnected, so that the host's open
   /// connections survive. If the proxy does not respond in time, `offeredAddresses` are applied
   /// instead.
-  private void requestPrevious(List<Network> previousAddresses) {
+  private void requestPreviousAddresses(List<Network> previousAddresses) {
     var requests = new ArrayList<AssignedAddress>();
     previousAddresses.forEach(
         each ->
-            requests.add(new AssignedAddress(ANY_ADDRESSES.size() + requests.size() + 1, each)));
+            requests.add(
+                new AssignedAddress(ANY_ADDRESS_REQUESTS.size() + requests.size() + 1, each)));
     flow.ifPresent(
         each -> {
           each.send(new IpCapsule.AddressRequest(requests));
           var _ =
               each.packets().stream()
                   .eventLoop()
-                  .schedule(this::acceptOffered, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
+                  .schedule(this::applyOfferedAddresses, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
         });
   }
 
-  private void acceptOffered() {
+  private void applyOfferedAddresses() {
     if (!offeredAddresses.isEmpty() && isOpen()) {
       assigned(offeredAddresses);
     }
@@ -179,7 +181,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
           assigned(newAddresses);
         } else {
           offeredAddresses = newAddresses;
-          requestPrevious(previousAddresses);
+          requestPreviousAddresses(previousAddresses);
         }
       }
       case IpCapsule.RouteAdvertisement advertised -> {

@@ -93,9 +93,9 @@ public final class IpTunnel implements AutoCloseable {
   }
 
   private void onHostPacket(ByteBuf packet) {
-    Optional<IpLink> current = link;
-    if (current.isPresent()) {
-      current.get().onHostPacket(packet);
+    Optional<IpLink> currentLink = link;
+    if (currentLink.isPresent()) {
+      currentLink.get().onHostPacket(packet);
     } else {
       dropped.increment();
     }
@@ -129,16 +129,16 @@ public final class IpTunnel implements AutoCloseable {
   /// ensures that they are requested only once. The connect-ip-go 0.1.0 proxy closes the tunnel
   /// when it receives such a request, so repeating it would never succeed.
   List<Network> takePreviousAddresses() {
-    List<Network> last = previousAddresses;
+    List<Network> addresses = previousAddresses;
     previousAddresses = List.of();
-    return last;
+    return addresses;
   }
 
   /// Called when the proxy has accepted a CONNECT-IP request.
-  void onOpen(IpLink opened) {
-    link = Optional.of(opened);
+  void onOpen(IpLink newLink) {
+    link = Optional.of(newLink);
     if (closed) {
-      opened.close();
+      newLink.close();
     }
   }
 
@@ -148,10 +148,10 @@ public final class IpTunnel implements AutoCloseable {
     if (closed) {
       return;
     }
-    int attempts = consecutiveFailures + 1;
-    consecutiveFailures = attempts;
+    int failureCount = consecutiveFailures + 1;
+    consecutiveFailures = failureCount;
     listener.lost(reason);
-    schedule(backoff.pause(attempts), this::connect);
+    schedule(backoff.pause(failureCount), this::connect);
   }
 
   /// Returns the number of packets that were sent to the proxy.

@@ -11,10 +11,10 @@ final class Checksum {
   ///
   /// @param length the length of the range in bytes; at most 64 KiB, so that the sum cannot
   ///   overflow
-  static int sum(ByteBuf bytes, int from, int length) {
+  static int sum(ByteBuf bytes, int offset, int length) {
     int sum = 0;
-    int end = from + (length & ~1);
-    for (int index = from; index < end; index += 2) {
+    int end = offset + (length & ~1);
+    for (int index = offset; index < end; index += 2) {
       sum += bytes.getUnsignedShort(index);
     }
     return (length & 1) == 0 ? fold(sum) : fold(sum + (bytes.getUnsignedByte(end) << Byte.SIZE));

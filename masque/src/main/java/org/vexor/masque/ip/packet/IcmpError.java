@@ -35,16 +35,16 @@ public enum IcmpError {
 
   private static final int INITIAL_HOP_LIMIT = 64;
 
-  private final byte type4;
-  private final byte code4;
-  private final byte type6;
-  private final byte code6;
+  private final byte ipv4Type;
+  private final byte ipv4Code;
+  private final byte ipv6Type;
+  private final byte ipv6Code;
 
-  IcmpError(int type4, int code4, int type6, int code6) {
-    this.type4 = (byte) type4;
-    this.code4 = (byte) code4;
-    this.type6 = (byte) type6;
-    this.code6 = (byte) code6;
+  IcmpError(int ipv4Type, int ipv4Code, int ipv6Type, int ipv6Code) {
+    this.ipv4Type = (byte) ipv4Type;
+    this.ipv4Code = (byte) ipv4Code;
+    this.ipv6Type = (byte) ipv6Type;
+    this.ipv6Code = (byte) ipv6Code;
   }
 
   /// Returns whether an ICMP error may be sent in response to a packet. No error may be sent if the
@@ -105,11 +105,14 @@ public enum IcmpError {
     int quotedBytes = Math.min(packet.readableBytes(), maxBytes - headerBytes - ICMP_HEADER_BYTES);
     ByteBuf out = allocator.directBuffer(headerBytes + ICMP_HEADER_BYTES + quotedBytes);
     if (ipv4) {
-      writeIpv4(out, header, fromLow, ICMP_HEADER_BYTES + quotedBytes);
+      writeIpv4Header(out, header, fromLow, ICMP_HEADER_BYTES + quotedBytes);
     } else {
-      writeIpv6(out, header, fromHigh, fromLow, ICMP_HEADER_BYTES + quotedBytes);
+      writeIpv6Header(out, header, fromHigh, fromLow, ICMP_HEADER_BYTES + quotedBytes);
     }
-    out.writeByte(ipv4 ? type4 : type6).writeByte(ipv4 ? code4 : code6).writeShort(0).writeInt(mtu);
+    out.writeByte(ipv4 ? ipv4Type : ipv6Type)
+        .writeByte(ipv4 ? ipv4Code : ipv6Code)
+        .writeShort(0)
+        .writeInt(mtu);
     out.writeBytes(packet, packet.readerIndex(), quotedBytes);
     // Only the ICMPv6 checksum covers a pseudo-header, whose two addresses are the 32 bytes at
     // offset 8.
@@ -119,15 +122,16 @@ public enum IcmpError {
     return out.setShort(headerBytes + 2, Checksum.of(pseudoHeaderSum + sum));
   }
 
-  private static void writeIpv4(ByteBuf out, IpHeader header, long from, int payloadBytes) {
+  private static void writeIpv4Header(
+      ByteBuf out, IpHeader header, long fromLow, int payloadBytes) {
     // 0x45 is IP version 4 with a header length of five 32-bit words.
     out.writeByte(0x45).writeByte(0).writeShort(IPV4_HEADER_BYTES + payloadBytes);
     out.writeInt(0).writeByte(INITIAL_HOP_LIMIT).writeByte(IpHeader.ICMP).writeShort(0);
-    out.writeInt((int) from).writeInt((int) header.sourceLow());
+    out.writeInt((int) fromLow).writeInt((int) header.sourceLow());
     out.setShort(10, Checksum.of(Checksum.sum(out, 0, IPV4_HEADER_BYTES)));
   }
 
-  private static void writeIpv6(
+  private static void writeIpv6Header(
       ByteBuf out, IpHeader header, long fromHigh, long fromLow, int payloadBytes) {
     out.writeInt(6 << 28)
         .writeShort(payloadBytes)

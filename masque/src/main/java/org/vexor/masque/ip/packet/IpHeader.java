@@ -126,26 +126,26 @@ public final class IpHeader {
     laterFragment = false;
     int end = packet.readableBytes();
     while (!laterFragment && payloadOffset + 8 <= end) {
-      int header = start + payloadOffset;
-      int lengthField = packet.getUnsignedByte(header + 1);
-      int bytes;
+      int headerStart = start + payloadOffset;
+      int lengthField = packet.getUnsignedByte(headerStart + 1);
+      int extensionBytes;
       switch (protocol) {
         case HOP_BY_HOP, ROUTING, DESTINATION_OPTIONS, MOBILITY, HOST_IDENTITY, SHIM ->
-            bytes = (lengthField + 1) * 8;
-        case AUTHENTICATION -> bytes = (lengthField + 2) * 4;
+            extensionBytes = (lengthField + 1) * 8;
+        case AUTHENTICATION -> extensionBytes = (lengthField + 2) * 4;
         case FRAGMENT -> {
-          bytes = 8;
-          laterFragment = (packet.getUnsignedShort(header + 2) & 0xfff8) != 0;
+          extensionBytes = 8;
+          laterFragment = (packet.getUnsignedShort(headerStart + 2) & 0xfff8) != 0;
         }
         default -> {
           return;
         }
       }
-      if (payloadOffset + bytes > end) {
+      if (payloadOffset + extensionBytes > end) {
         return;
       }
-      protocol = packet.getUnsignedByte(header);
-      payloadOffset += bytes;
+      protocol = packet.getUnsignedByte(headerStart);
+      payloadOffset += extensionBytes;
     }
   }
 

@@ -24,17 +24,18 @@ public final class Ipv4Fragmenter {
   /// Splits a packet into fragments if it is IPv4, exceeds the MTU and may be fragmented.
   ///
   /// @param header the parsed header of `packet`
-  /// @param fragments called with each fragment, which is valid only during the call
+  /// @param fragmentConsumer called with each fragment, which is valid only during the call
   /// @return whether the packet was split
   public static boolean split(
-      ByteBuf packet, IpHeader header, int mtu, Consumer<ByteBuf> fragments) {
+      ByteBuf packet, IpHeader header, int mtu, Consumer<ByteBuf> fragmentConsumer) {
     if (packet.readableBytes() <= mtu || !header.isIpv4() || mtu < MIN_MTU) {
       return false;
     }
     int start = packet.readerIndex();
-    int flags = packet.getUnsignedShort(start + FLAGS_OFFSET);
-    if ((flags & DONT_FRAGMENT) != 0
-        || (flags & FRAGMENT_OFFSET_MASK) * FRAGMENT_UNIT_BYTES + packet.readableBytes() > 0xffff) {
+    int flagsAndOffset = packet.getUnsignedShort(start + FLAGS_OFFSET);
+    if ((flagsAndOffset & DONT_FRAGMENT) != 0
+        || (flagsAndOffset & FRAGMENT_OFFSET_MASK) * FRAGMENT_UNIT_BYTES + packet.readableBytes()
+            > 0xffff) {
       return false;
     }
     int headerBytes = header.payloadOffset();
@@ -51,11 +52,11 @@ public final class Ipv4Fragmenter {
         out.setShort(TOTAL_LENGTH_OFFSET, headerBytes + length);
         out.setShort(
             FLAGS_OFFSET,
-            (flags + offset / FRAGMENT_UNIT_BYTES)
+            (flagsAndOffset + offset / FRAGMENT_UNIT_BYTES)
                 | (offset + length < payloadBytes ? MORE_FRAGMENTS : 0));
         out.setShort(CHECKSUM_OFFSET, 0);
         out.setShort(CHECKSUM_OFFSET, Checksum.of(Checksum.sum(out, 0, headerBytes)));
-        fragments.accept(out.writeBytes(packet, start + headerBytes + offset, length));
+        fragmentConsumer.accept(out.writeBytes(packet, start + headerBytes + offset, length));
       }
     } finally {
       boolean _ = out.release();
@@ -65,12 +66,14 @@ public final class Ipv4Fragmenter {
 
   /// Replaces the IP options that belong only in the first fragment with No Operation options.
   /// These are the options without the "copied" flag.
-  private static void clearUncopiedOptions(ByteBuf header, int end) {
+  private static void clearUncopiedOptions(ByteBuf header, int headerBytes) {
     int index = FIXED_HEADER_BYTES;
-    while (index + 1 < end && header.getByte(index) != END_OF_OPTIONS) {
+    while (index + 1 < headerBytes && header.getByte(index) != END_OF_OPTIONS) {
       int type = header.getUnsignedByte(index);
       int length =
-          type == NO_OPERATION ? 1 : Math.clamp(header.getUnsignedByte(index + 1), 2, end - index);
+          type == NO_OPERATION
+              ? 1
+              : Math.clamp(header.getUnsignedByte(index + 1), 2, headerBytes - index);
       for (int i = 0; i < length && (type & COPIED_FLAG) == 0; i++) {
         header.setByte(index + i, NO_OPERATION);
       }

@@ -13,14 +13,14 @@ public final class LinkEcho {
   private static final int HOP_LIMIT = 64;
 
   /// The upper 64 bits of the multicast addresses ff02::1 (all nodes) and ff02::2 (all routers).
-  private static final long GROUP_HIGH = 0xff02L << 48;
+  private static final long MULTICAST_GROUP_HIGH = 0xff02L << 48;
 
   private LinkEcho() {}
 
   /// Returns whether a packet is an ICMPv6 echo request to all nodes or all routers on the link.
   public static boolean isAsked(ByteBuf packet, IpHeader header) {
     return !header.isIpv4()
-        && header.targetHigh() == GROUP_HIGH
+        && header.targetHigh() == MULTICAST_GROUP_HIGH
         && (header.targetLow() == 1 || header.targetLow() == 2)
         && header.protocol() == IpHeader.ICMPV6
         && header.payloadOffset() == IPV6_HEADER_BYTES

@@ -18,7 +18,7 @@ public final class PacketQueue {
   private final EventLoop loop;
   private final Consumer consumer;
   private final Queue<ByteBuf> queue = PlatformDependent.newFixedMpscQueue(CAPACITY);
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final LongAdder drops;
   private volatile boolean closed;
 
@@ -50,7 +50,7 @@ public final class PacketQueue {
     if (loop.inEventLoop() && !closed) {
       consumer.packet(packet);
       needsFlush = true;
-      if (scheduled.compareAndSet(false, true)) {
+      if (drainScheduled.compareAndSet(false, true)) {
         loop.execute(this::drain);
       }
       return;
@@ -61,7 +61,7 @@ public final class PacketQueue {
     if (closed || !queue.offer(copy)) {
       boolean _ = copy.release();
       drops.increment();
-    } else if (scheduled.compareAndSet(false, true)) {
+    } else if (drainScheduled.compareAndSet(false, true)) {
       try {
         loop.execute(this::drain);
       } catch (RejectedExecutionException _) {
@@ -73,23 +73,23 @@ public final class PacketQueue {
   private void drain() {
     // Clear the flag before polling, so that a packet added after the last poll schedules another
     // drain.
-    scheduled.set(false);
+    drainScheduled.set(false);
     for (int i = 0; i < CAPACITY; i++) {
-      ByteBuf next = queue.poll();
-      if (next == null) {
+      ByteBuf packet = queue.poll();
+      if (packet == null) {
         break;
       }
       if (!closed) {
-        consumer.packet(next);
+        consumer.packet(packet);
         needsFlush = true;
       }
-      boolean _ = next.release();
+      boolean _ = packet.release();
     }
     if (needsFlush) {
       needsFlush = false;
       consumer.packetsRead();
     }
-    if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
+    if (!queue.isEmpty() && drainScheduled.compareAndSet(false, true)) {
       loop.execute(this::drain);
     }
   }
@@ -98,7 +98,7 @@ public final class PacketQueue {
   /// Thread-safe.
   public void close() {
     closed = true;
-    if (scheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {
+    if (drainScheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {
       loop.execute(this::drain);
     }
   }

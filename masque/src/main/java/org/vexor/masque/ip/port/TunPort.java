@@ -42,7 +42,7 @@ public final class TunPort implements IpPort {
   @Override
   public void start(Receiver receiver, Optional<EngineThread> engineThread) {
     engineThread.ifPresentOrElse(
-        thread -> startOn(thread, receiver), () -> startDedicatedThread(receiver));
+        thread -> startOnEngineThread(thread, receiver), () -> startDedicatedThread(receiver));
   }
 
   private void startDedicatedThread(Receiver receiver) {
@@ -51,7 +51,7 @@ public final class TunPort implements IpPort {
         Thread.ofPlatform()
             .daemon()
             .name("tun-" + device.name())
-            .start(() -> read(new Reader(receiver, _ -> {}), wakeup));
+            .start(() -> readUntilClosed(new Reader(receiver, _ -> {}), wakeup));
     stopReader =
         () -> {
           wakeup.signal();
@@ -64,13 +64,13 @@ public final class TunPort implements IpPort {
         };
   }
 
-  private void read(Reader reader, EventFd wakeup) {
-    try (var ready = new PollSet(2)) {
-      int _ = ready.add(device.file(), PollSet.POLLIN);
-      int _ = ready.add(wakeup.file(), PollSet.POLLIN);
+  private void readUntilClosed(Reader reader, EventFd wakeup) {
+    try (var pollSet = new PollSet(2)) {
+      int _ = pollSet.add(device.file(), PollSet.POLLIN);
+      int _ = pollSet.add(wakeup.file(), PollSet.POLLIN);
       while (!closed && !reader.hasFailed) {
         if (reader.doWork() == 0) {
-          int _ = ready.await(-1);
+          int _ = pollSet.await(-1);
         }
       }
     } finally {
@@ -80,7 +80,7 @@ public final class TunPort implements IpPort {
 
   /// Registers a reader with the packet engine. If the engine cannot poll the TUN device, a
   /// dedicated thread is started instead.
-  private void startOn(EngineThread engineThread, Receiver receiver) {
+  private void startOnEngineThread(EngineThread engineThread, Receiver receiver) {
     PacketEngine engine = engineThread.engine();
     var reader = new Reader(receiver, engine::leave);
     Executor loop = engineThread.executor();

@@ -92,10 +92,10 @@ public final class IpDesk implements TunnelService, AutoCloseable {
       return Unheard.STREAM;
     }
     session.target(scope.get().values().getOrDefault("target", "*"));
-    var tunnel = new IpSession(this, stream, session);
+    var ipSession = new IpSession(this, stream, session);
     // Run in a separate task, because the stream gets its listener only when this method returns.
-    stream.eventLoop().execute(() -> openAndResolve(tunnel, stream, scope.get()));
-    return tunnel.listener();
+    stream.eventLoop().execute(() -> openAndResolve(ipSession, stream, scope.get()));
+    return ipSession.listener();
   }
 
   private Optional<IpScope> scope(String path) {
@@ -120,7 +120,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   /// Returns the resolved addresses as single-address networks, or an empty list if resolution
   /// failed.
-  static List<Network> hosts(Resolution resolution) {
+  static List<Network> resolvedNetworks(Resolution resolution) {
     return resolution instanceof Resolution.Addresses resolved
         ? resolved.addresses().stream()
             .map(each -> Endpoint.of(each, 0))
@@ -169,25 +169,25 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// closed. The latter happens when the client has reconnected from another network.
   ///
   /// @return the new lease, or empty if the session keeps its current lease
-  synchronized Optional<IpPool.Lease> move(
+  synchronized Optional<IpPool.Lease> changeLease(
       IpPool.Lease currentLease, Network requested, IpSession session) {
     int leaseNumber = service.pool().number(requested.high(), requested.low());
     if (leaseNumber == currentLease.number() || !holds(session, currentLease)) {
       return Optional.empty();
     }
-    Optional<IpSession> stale =
+    Optional<IpSession> idleSession =
         sessions
             .get(leaseNumber)
-            .filter(holder -> holder.owner().equals(session.owner()) && holder.isSilent());
+            .filter(holder -> holder.owner().equals(session.owner()) && holder.isIdle());
     Optional<IpPool.Lease> lease =
-        stale.isPresent()
+        idleSession.isPresent()
             ? Optional.of(service.pool().lease(leaseNumber))
             : service.pool().lend(session.owner(), requested.high(), requested.low());
     if (lease.isPresent()) {
       sessions.set(leaseNumber, Optional.of(session));
       sessions.set(currentLease.number(), Optional.empty());
       service.pool().discard(currentLease);
-      stale.ifPresent(IpSession::onReplaced);
+      idleSession.ifPresent(IpSession::onReplaced);
     }
     return lease;
   }

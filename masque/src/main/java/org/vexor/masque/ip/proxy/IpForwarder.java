@@ -29,7 +29,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   private static final int PORT_FIELDS_BYTES = 4;
 
   /// The number of access control decisions to cache.
-  private static final int CACHED_VERDICTS = 256;
+  private static final int ACCESS_CACHE_SIZE = 256;
 
   private final IpDesk ipDesk;
   private final IpFlow flow;
@@ -48,7 +48,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     this.ipDesk = ipDesk;
     this.flow = flow;
     this.session = session;
-    filter = new PeerFilter(session, CACHED_VERDICTS);
+    filter = new PeerFilter(session, ACCESS_CACHE_SIZE);
   }
 
   /// Sets the client's assigned addresses and the routes advertised to it.
@@ -61,18 +61,19 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// Handles a packet from the client.
-  void fromClient(ByteBuf packet, long nowNs) {
+  void onClientPacket(ByteBuf packet, long nowNs) {
     if (!header.read(packet)) {
       drop(IpDrop.MALFORMED);
     } else if (LinkEcho.isAsked(packet, header)) {
       sendEchoReply(packet, nowNs);
     } else {
       switch (rules.judge(header)) {
-        case BAD_SOURCE -> refuse(packet, IpDrop.BAD_SOURCE, IcmpError.BAD_SOURCE, nowNs);
-        case NO_ROUTE -> refuse(packet, IpDrop.NO_ROUTE, IcmpError.NO_ROUTE, nowNs);
+        case BAD_SOURCE ->
+            dropWithIcmpError(packet, IpDrop.BAD_SOURCE, IcmpError.BAD_SOURCE, nowNs);
+        case NO_ROUTE -> dropWithIcmpError(packet, IpDrop.NO_ROUTE, IcmpError.NO_ROUTE, nowNs);
         case ALLOWED -> {
-          if (!isForProxy() && !isAllowed(packet, nowNs)) {
-            refuse(packet, IpDrop.PROHIBITED, IcmpError.PROHIBITED, nowNs);
+          if (!isIcmpToProxy() && !passesAccessControl(packet, nowNs)) {
+            dropWithIcmpError(packet, IpDrop.PROHIBITED, IcmpError.PROHIBITED, nowNs);
           } else if (!filter.maySend(header.targetHigh(), header.targetLow())) {
             drop(IpDrop.UNANSWERED);
           } else if (!session.withinRate(packet.readableBytes())) {
@@ -92,7 +93,7 @@ final class IpForwarder implements PacketQueue.Consumer {
 
   /// Returns whether the current packet's protocol is enabled, and access control allows its
   /// destination address and port.
-  private boolean isAllowed(ByteBuf packet, long nowNs) {
+  private boolean passesAccessControl(ByteBuf packet, long nowNs) {
     if (!isTransportEnabled() || header.hasTruncatedHeaders()) {
       return false;
     }
@@ -125,10 +126,10 @@ final class IpForwarder implements PacketQueue.Consumer {
 
   /// Returns whether the current packet is ICMP addressed to the proxy's own address in the tunnel.
   /// Clients may ping that address regardless of access control.
-  private boolean isForProxy() {
+  private boolean isIcmpToProxy() {
     return header.isIcmp()
         && ipDesk.service().pool().own().stream()
-            .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
+            .anyMatch(address -> address.contains(header.targetHigh(), header.targetLow()));
   }
 
   /// Forwards a packet from the client. If its destination is an address that the pool leases, it
@@ -141,7 +142,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     if (ipDesk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
       ipDesk.service().port().send(packet); // The kernel decrements the hop limit.
     } else if (header.hopLimit() <= 1) {
-      refuse(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
+      dropWithIcmpError(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
       header.takeHop(packet);
       if (!ipDesk.deliver(packet, header)) {
@@ -154,33 +155,33 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// it has none.
   private Optional<Network> proxyAddress() {
     return ipDesk.service().pool().own().stream()
-        .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
+        .filter(address -> Endpoint.isIpv4(address.high(), address.low()) == header.isIpv4())
         .findFirst();
   }
 
   private void sendEchoReply(ByteBuf packet, long nowNs) {
     Optional<Network> proxyAddress = proxyAddress();
     if (proxyAddress.isPresent() && icmpRateLimit.take(nowNs)) {
-      send(
+      sendReplyAndRelease(
           LinkEcho.answer(
               packet.alloc(), packet, header, proxyAddress.get().high(), proxyAddress.get().low()));
     }
   }
 
-  private void send(ByteBuf reply) {
+  private void sendReplyAndRelease(ByteBuf reply) {
     UdpFlow.Sent _ = flow.packets().send(reply);
     boolean _ = reply.release();
   }
 
   /// Drops a packet from the client. If an ICMP error is permitted and within the rate limit, it is
   /// sent to the client from the proxy's tunnel address.
-  private void refuse(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
+  private void dropWithIcmpError(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
     drop(drop);
     Optional<Network> proxyAddress = proxyAddress();
     if (proxyAddress.isPresent()
         && IcmpError.isAllowed(packet, header)
         && icmpRateLimit.take(nowNs)) {
-      send(
+      sendReplyAndRelease(
           error.about(
               packet.alloc(),
               packet,
@@ -233,11 +234,11 @@ final class IpForwarder implements PacketQueue.Consumer {
 
   private void sendToClient(ByteBuf packet) {
     int length = packet.readableBytes();
-    UdpFlow.Sent sent = flow.packets().send(packet);
-    if (sent == UdpFlow.Sent.QUEUED) {
+    UdpFlow.Sent result = flow.packets().send(packet);
+    if (result == UdpFlow.Sent.QUEUED) {
       ipDesk.counters().toClients.increment();
       ipDesk.counters().toClientsBytes.add(length);
-    } else if (sent == UdpFlow.Sent.TOO_LARGE) {
+    } else if (result == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
       sendTooBig(packet);
     } else {

@@ -18,7 +18,7 @@ import org.vexor.packet.Endpoint;
 public final class IpPool {
   /// The maximum number of addresses that are used from a network, because the proxy allocates a
   /// table with one entry per lease number.
-  private static final int MAX_SIZE = 1 << 16;
+  private static final int MAX_POOL_SIZE = 1 << 16;
 
   private static final int ADDRESS_BITS = 128;
 
@@ -57,7 +57,7 @@ public final class IpPool {
   /// @param networks at most one network per IP version, each with at least four addresses
   /// @throws IllegalArgumentException if `networks` is empty or breaks these rules
   public IpPool(List<Network> networks) {
-    this(networks, MAX_SIZE);
+    this(networks, MAX_POOL_SIZE);
   }
 
   /// Creates a pool with a per-client quota.
@@ -72,22 +72,22 @@ public final class IpPool {
           "the addresses per client must not be negative: " + perClient);
     }
     this.networks = List.copyOf(networks);
-    int minSize = Integer.MAX_VALUE;
-    for (Network each : networks) {
-      int hostBits = ADDRESS_BITS - each.prefixBits();
+    int smallestNetworkSize = Integer.MAX_VALUE;
+    for (Network network : networks) {
+      int hostBits = ADDRESS_BITS - network.prefixBits();
       if (hostBits < 2) {
         throw new IllegalArgumentException(
-            "the pool " + each + " is too small: it needs at least four addresses");
+            "the pool " + network + " is too small: it needs at least four addresses");
       }
-      minSize = Math.min(minSize, 1 << Math.min(hostBits, 16));
+      smallestNetworkSize = Math.min(smallestNetworkSize, 1 << Math.min(hostBits, 16));
     }
-    long versions = networks.stream().map(each -> isIpv4(each)).distinct().count();
-    if (networks.isEmpty() || versions != networks.size()) {
+    long ipVersionCount = networks.stream().map(network -> isIpv4(network)).distinct().count();
+    if (networks.isEmpty() || ipVersionCount != networks.size()) {
       throw new IllegalArgumentException(
           "expected at most one IPv4 and one IPv6 network: " + networks);
     }
     // The last offset is not leased, because in an IPv4 network it is the broadcast address.
-    maxOffset = Math.min(minSize, MAX_SIZE) - 2;
+    maxOffset = Math.min(smallestNetworkSize, MAX_POOL_SIZE) - 2;
     this.perClient = perClient > 0 ? perClient : Math.max(2, maxOffset / 4);
   }
 
@@ -151,7 +151,8 @@ public final class IpPool {
   private List<Network> addressesAt(int number) {
     var addresses = new ArrayList<Network>();
     networks.forEach(
-        each -> addresses.add(new Network(each.high(), each.low() + number, ADDRESS_BITS)));
+        network ->
+            addresses.add(new Network(network.high(), network.low() + number, ADDRESS_BITS)));
     return addresses;
   }
 
@@ -173,9 +174,9 @@ public final class IpPool {
   /// Returns the lease number of the address with these upper and lower 64 bits, or 0 if the
   /// address is not one that the pool leases.
   int number(long high, long low) {
-    for (Network each : networks) {
-      if (high == each.high() && each.contains(high, low)) {
-        long number = low - each.low();
+    for (Network network : networks) {
+      if (high == network.high() && network.contains(high, low)) {
+        long number = low - network.low();
         return number >= FIRST_OFFSET && number <= maxOffset ? (int) number : 0;
       }
     }

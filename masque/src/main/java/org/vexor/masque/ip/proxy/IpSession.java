@@ -83,12 +83,12 @@ final class IpSession implements IpFlowHandler {
     if (isClosed) {
       return;
     }
-    List<Network> hosts = IpDesk.hosts(answer);
-    if (scope.host().isPresent() && hosts.isEmpty()) {
+    List<Network> hostAddresses = IpDesk.resolvedNetworks(answer);
+    if (scope.host().isPresent() && hostAddresses.isEmpty()) {
       refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's host name does not resolve"));
       return;
     }
-    routes = scope.of(ipDesk.service().routes(), hosts);
+    routes = scope.of(ipDesk.service().routes(), hostAddresses);
     if (routes.isEmpty()) {
       refuse(
           Refusal.of(
@@ -132,7 +132,7 @@ final class IpSession implements IpFlowHandler {
     forwarder.setRules(rules());
     var all = new ArrayList<>(answers);
     forwarder.rules().sources().stream()
-        .filter(each -> answers.stream().noneMatch(a -> a.network().equals(each)))
+        .filter(each -> answers.stream().noneMatch(entry -> entry.network().equals(each)))
         .forEach(each -> all.add(new AssignedAddress(0, each)));
     flow.send(new IpCapsule.AddressAssign(all));
   }
@@ -174,7 +174,7 @@ final class IpSession implements IpFlowHandler {
       // the final lease, so all forwarded traffic must have used that lease.
       requested.stream()
           .filter(each -> !each.isNone() && !forwarder.hasForwarded())
-          .flatMap(each -> ipDesk.move(lease.get(), each.network(), this).stream())
+          .flatMap(each -> ipDesk.changeLease(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
@@ -186,10 +186,10 @@ final class IpSession implements IpFlowHandler {
   /// Returns the response to one requested address, which is the client's leased address of the
   /// same IP version. The request is rejected if the client has no such address, or if
   /// `earlierAnswers` already contains it.
-  private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> answered) {
+  private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> earlierAnswers) {
     return rules().sources().stream()
         .filter(each -> isIpv4(each) == isIpv4(requested.network()))
-        .filter(each -> answered.stream().noneMatch(other -> other.network().equals(each)))
+        .filter(each -> earlierAnswers.stream().noneMatch(other -> other.network().equals(each)))
         .findFirst()
         .map(each -> new AssignedAddress(requested.requestId(), each))
         .orElseGet(requested::refused);
@@ -199,7 +199,7 @@ final class IpSession implements IpFlowHandler {
   public void payload(ByteBuf packet) {
     long nowNs = System.nanoTime();
     lastReceivedNs.lazySet(nowNs);
-    forwarder.fromClient(packet, nowNs);
+    forwarder.onClientPacket(packet, nowNs);
   }
 
   @Override
@@ -236,7 +236,7 @@ final class IpSession implements IpFlowHandler {
   }
 
   /// Whether the client has sent no packet for [#TAKEOVER_IDLE_NS]. Thread-safe.
-  boolean isSilent() {
+  boolean isIdle() {
     return System.nanoTime() - lastReceivedNs.get() >= TAKEOVER_IDLE_NS;
   }
 

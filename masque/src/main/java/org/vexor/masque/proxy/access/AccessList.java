@@ -117,7 +117,7 @@ public final class AccessList {
     String secret = value.substring(space + 1).strip();
     return switch (value.substring(0, space).toLowerCase(Locale.ROOT)) {
       case "bearer" ->
-          find(
+          findMatchingName(
               CredentialLine.Kind.BEARER,
               Optional.empty(),
               secret.getBytes(StandardCharsets.UTF_8));
@@ -132,7 +132,7 @@ public final class AccessList {
       int colon = decoded.indexOf(':');
       return colon < 0
           ? Optional.empty()
-          : find(
+          : findMatchingName(
               CredentialLine.Kind.BASIC,
               Optional.of(decoded.substring(0, colon)),
               decoded.substring(colon + 1).getBytes(StandardCharsets.UTF_8));
@@ -145,16 +145,17 @@ public final class AccessList {
   /// so that the response time does not reveal which one matched.
   ///
   /// @param name the user name that the credential must have; empty to accept any name
-  private Optional<String> find(CredentialLine.Kind kind, Optional<String> name, byte[] secret) {
+  private Optional<String> findMatchingName(
+      CredentialLine.Kind kind, Optional<String> name, byte[] secret) {
     byte[] digest = Credential.sha256(secret);
-    Optional<String> found = Optional.empty();
+    Optional<String> matchedName = Optional.empty();
     for (Credential each : credentials) {
       boolean nameMatches = name.isEmpty() || name.get().equals(each.name());
       boolean matches = each.matches(kind, digest);
       if (matches && nameMatches) {
-        found = Optional.of(each.name());
+        matchedName = Optional.of(each.name());
       }
     }
-    return found;
+    return matchedName;
   }
 }

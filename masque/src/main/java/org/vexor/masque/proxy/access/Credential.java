@@ -49,12 +49,12 @@ final class Credential {
   ///   secret
   static List<Credential> of(CredentialLine line) {
     Credential withoutComment = of(line.kind(), line.name(), line.secret());
-    boolean isAmbiguous =
+    boolean mayIncludeComment =
         line.kind() == Kind.BASIC
             && !line.whole().equals(line.secret())
             && !isHashed(line.secret());
     var accepted = new ArrayList<>(List.of(withoutComment));
-    if (isAmbiguous) {
+    if (mayIncludeComment) {
       accepted.add(of(line.kind(), line.name(), line.whole()));
     }
     String name = normalize(line.name());
@@ -80,7 +80,7 @@ final class Credential {
       if (secret.length() != KEY_HEX_DIGITS) {
         throw new IllegalArgumentException("the key of '" + name + "' is not 64 hex digits");
       }
-      return new Credential(kind, name, sha256(hex(name, secret)));
+      return new Credential(kind, name, sha256(parseHex(name, secret)));
     }
     if (UNSUPPORTED_HASH.matcher(secret).matches()) {
       throw new IllegalArgumentException(
@@ -89,7 +89,7 @@ final class Credential {
     }
     byte[] digest =
         isHashed(secret)
-            ? hex(name, secret.substring(HASH_PREFIX.length()))
+            ? parseHex(name, secret.substring(HASH_PREFIX.length()))
             : sha256(secret.getBytes(StandardCharsets.UTF_8));
     if (digest.length != sha256(digest).length) {
       throw new IllegalArgumentException(
@@ -99,7 +99,7 @@ final class Credential {
   }
 
   /// Decodes hexadecimal digits. `name` is the credential's name, for the error message.
-  private static byte[] hex(String name, String digits) {
+  private static byte[] parseHex(String name, String digits) {
     try {
       return HexFormat.of().parseHex(digits.toLowerCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
@@ -131,8 +131,8 @@ final class Credential {
   /// Returns whether the kind and digest equal this credential's. The digests are compared in
   /// constant time.
   boolean matches(Kind otherKind, byte[] otherDigest) {
-    boolean same = MessageDigest.isEqual(digest, otherDigest);
-    return same && kind == otherKind;
+    boolean isSameDigest = MessageDigest.isEqual(digest, otherDigest);
+    return isSameDigest && kind == otherKind;
   }
 
   @Override

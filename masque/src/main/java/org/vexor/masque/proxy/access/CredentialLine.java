@@ -57,10 +57,11 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
     return Optional.of(new CredentialLine(Kind.valueOf(kind), words[1], secret, words[2]));
   }
 
-  private static String withoutComment(String rest) {
-    Matcher comment = COMMENT.matcher(rest);
-    String before = comment.find() ? rest.substring(0, comment.start()) : rest;
-    return SURROUNDING_SPACES.matcher(before).replaceAll("");
+  private static String withoutComment(String secretAndComment) {
+    Matcher comment = COMMENT.matcher(secretAndComment);
+    String beforeComment =
+        comment.find() ? secretAndComment.substring(0, comment.start()) : secretAndComment;
+    return SURROUNDING_SPACES.matcher(beforeComment).replaceAll("");
   }
 
   @Override

@@ -35,9 +35,9 @@ final class PrefaceDetector extends ByteToMessageDecoder {
       return;
     }
     boolean _ = timeoutTask.cancel(false);
-    String start =
+    String firstBytes =
         bytes.toString(bytes.readerIndex(), PREFACE_START.length(), StandardCharsets.ISO_8859_1);
-    (start.equals(PREFACE_START) ? installHttp2 : installHttp1).run();
+    (firstBytes.equals(PREFACE_START) ? installHttp2 : installHttp1).run();
     context.pipeline().remove(this);
   }
 }

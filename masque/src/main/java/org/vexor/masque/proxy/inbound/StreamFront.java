@@ -66,29 +66,29 @@ public final class StreamFront implements AutoCloseable {
 
   private final ProxyLimits limits;
   private final TcpTlsContext tls;
-  private final Function<Client, RequestHandler> requests;
-  private final Channel server;
+  private final Function<Client, RequestHandler> handlerFactory;
+  private final Channel serverChannel;
 
   /// The open HTTP/2 connections.
   private final Set<Http2Connection> http2 = ConcurrentHashMap.newKeySet();
 
   private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
-  private final LongAdder refused = new LongAdder();
+  private final LongAdder refusedConnections = new LongAdder();
   private final LongAdder failedHandshakes = new LongAdder();
   private final Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
 
   /// Binds the address and starts accepting connections.
   ///
-  /// @param requests creates the request handler for a client's connection
+  /// @param handlerFactory creates the request handler for a client's connection
   /// @throws IllegalStateException if the address cannot be bound
   public StreamFront(
       InetSocketAddress address,
       EventLoopGroup loops,
       TlsOptions options,
       ProxyLimits limits,
-      Function<Client, RequestHandler> requests) {
+      Function<Client, RequestHandler> handlerFactory) {
     this.limits = limits;
-    this.requests = requests;
+    this.handlerFactory = handlerFactory;
     tls =
         TcpTlsContext.server(
             options.withApplicationProtocols(
@@ -96,7 +96,7 @@ public final class StreamFront implements AutoCloseable {
     var bootstrap = new ServerBootstrap();
     KEEP_ALIVE.forEach(
         (option, value) -> bootstrap.childOption(NioChannelOption.of(option), value));
-    ChannelFuture bound =
+    ChannelFuture bindFuture =
         bootstrap
             .group(loops)
             .channel(NioServerSocketChannel.class)
@@ -108,15 +108,16 @@ public final class StreamFront implements AutoCloseable {
             .childHandler(new Acceptor())
             .bind(address)
             .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
+    if (!bindFuture.isSuccess()) {
       throw new IllegalStateException(
-          "cannot bind TCP port " + address + ": " + bound.cause().getMessage(), bound.cause());
+          "cannot bind TCP port " + address + ": " + bindFuture.cause().getMessage(),
+          bindFuture.cause());
     }
-    server = bound.channel();
+    serverChannel = bindFuture.channel();
   }
 
   public InetSocketAddress address() {
-    return (InetSocketAddress) server.localAddress();
+    return (InetSocketAddress) serverChannel.localAddress();
   }
 
   /// Applies the connection limits to each accepted connection, and starts its TLS handshake.
@@ -124,8 +125,8 @@ public final class StreamFront implements AutoCloseable {
     @Override
     protected void initChannel(SocketChannel channel) {
       InetAddress clientAddress = channel.remoteAddress().getAddress();
-      if (!admit(clientAddress)) {
-        refused.increment();
+      if (!tryAcquireConnectionSlot(clientAddress)) {
+        refusedConnections.increment();
         var _ = channel.close();
         return;
       }
@@ -135,7 +136,7 @@ public final class StreamFront implements AutoCloseable {
           .addListener(
               _ -> {
                 openChannels.remove(channel);
-                release(clientAddress);
+                releaseConnectionSlot(clientAddress);
               });
       SslHandler sslHandler = tls.accept(channel.alloc());
       sslHandler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
@@ -143,7 +144,7 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
-  private boolean admit(InetAddress clientAddress) {
+  private boolean tryAcquireConnectionSlot(InetAddress clientAddress) {
     synchronized (connectionsByAddress) {
       int connectionCount = connectionsByAddress.getOrDefault(clientAddress, 0);
       if (openChannels.size() >= limits.connections()
@@ -155,7 +156,7 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
-  private void release(InetAddress clientAddress) {
+  private void releaseConnectionSlot(InetAddress clientAddress) {
     synchronized (connectionsByAddress) {
       var _ =
           connectionsByAddress.computeIfPresent(
@@ -173,9 +174,9 @@ public final class StreamFront implements AutoCloseable {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event instanceof SslHandshakeCompletionEvent done) {
+      if (event instanceof SslHandshakeCompletionEvent completion) {
         Optional<PeerIdentity> peer =
-            done.isSuccess() ? tls.verify(sslHandler.engine()) : Optional.empty();
+            completion.isSuccess() ? tls.verify(sslHandler.engine()) : Optional.empty();
         if (peer.isPresent()) {
           serve(context.channel(), peer.get());
           var _ = context.pipeline().remove(this);
@@ -195,7 +196,7 @@ public final class StreamFront implements AutoCloseable {
 
     private void serve(Channel channel, PeerIdentity peer) {
       var address = (InetSocketAddress) channel.remoteAddress();
-      RequestHandler handler = requests.apply(new Client(() -> address, () -> peer));
+      RequestHandler handler = handlerFactory.apply(new Client(() -> address, () -> peer));
       if (HttpVersion.HTTP_2.alpn().equals(sslHandler.applicationProtocol())) {
         channel
             .pipeline()
@@ -234,7 +235,7 @@ public final class StreamFront implements AutoCloseable {
 
   /// The number of connections that were closed because a connection limit was reached.
   public long refusedConnections() {
-    return refused.sum();
+    return refusedConnections.sum();
   }
 
   /// The number of connections whose TLS handshake or certificate verification failed.
@@ -250,7 +251,7 @@ public final class StreamFront implements AutoCloseable {
   /// Closes the listening socket and all connections.
   @Override
   public void close() {
-    server.close().awaitUninterruptibly();
+    serverChannel.close().awaitUninterruptibly();
     openChannels.forEach(
         channel -> {
           var _ = channel.close();

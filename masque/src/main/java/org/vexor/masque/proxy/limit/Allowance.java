@@ -11,8 +11,8 @@ public final class Allowance {
   private volatile boolean limited;
   private long datagramsPerSecond;
   private long bytesPerSecond;
-  private TokenBucket datagramBucket = bucket(0);
-  private TokenBucket byteBucket = bucket(0);
+  private TokenBucket datagramBucket = newBucket(0);
+  private TokenBucket byteBucket = newBucket(0);
 
   /// The latest timestamp that any caller has supplied. The buckets use it so that time never goes
   /// backwards when threads race.
@@ -27,13 +27,13 @@ public final class Allowance {
     if (newDatagramRate != datagramsPerSecond || newByteRate != bytesPerSecond) {
       datagramsPerSecond = newDatagramRate;
       bytesPerSecond = newByteRate;
-      datagramBucket = bucket(newDatagramRate);
-      byteBucket = bucket(newByteRate);
+      datagramBucket = newBucket(newDatagramRate);
+      byteBucket = newBucket(newByteRate);
       limited = newDatagramRate > 0 || newByteRate > 0;
     }
   }
 
-  private static TokenBucket bucket(long perSecond) {
+  private static TokenBucket newBucket(long perSecond) {
     return new TokenBucket((double) perSecond, (double) perSecond, 0);
   }
 
@@ -47,14 +47,14 @@ public final class Allowance {
     }
     synchronized (this) {
       latestNs = Math.max(latestNs, nowNs);
-      boolean enough =
+      boolean hasEnoughTokens =
           (datagramsPerSecond == 0 || datagramBucket.available(latestNs) >= 1)
               && (bytesPerSecond == 0 || byteBucket.available(latestNs) >= length);
-      if (enough) {
+      if (hasEnoughTokens) {
         datagramBucket.take(1, latestNs);
         byteBucket.take(length, latestNs);
       }
-      return enough;
+      return hasEnoughTokens;
     }
   }
 

@@ -90,10 +90,10 @@ public record ProxyLimits(
     }
   }
 
-  public ProxyLimits withTunnels(int inTotal, int perClient) {
+  public ProxyLimits withTunnels(int maxTunnels, int maxTunnelsPerClient) {
     return new ProxyLimits(
-        inTotal,
-        perClient,
+        maxTunnels,
+        maxTunnelsPerClient,
         streamsPerConnection,
         connections,
         connectionsPerAddress,
@@ -108,15 +108,15 @@ public record ProxyLimits(
         idleTime);
   }
 
-  public ProxyLimits withRates(long datagrams, long bytes) {
+  public ProxyLimits withRates(long newDatagramsPerSecond, long newBytesPerSecond) {
     return new ProxyLimits(
         tunnels,
         tunnelsPerClient,
         streamsPerConnection,
         connections,
         connectionsPerAddress,
-        datagrams,
-        bytes,
+        newDatagramsPerSecond,
+        newBytesPerSecond,
         unanswered,
         earlyDatagrams,
         lookUps,

@@ -112,9 +112,9 @@ public final class TunnelLedger {
     clientStates.put(client, state);
     state.tunnels++;
     tunnels++;
-    var place = new Place(client, state, proof);
-    permits.add(place);
-    return new Outcome.Admitted(place);
+    var permit = new Place(client, state, proof);
+    permits.add(permit);
+    return new Outcome.Admitted(permit);
   }
 
   /// Ends the tunnels whose credentials fail the given check, and runs the [Place#onReload] task of
@@ -122,17 +122,17 @@ public final class TunnelLedger {
   ///
   /// @return the number of ended tunnels for each affected client, by the key from [#client]
   public Map<String, Integer> revoke(Predicate<Proof> isStillValid) {
-    Set<Place> open;
+    Set<Place> openPermits;
     synchronized (this) {
-      open = Set.copyOf(permits);
+      openPermits = Set.copyOf(permits);
     }
     var revoked = new TreeMap<String, Integer>();
-    for (Place place : open) {
-      if (!place.proof.map(isStillValid::test).orElse(true)) {
-        revoked.merge(place.client, 1, Integer::sum);
-        place.revoke();
+    for (Place permit : openPermits) {
+      if (!permit.proof.map(isStillValid::test).orElse(true)) {
+        revoked.merge(permit.client, 1, Integer::sum);
+        permit.revoke();
       } else {
-        place.onReload.run();
+        permit.onReload.run();
       }
     }
     return revoked;
@@ -147,7 +147,7 @@ public final class TunnelLedger {
     return allowance;
   }
 
-  private void retain(String client, Allowance allowance) {
+  private void retainAllowance(String client, Allowance allowance) {
     retainedAllowances.put(client, allowance);
     long nowNs = System.nanoTime();
     while (!retainedAllowances.isEmpty()
@@ -233,7 +233,7 @@ public final class TunnelLedger {
           state.tunnels--;
           if (state.tunnels == 0) {
             clientStates.remove(client, state);
-            retain(client, state.allowance);
+            retainAllowance(client, state.allowance);
           }
         }
       }

@@ -22,8 +22,8 @@ final class CrossLoopSocket implements TargetSocket {
   private final EventLoop socketLoop;
   private final TargetListener listener;
   private final LongAdder drops;
-  private final AtomicInteger pendingOut = new AtomicInteger();
-  private final AtomicInteger pendingIn = new AtomicInteger();
+  private final AtomicInteger pendingToSocket = new AtomicInteger();
+  private final AtomicInteger pendingToStream = new AtomicInteger();
 
   /// The underlying socket; null until it is opened and after it is closed. Confined to the
   /// socket's event loop.
@@ -100,15 +100,15 @@ final class CrossLoopSocket implements TargetSocket {
 
   @Override
   public void send(ByteBuf payload) {
-    if (closed || pendingOut.incrementAndGet() > MAX_PENDING) {
-      int _ = closed ? 0 : pendingOut.decrementAndGet();
+    if (closed || pendingToSocket.incrementAndGet() > MAX_PENDING) {
+      int _ = closed ? 0 : pendingToSocket.decrementAndGet();
       drops.increment();
       return;
     }
     ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
     socketLoop.execute(
         () -> {
-          int _ = pendingOut.decrementAndGet();
+          int _ = pendingToSocket.decrementAndGet();
           if (socket != null) {
             socket.send(copy);
           }
@@ -137,15 +137,15 @@ final class CrossLoopSocket implements TargetSocket {
   private final class SocketListener implements TargetListener {
     @Override
     public void received(ByteBuf payload) {
-      if (pendingIn.incrementAndGet() > MAX_PENDING) {
-        int _ = pendingIn.decrementAndGet();
+      if (pendingToStream.incrementAndGet() > MAX_PENDING) {
+        int _ = pendingToStream.decrementAndGet();
         drops.increment();
         return;
       }
       ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
       runOnStreamLoop(
           () -> {
-            int _ = pendingIn.decrementAndGet();
+            int _ = pendingToStream.decrementAndGet();
             if (!closed) {
               listener.received(copy);
             }

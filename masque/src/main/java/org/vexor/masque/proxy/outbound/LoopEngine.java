@@ -18,15 +18,15 @@ record LoopEngine(PacketEngine engine, ConnectedSockets sockets) {
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   static LoopEngine open(Selection selection) {
     // The decorator runs for every backend that is tried; the returned engine uses the last result.
-    List<ConnectedSockets> created = new ArrayList<>();
+    List<ConnectedSockets> createdSockets = new ArrayList<>();
     PacketEngine engine =
         PacketEngines.open(
             selection,
             delegate -> {
-              var connected = new ConnectedEngine(delegate);
-              created.add(connected.sockets());
-              return connected;
+              var connectedEngine = new ConnectedEngine(delegate);
+              createdSockets.add(connectedEngine.sockets());
+              return connectedEngine;
             });
-    return new LoopEngine(engine, created.getLast());
+    return new LoopEngine(engine, createdSockets.getLast());
   }
 }

@@ -44,12 +44,12 @@ final class LoopPort implements PublicPort {
   private LoopPort(
       EventLoop streamLoop,
       LoopSockets sockets,
-      Endpoint bind,
+      Endpoint bindAddress,
       Listener listener,
       LongAdder drops) {
     this.streamLoop = streamLoop;
     this.sockets = sockets;
-    this.local = bind;
+    this.local = bindAddress;
     this.listener = listener;
     this.outbound = new PacketQueue(sockets.loop(), new OutboundConsumer(), drops);
     this.inbound = new PacketQueue(streamLoop, new InboundConsumer(), drops);
@@ -61,11 +61,11 @@ final class LoopPort implements PublicPort {
   static CompletionStage<PublicPort> open(
       EventLoop streamLoop,
       LoopSockets sockets,
-      Endpoint bind,
+      Endpoint bindAddress,
       Listener listener,
       LongAdder drops) {
     var result = new CompletableFuture<PublicPort>();
-    var loopPort = new LoopPort(streamLoop, sockets, bind, listener, drops);
+    var loopPort = new LoopPort(streamLoop, sockets, bindAddress, listener, drops);
     sockets
         .loop()
         .execute(
@@ -74,7 +74,9 @@ final class LoopPort implements PublicPort {
                 PacketPort opened =
                     sockets
                         .engine()
-                        .open(PortOptions.bind(bind), (_, datagram) -> loopPort.received(datagram));
+                        .open(
+                            PortOptions.bind(bindAddress),
+                            (_, datagram) -> loopPort.received(datagram));
                 loopPort.port = opened;
                 sockets.boundPorts.opened(opened.counters());
                 loopPort.local = opened.localEndpoint();
@@ -135,13 +137,13 @@ final class LoopPort implements PublicPort {
   }
 
   @Override
-  public void send(ByteBuf payload, Endpoint to) {
+  public void send(ByteBuf payload, Endpoint destination) {
     if (inPacketLoop()) {
-      transmit(payload, to.high(), to.low(), to.port());
+      transmit(payload, destination.high(), destination.low(), destination.port());
       return;
     }
     ByteBuf withHeader = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
-    PeerHeader.write(withHeader, to.high(), to.low(), to.port());
+    PeerHeader.write(withHeader, destination.high(), destination.low(), destination.port());
     withHeader.writeBytes(payload);
     outbound.add(withHeader);
     boolean _ = withHeader.release();

@@ -12,7 +12,7 @@ public interface PublicPort extends AutoCloseable {
   /// Queues a datagram for the next flush. If it cannot be queued, it is dropped and counted.
   ///
   /// @param payload the payload, which the caller must release
-  void send(ByteBuf payload, Endpoint to);
+  void send(ByteBuf payload, Endpoint destination);
 
   /// Sends the queued datagrams; call it once per batch.
   void flush();

@@ -26,9 +26,9 @@ import org.vexor.packet.select.Selection;
 /// packet engine that serves both the client-facing ports and the target sockets. Thread-safe.
 public final class TargetSockets {
   private final EventLoopGroup loops;
-  private final Map<Object, LoopSockets> byLoop = new ConcurrentHashMap<>();
-  private final List<LoopSockets> all = new CopyOnWriteArrayList<>();
-  private final Map<EventLoop, FlowCounters> flows = new ConcurrentHashMap<>();
+  private final Map<Object, LoopSockets> socketsByLoop = new ConcurrentHashMap<>();
+  private final List<LoopSockets> allLoopSockets = new CopyOnWriteArrayList<>();
+  private final Map<EventLoop, FlowCounters> flowCountersByLoop = new ConcurrentHashMap<>();
   private final AtomicInteger nextLoopIndex = new AtomicInteger();
   private final LongAdder handOverDrops = new LongAdder();
 
@@ -36,20 +36,20 @@ public final class TargetSockets {
   ///
   /// @param packets selects the backend of each loop's packet engine
   /// @throws PortException if the requested backend is unavailable
-  public TargetSockets(int loopCount, ThreadFactory threads, Selection packets) {
+  public TargetSockets(int loopCount, ThreadFactory threadFactory, Selection packets) {
     IoHandlerFactory factory =
         executor -> {
           LoopEngine engine = LoopEngine.open(packets);
-          byLoop.put(executor, new LoopSockets(engine));
+          socketsByLoop.put(executor, new LoopSockets(engine));
           return PacketIoHandler.newFactory(engine::engine, IdleMode.MODERATE).newHandler(executor);
         };
-    loops = new MultiThreadIoEventLoopGroup(loopCount, threads, factory);
+    loops = new MultiThreadIoEventLoopGroup(loopCount, threadFactory, factory);
     loops.forEach(
         loop -> {
-          LoopSockets sockets = byLoop.get(loop);
+          LoopSockets sockets = socketsByLoop.get(loop);
           if (sockets != null) {
             sockets.loop((EventLoop) loop);
-            all.add(sockets);
+            allLoopSockets.add(sockets);
           }
         });
   }
@@ -61,28 +61,28 @@ public final class TargetSockets {
 
   /// Returns the sockets of `loop`, or empty if it is not one of the packet event loops.
   public Optional<LoopSockets> on(EventLoop loop) {
-    return Optional.ofNullable(byLoop.get(loop));
+    return Optional.ofNullable(socketsByLoop.get(loop));
   }
 
   /// Returns the aggregate payload counters of the tunnels that run on `loop`, which need not be a
   /// packet event loop.
   public FlowCounters flows(EventLoop loop) {
-    return flows.computeIfAbsent(loop, _ -> new FlowCounters());
+    return flowCountersByLoop.computeIfAbsent(loop, _ -> new FlowCounters());
   }
 
   /// Returns the aggregate payload counters of each event loop that has had a tunnel.
   public List<FlowCounters> flows() {
-    return List.copyOf(flows.values());
+    return List.copyOf(flowCountersByLoop.values());
   }
 
   /// Returns the sockets of each packet event loop.
   public List<LoopSockets> all() {
-    return all;
+    return allLoopSockets;
   }
 
   /// Returns the sockets of the only packet event loop; empty if there are several loops.
   public Optional<LoopSockets> only() {
-    return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
+    return allLoopSockets.size() == 1 ? Optional.of(allLoopSockets.getFirst()) : Optional.empty();
   }
 
   /// Opens a socket that is connected to `target`. The socket runs on `loop` if that is a packet
@@ -92,15 +92,16 @@ public final class TargetSockets {
   /// @return a stage that completes on `loop`, or fails with [PortException]
   public CompletionStage<TargetSocket> open(
       EventLoop loop, Endpoint target, TargetListener listener) {
-    LoopSockets local = byLoop.get(loop);
-    if (local != null) {
+    LoopSockets sameLoopSockets = socketsByLoop.get(loop);
+    if (sameLoopSockets != null) {
       try {
-        return CompletableFuture.completedFuture(local.open(target, listener));
+        return CompletableFuture.completedFuture(sameLoopSockets.open(target, listener));
       } catch (PortException e) {
         return CompletableFuture.failedFuture(e);
       }
     }
-    LoopSockets selected = all.get(Math.floorMod(nextLoopIndex.getAndIncrement(), all.size()));
+    LoopSockets selected =
+        allLoopSockets.get(Math.floorMod(nextLoopIndex.getAndIncrement(), allLoopSockets.size()));
     return CrossLoopSocket.open(loop, selected, target, listener, handOverDrops);
   }
 
@@ -120,16 +121,19 @@ public final class TargetSockets {
   /// @param loop the event loop of the request stream
   /// @return a stage that completes on `loop`, or fails with [PortException]
   public CompletionStage<PublicPort> openPublic(
-      EventLoop loop, Endpoint bind, PublicPort.Listener listener) {
+      EventLoop loop, Endpoint bindAddress, PublicPort.Listener listener) {
     LoopSockets selected =
         on(loop)
-            .orElseGet(() -> all.get(Math.floorMod(nextLoopIndex.getAndIncrement(), all.size())));
-    return LoopPort.open(loop, selected, bind, listener, handOverDrops);
+            .orElseGet(
+                () ->
+                    allLoopSockets.get(
+                        Math.floorMod(nextLoopIndex.getAndIncrement(), allLoopSockets.size())));
+    return LoopPort.open(loop, selected, bindAddress, listener, handOverDrops);
   }
 
   /// Returns the number of open sockets that are connected to targets.
   public int openSockets() {
-    return all.stream().mapToInt(each -> each.sockets().open()).sum();
+    return allLoopSockets.stream().mapToInt(each -> each.sockets().open()).sum();
   }
 
   /// Returns the number of datagrams that were dropped while being passed between two event loops,

@@ -36,8 +36,8 @@ public final class TcpDialer {
     return AddressRace.run(
         AddressRace.alternating(targets, target -> target.address() instanceof Inet4Address),
         target -> dial(target, timeout, handlers.get()),
-        surplus -> {
-          var _ = surplus.close();
+        redundantChannel -> {
+          var _ = redundantChannel.close();
         });
   }
 

@@ -45,9 +45,10 @@ public final class AddressPolicy {
   ///   access to them
   public static Set<InetAddress> ownAddresses() {
     try {
-      var all = new HashSet<InetAddress>();
-      NetworkInterface.networkInterfaces().forEach(each -> each.inetAddresses().forEach(all::add));
-      return all;
+      var addresses = new HashSet<InetAddress>();
+      NetworkInterface.networkInterfaces()
+          .forEach(each -> each.inetAddresses().forEach(addresses::add));
+      return addresses;
     } catch (SocketException e) {
       throw new IllegalStateException("cannot list this host's addresses", e);
     }
@@ -77,7 +78,7 @@ public final class AddressPolicy {
 
   /// Returns the reason why a destination is denied, or empty if it is allowed.
   private Optional<String> denialReason(long high, long low, int port) {
-    List<EmbeddedIpv4> embedded = EmbeddedIpv4.in(high, low);
+    List<EmbeddedIpv4> embedded = EmbeddedIpv4.findAll(high, low);
     if (matches(deny, high, low, port)
         || embedded.stream().anyMatch(each -> matches(deny, 0, each.low(), port))) {
       return Optional.of("denied by configuration");
@@ -88,7 +89,9 @@ public final class AddressPolicy {
     Optional<String> reason = defaultDenialReason(high, low);
     for (EmbeddedIpv4 each : embedded) {
       if (reason.isEmpty()) {
-        reason = defaultDenialReason(0, each.low()).map(inner -> each.form() + " form of " + inner);
+        reason =
+            defaultDenialReason(0, each.low())
+                .map(ipv4Reason -> each.form() + " form of " + ipv4Reason);
       }
     }
     return reason;

@@ -18,38 +18,38 @@ record EmbeddedIpv4(String form, long low) {
 
   /// The upper 32 bits of an ISATAP interface identifier (RFC 5214 §6.1), without the
   /// universal/local bit.
-  private static final int ISATAP = 0x00005efe;
+  private static final int ISATAP_ID_PREFIX = 0x00005efe;
 
-  private static final int UNIVERSAL_BIT = 0x0200_0000;
+  private static final int UNIVERSAL_LOCAL_BIT = 0x0200_0000;
 
   /// Returns all IPv4 addresses that are embedded in the IPv6 address with these upper and lower 64
   /// bits. The list is empty for an IPv4 address.
-  static List<EmbeddedIpv4> in(long high, long low) {
+  static List<EmbeddedIpv4> findAll(long high, long low) {
     if (Endpoint.isIpv4(high, low)) {
       return List.of();
     }
-    var found = new ArrayList<EmbeddedIpv4>();
+    var embedded = new ArrayList<EmbeddedIpv4>();
     if (COMPATIBLE.contains(high, low)) {
-      found.add(of("IPv4-compatible", (int) low));
+      embedded.add(of("IPv4-compatible", (int) low));
     }
     if (TRANSLATED.contains(high, low)) {
-      found.add(of("IPv4-translated", (int) low));
+      embedded.add(of("IPv4-translated", (int) low));
     }
     if (NAT64.contains(high, low) || LOCAL_NAT64.contains(high, low)) {
-      found.add(of("NAT64", (int) low));
+      embedded.add(of("NAT64", (int) low));
     }
     if (SIX_TO_FOUR.contains(high, low)) {
-      found.add(of("6to4", (int) (high >>> 16)));
+      embedded.add(of("6to4", (int) (high >>> 16)));
     }
     if (TEREDO.contains(high, low)) {
-      found.add(of("Teredo server", (int) high));
+      embedded.add(of("Teredo server", (int) high));
       // Teredo stores the client's address with every bit inverted (RFC 4380 §4).
-      found.add(of("Teredo", ~(int) low));
+      embedded.add(of("Teredo", ~(int) low));
     }
-    if (((int) (low >>> 32) & ~UNIVERSAL_BIT) == ISATAP) {
-      found.add(of("ISATAP", (int) low));
+    if (((int) (low >>> 32) & ~UNIVERSAL_LOCAL_BIT) == ISATAP_ID_PREFIX) {
+      embedded.add(of("ISATAP", (int) low));
     }
-    return found;
+    return embedded;
   }
 
   private static EmbeddedIpv4 of(String form, int address) {

@@ -61,8 +61,8 @@ public record Network(long high, long low, int prefixBits) {
 
   /// Returns the part of the network mask that covers the 64 bits starting at bit `firstBit`, where
   /// bit 0 is the most significant.
-  private static long mask(int prefixBits, int from) {
-    int bits = Math.clamp(prefixBits - from, 0, 64);
+  private static long mask(int prefixBits, int firstBit) {
+    int bits = Math.clamp(prefixBits - firstBit, 0, 64);
     return bits == 0 ? 0 : -1L << (64 - bits);
   }
 

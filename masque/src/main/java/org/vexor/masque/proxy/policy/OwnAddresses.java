@@ -12,13 +12,13 @@ import org.vexor.packet.Endpoint;
 /// addresses, DHCP or failover. Thread-safe.
 public final class OwnAddresses {
   /// How long the list of addresses is cached. Listing the interfaces takes about 0.1 ms.
-  private static final long CACHE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<Set<InetAddress>> source;
   private final LongSupplier clockNs;
   private volatile Snapshot snapshot;
 
-  private record Snapshot(Set<Endpoint> addresses, long atNs) {}
+  private record Snapshot(Set<Endpoint> addresses, long takenAtNs) {}
 
   /// Creates an instance and reads the initial addresses.
   ///
@@ -27,7 +27,7 @@ public final class OwnAddresses {
   OwnAddresses(Supplier<Set<InetAddress>> source, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
-    snapshot = read();
+    snapshot = takeSnapshot();
   }
 
   /// Returns an instance that tracks the addresses of this host's network interfaces.
@@ -43,7 +43,7 @@ public final class OwnAddresses {
     return new OwnAddresses(() -> addresses, () -> 0);
   }
 
-  private Snapshot read() {
+  private Snapshot takeSnapshot() {
     var addresses = new HashSet<Endpoint>();
     source.get().forEach(each -> addresses.add(Endpoint.of(each, 0)));
     return new Snapshot(addresses, clockNs.getAsLong());
@@ -51,8 +51,8 @@ public final class OwnAddresses {
 
   /// Whether an address belongs to this host, ignoring the port.
   public boolean contains(Endpoint target) {
-    if (clockNs.getAsLong() - snapshot.atNs > CACHE_NS) {
-      snapshot = read();
+    if (clockNs.getAsLong() - snapshot.takenAtNs > CACHE_TTL_NS) {
+      snapshot = takeSnapshot();
     }
     return snapshot.addresses.contains(target.withPort(0));
   }

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param networks one network or, for the wildcard `*`, both `0.0.0.0/0` and `::/0`
 /// @param ports the port ranges; an empty list matches all ports
 public record Rule(List<Network> networks, List<Ports> ports) {
-  private static final String ANY = "*";
+  private static final String WILDCARD = "*";
   private static final List<Network> ALL_NETWORKS =
       List.of(Network.parse("0.0.0.0/0"), Network.parse("::/0"));
 
@@ -64,11 +64,11 @@ public record Rule(List<Network> networks, List<Ports> ports) {
       network = text.substring(0, colon);
       ports = text.substring(colon + 1);
     }
-    boolean everyPort =
+    boolean matchesAllPorts =
         network.equals(text) || (text.startsWith("[") && closingBracket + 1 == text.length());
     return new Rule(
-        network.equals(ANY) ? ALL_NETWORKS : List.of(Network.parse(network)),
-        everyPort ? List.of() : ports(ports));
+        network.equals(WILDCARD) ? ALL_NETWORKS : List.of(Network.parse(network)),
+        matchesAllPorts ? List.of() : ports(ports));
   }
 
   private static List<Ports> ports(String text) {
@@ -105,13 +105,13 @@ public record Rule(List<Network> networks, List<Ports> ports) {
 
   @Override
   public String toString() {
-    String network = networks.equals(ALL_NETWORKS) ? ANY : networks.getFirst().toString();
+    String network = networks.equals(ALL_NETWORKS) ? WILDCARD : networks.getFirst().toString();
     if (ports.isEmpty()) {
       return network;
     }
-    var numbers = new ArrayList<String>();
-    ports.forEach(each -> numbers.add(each.toString()));
+    var portRanges = new ArrayList<String>();
+    ports.forEach(each -> portRanges.add(each.toString()));
     boolean bracketed = network.indexOf(':') >= 0;
-    return (bracketed ? "[" + network + "]" : network) + ":" + String.join(",", numbers);
+    return (bracketed ? "[" + network + "]" : network) + ":" + String.join(",", portRanges);
   }
 }

@@ -224,9 +224,9 @@ public final class Gatekeeper {
     if (head.protocol().isPresent() && !head.isConnectUdp()) {
       return refused(RefusalReason.UNKNOWN_PROTOCOL, "this tunnel protocol is not enabled");
     }
-    Optional<Refusal> loop = loopRefusal(head);
-    if (loop.isPresent()) {
-      return new Decision.Refused(loop.get());
+    Optional<Refusal> loopRefusal = loopRefusal(head);
+    if (loopRefusal.isPresent()) {
+      return new Decision.Refused(loopRefusal.get());
     }
     Wanted.Transport transport = head.isConnectUdp() ? Wanted.Transport.UDP : Wanted.Transport.TCP;
     if (!currentSettings.transports().contains(transport)) {
@@ -237,9 +237,11 @@ public final class Gatekeeper {
       return refused(RefusalReason.BAD_REQUEST, error.get());
     }
     String authority = head.isPage() ? PageUrl.target(head.authority()) : head.authority();
-    UdpTarget.Parsed parsed =
-        head.isConnectUdp() ? udpTarget(head, currentSettings.templates()) : tcpTarget(authority);
-    return switch (parsed) {
+    UdpTarget.Parsed parsedTarget =
+        head.isConnectUdp()
+            ? parseUdpTarget(head, currentSettings.templates())
+            : parseTcpTarget(authority);
+    return switch (parsedTarget) {
       case UdpTarget.Parsed.Invalid invalid -> refused(RefusalReason.BAD_REQUEST, invalid.reason());
       case UdpTarget.Parsed.Valid valid ->
           switch (ledger.open(TunnelLedger.client(name, client.getAddress()), proof)) {
@@ -270,16 +272,16 @@ public final class Gatekeeper {
   private boolean listsThisProxy(String via) {
     for (String hop : via.split(",", -1)) {
       // The words of the entry; the second is the name of a proxy.
-      String[] reason = hop.strip().split("\\s+", -1);
-      if (reason.length > 1
-          && (reason[1].equalsIgnoreCase(proxyName) || reason[1].equalsIgnoreCase(pseudonym))) {
+      String[] words = hop.strip().split("\\s+", -1);
+      if (words.length > 1
+          && (words[1].equalsIgnoreCase(proxyName) || words[1].equalsIgnoreCase(pseudonym))) {
         return true;
       }
     }
     return false;
   }
 
-  private static UdpTarget.Parsed udpTarget(RequestHead head, List<UriTemplate> templates) {
+  private static UdpTarget.Parsed parseUdpTarget(RequestHead head, List<UriTemplate> templates) {
     if (head.scheme().isEmpty() || head.authority().isEmpty()) {
       return new UdpTarget.Parsed.Invalid(":scheme and :authority are required");
     }
@@ -294,7 +296,7 @@ public final class Gatekeeper {
     return new UdpTarget.Parsed.Invalid("the path does not match the template");
   }
 
-  private static UdpTarget.Parsed tcpTarget(String authority) {
+  private static UdpTarget.Parsed parseTcpTarget(String authority) {
     int colon = authority.lastIndexOf(':');
     if (colon < 1) {
       return new UdpTarget.Parsed.Invalid("the target is not HOST:PORT");

@@ -78,12 +78,12 @@ public final class TargetFinder {
   private Found checkAccess(Resolution resolution, UdpTarget target, AddressPolicy policy) {
     return switch (resolution) {
       case Resolution.Addresses found -> checkAccess(found.addresses(), target.port(), policy);
-      case Resolution.NotFound missing ->
+      case Resolution.NotFound notFound ->
           new Found.Refused(
               new Refusal(
                   RefusalReason.DNS_ERROR,
                   "the target's host name does not resolve",
-                  Optional.of(missing.rcode())));
+                  Optional.of(notFound.rcode())));
       case Resolution.Failed _ -> refused(RefusalReason.DNS_ERROR, "DNS resolution failed");
       case Resolution.TimedOut _ -> refused(RefusalReason.DNS_TIMEOUT, "DNS timeout");
       case Resolution.Busy _ ->
@@ -93,15 +93,16 @@ public final class TargetFinder {
 
   private Found checkAccess(List<InetAddress> addresses, int port, AddressPolicy policy) {
     var allowed = new ArrayList<Endpoint>();
-    String denial = "";
+    String denialReason = "";
     for (InetAddress address : addresses) {
       switch (policy.judge(address, port)) {
         case Verdict.Allowed _ -> allowed.add(Endpoint.of(address, port));
-        case Verdict.Denied denied -> denial = denied.why();
+        case Verdict.Denied denied -> denialReason = denied.why();
       }
     }
     if (allowed.isEmpty()) {
-      return refused(RefusalReason.PROHIBITED, "the target's address is not allowed: " + denial);
+      return refused(
+          RefusalReason.PROHIBITED, "the target's address is not allowed: " + denialReason);
     }
     boolean _ = allowed.removeIf(isListenAddress);
     return allowed.isEmpty()

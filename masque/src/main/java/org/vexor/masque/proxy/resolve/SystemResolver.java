@@ -72,7 +72,7 @@ public final class SystemResolver implements HostResolver {
     if (FAILURE_MESSAGES.stream().anyMatch(message::contains)) {
       return new Resolution.Failed(message);
     }
-    boolean exists = NO_ADDRESS_MESSAGES.stream().anyMatch(message::contains);
-    return new Resolution.NotFound(exists ? "NOERROR" : "NXDOMAIN");
+    boolean nameExists = NO_ADDRESS_MESSAGES.stream().anyMatch(message::contains);
+    return new Resolution.NotFound(nameExists ? "NOERROR" : "NXDOMAIN");
   }
 }

@@ -22,7 +22,7 @@ import org.vexor.masque.proxy.request.Wanted;
 /// each request is handled on its stream's event loop.
 public final class FrontDesk {
   private final Gatekeeper gatekeeper;
-  private final TargetFinder finder;
+  private final TargetFinder targetFinder;
   private final TargetSockets sockets;
   private final TcpDialer dialer;
   private final Admission admission;
@@ -30,11 +30,11 @@ public final class FrontDesk {
 
   public FrontDesk(
       Gatekeeper gatekeeper,
-      TargetFinder finder,
+      TargetFinder targetFinder,
       TargetSockets sockets,
       TcpDialer dialer,
       AccessLog log) {
-    this(gatekeeper, finder, sockets, dialer, log, Optional.empty());
+    this(gatekeeper, targetFinder, sockets, dialer, log, Optional.empty());
   }
 
   /// Creates a dispatcher.
@@ -42,13 +42,13 @@ public final class FrontDesk {
   /// @param upstream if present, another proxy through which all UDP and TCP targets are reached
   public FrontDesk(
       Gatekeeper gatekeeper,
-      TargetFinder finder,
+      TargetFinder targetFinder,
       TargetSockets sockets,
       TcpDialer dialer,
       AccessLog log,
       Optional<Upstream> upstream) {
     this.gatekeeper = gatekeeper;
-    this.finder = finder;
+    this.targetFinder = targetFinder;
     this.sockets = sockets;
     this.dialer = dialer;
     this.admission = new Admission(gatekeeper, log);
@@ -77,7 +77,8 @@ public final class FrontDesk {
   private StreamListener open(
       ServerStream stream, RequestHead head, Wanted request, Session session) {
     session.target(request.target().toString());
-    session.setPolicyCheck(policy -> finder.judgeUnresolved(request.target(), policy).isEmpty());
+    session.setPolicyCheck(
+        policy -> targetFinder.judgeUnresolved(request.target(), policy).isEmpty());
     List<String> via = upstream.isPresent() ? gatekeeper.via(head) : List.of();
     if (request.transport() == Wanted.Transport.UDP) {
       var tunnel = new UdpTunnel(this, stream, session, request, via);
@@ -89,14 +90,14 @@ public final class FrontDesk {
     if (!head.isPage()) {
       return openTcpTunnel(stream, session, request, via);
     }
-    var page =
+    var forwardingStream =
         new PageStream(
             stream,
             head,
             gatekeeper.proxy(),
             gatekeeper.via(head).getLast(),
             session::setOriginStatus);
-    return page.begin(openTcpTunnel(page, session, request, via));
+    return forwardingStream.begin(openTcpTunnel(forwardingStream, session, request, via));
   }
 
   private TcpTunnel openTcpTunnel(
@@ -109,7 +110,7 @@ public final class FrontDesk {
   /// Resolves and checks the target of an admitted request, and then calls `callback` on `loop`.
   void resolveTarget(Wanted request, EventLoop loop, Consumer<TargetFinder.Found> callback) {
     var _ =
-        finder
+        targetFinder
             .find(request.target(), gatekeeper.settings().policy())
             .thenAccept(
                 found -> {
@@ -124,7 +125,7 @@ public final class FrontDesk {
   /// Checks a target that will be reached through the upstream proxy, and returns the refusal if it
   /// is denied.
   Optional<Refusal> checkUpstreamTarget(Wanted request) {
-    return finder.judgeUnresolved(request.target(), gatekeeper.settings().policy());
+    return targetFinder.judgeUnresolved(request.target(), gatekeeper.settings().policy());
   }
 
   Optional<Upstream> upstream() {

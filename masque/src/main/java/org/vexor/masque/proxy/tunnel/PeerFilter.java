@@ -25,22 +25,23 @@ public final class PeerFilter {
 
   /// How long a decision is cached. Decisions must expire because the host's own addresses, which
   /// are denied, can change without a reload.
-  private static final long VERDICT_TTL_NS = 1_000_000_000;
+  private static final long DECISION_TTL_NS = 1_000_000_000;
 
   private static final int MAX_PEERS = 16_384;
 
   /// The value in [#sentCountByPeer] for a peer that has responded.
-  private static final long ANSWERED = -1;
+  private static final long HAS_RESPONDED = -1;
 
   private final Session session;
-  private final @Nullable Entry[] verdicts;
+  private final @Nullable CachedDecision[] decisionCache;
   private final long seed = ThreadLocalRandom.current().nextLong();
 
-  /// The number of datagrams sent to each peer, or [#ANSWERED] once the peer has responded. The key
-  /// is the hash of the peer's address. The map is cleared when it reaches [#MAX_PEERS] entries.
+  /// The number of datagrams sent to each peer, or [#HAS_RESPONDED] once the peer has responded.
+  /// The key is the hash of the peer's address. The map is cleared when it reaches [#MAX_PEERS]
+  /// entries.
   private final Long2LongHashMap sentCountByPeer = new Long2LongHashMap(0);
 
-  private static final class Entry {
+  private static final class CachedDecision {
     private @Nullable AddressPolicy policy;
     private long high;
     private long low;
@@ -54,7 +55,7 @@ public final class PeerFilter {
   /// @param cacheSize the number of access control decisions to cache
   public PeerFilter(Session session, int cacheSize) {
     this.session = session;
-    verdicts = new Entry[cacheSize];
+    decisionCache = new CachedDecision[cacheSize];
   }
 
   private long hash(long high, long low) {
@@ -66,11 +67,11 @@ public final class PeerFilter {
   /// @param port 0 for a protocol without ports, or [#FRAGMENT]
   public boolean allows(long high, long low, int port, long nowNs) {
     long mixed = ((hash(high, low) + port) * HASH_MULTIPLIER) >>> Integer.SIZE;
-    int index = (int) ((mixed * verdicts.length) >>> Integer.SIZE);
-    Entry entry = verdicts[index];
+    int index = (int) ((mixed * decisionCache.length) >>> Integer.SIZE);
+    CachedDecision entry = decisionCache[index];
     if (entry == null) {
-      entry = new Entry();
-      verdicts[index] = entry;
+      entry = new CachedDecision();
+      decisionCache[index] = entry;
     }
     AddressPolicy policy = session.settings().policy();
     if (!policy.equals(entry.policy)
@@ -82,7 +83,7 @@ public final class PeerFilter {
       entry.high = high;
       entry.low = low;
       entry.port = port;
-      entry.expiresNs = nowNs + VERDICT_TTL_NS;
+      entry.expiresNs = nowNs + DECISION_TTL_NS;
       entry.allowed =
           port == FRAGMENT
               ? policy.allowsFragment(high, low)
@@ -100,20 +101,20 @@ public final class PeerFilter {
       return true;
     }
     long key = hash(high, low);
-    long sent = sentCountByPeer.get(key);
-    if (sent == 0 && sentCountByPeer.size() >= MAX_PEERS) {
+    long sentCount = sentCountByPeer.get(key);
+    if (sentCount == 0 && sentCountByPeer.size() >= MAX_PEERS) {
       sentCountByPeer.clear();
     }
-    if (sent != ANSWERED) {
-      sentCountByPeer.put(key, sent + 1);
+    if (sentCount != HAS_RESPONDED) {
+      sentCountByPeer.put(key, sentCount + 1);
     }
-    return sent < limit;
+    return sentCount < limit;
   }
 
   /// Records that a peer has responded, which lifts the limit for it.
   public void received(long high, long low) {
     if (!sentCountByPeer.isEmpty()) {
-      long _ = sentCountByPeer.replace(hash(high, low), ANSWERED);
+      long _ = sentCountByPeer.replace(hash(high, low), HAS_RESPONDED);
     }
   }
 }

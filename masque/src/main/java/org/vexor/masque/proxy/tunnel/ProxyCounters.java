@@ -32,28 +32,28 @@ public final class ProxyCounters {
   }
 
   @SuppressWarnings("NullAway") // The map has an entry for every enum constant.
-  private static <E extends Enum<E>> LongAdder of(Map<E, LongAdder> adders, E key) {
+  private static <E extends Enum<E>> LongAdder adder(Map<E, LongAdder> adders, E key) {
     return adders.get(key);
   }
 
   void addRequest(HttpVersion version) {
-    of(requests, version).increment();
+    adder(requests, version).increment();
   }
 
   void addGranted(TunnelKind kind) {
-    of(granted, kind).increment();
+    adder(granted, kind).increment();
   }
 
   void addEnded(TunnelKind kind) {
-    of(ended, kind).increment();
+    adder(ended, kind).increment();
   }
 
   void addRefused(RefusalReason reason) {
-    of(refused, reason).increment();
+    adder(refused, reason).increment();
   }
 
   void addDropped(TunnelDrop reason, long datagrams) {
-    of(drops, reason).add(datagrams);
+    adder(drops, reason).add(datagrams);
   }
 
   void addAbandoned() {
@@ -64,17 +64,17 @@ public final class ProxyCounters {
     endedByTarget.increment();
   }
 
-  void addIdle() {
+  void addEndedIdle() {
     endedIdle.increment();
   }
 
-  void addTcp(long toTarget, long toClient) {
+  void addTcpBytes(long toTarget, long toClient) {
     tcpToTarget.add(toTarget);
     tcpToClient.add(toClient);
   }
 
   public long requests(HttpVersion version) {
-    return of(requests, version).sum();
+    return adder(requests, version).sum();
   }
 
   /// Returns the total number of UDP or TCP tunnels that have been opened.
@@ -84,7 +84,7 @@ public final class ProxyCounters {
 
   /// Returns the total number of tunnels of this kind that have been opened.
   public long granted(TunnelKind kind) {
-    return of(granted, kind).sum();
+    return adder(granted, kind).sum();
   }
 
   /// Returns the number of UDP or TCP tunnels that are currently open.
@@ -94,16 +94,16 @@ public final class ProxyCounters {
 
   /// Returns the number of tunnels of this kind that are currently open.
   public long open(TunnelKind kind) {
-    return granted(kind) - of(ended, kind).sum();
+    return granted(kind) - adder(ended, kind).sum();
   }
 
   public long refused(RefusalReason reason) {
-    return of(refused, reason).sum();
+    return adder(refused, reason).sum();
   }
 
   /// Returns the number of datagrams that the proxy dropped for this reason.
   public long dropped(TunnelDrop reason) {
-    return of(drops, reason).sum();
+    return adder(drops, reason).sum();
   }
 
   /// Returns the number of requests that the client cancelled before the response.

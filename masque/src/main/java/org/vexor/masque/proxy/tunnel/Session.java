@@ -28,7 +28,7 @@ public final class Session {
   private final Admission admission;
   private final ServerStream stream;
   private final TunnelKind kind;
-  private final InetSocketAddress client;
+  private final InetSocketAddress clientAddress;
   private final String user;
   private final TunnelLedger.Place permit;
   private final long startNs = System.nanoTime();
@@ -52,27 +52,27 @@ public final class Session {
       Admission admission,
       ServerStream stream,
       TunnelKind kind,
-      InetSocketAddress client,
+      InetSocketAddress clientAddress,
       String user,
       TunnelLedger.Place permit) {
     this.admission = admission;
     this.stream = stream;
     this.kind = kind;
-    this.client = client;
+    this.clientAddress = clientAddress;
     this.user = user;
     this.permit = permit;
   }
 
-  /// Creates the tunnel's listener with `open`, and subscribes to revocations and reloads.
-  StreamListener start(Function<Session, StreamListener> open) {
-    listener = open.apply(this);
+  /// Creates the tunnel's listener with `openTunnel`, and subscribes to revocations and reloads.
+  StreamListener start(Function<Session, StreamListener> openTunnel) {
+    listener = openTunnel.apply(this);
     Gatekeeper.endWithCredentials(permit, stream, listener);
-    permit.onReload(() -> stream.eventLoop().execute(this::recheck));
+    permit.onReload(() -> stream.eventLoop().execute(this::recheckAfterReload));
     return listener;
   }
 
   /// Aborts the tunnel if the reloaded settings disable its type or deny its destination.
-  private void recheck() {
+  private void recheckAfterReload() {
     ProxySettings currentSettings = settings();
     boolean isEnabled =
         switch (kind) {
@@ -106,7 +106,7 @@ public final class Session {
 
   /// Returns the client's authenticated name or, on a proxy without authentication, its IP address.
   public String owner() {
-    return user.isEmpty() ? client.getHostString() : user;
+    return user.isEmpty() ? clientAddress.getHostString() : user;
   }
 
   /// Counts one datagram of `length` bytes, in either direction, against the client's rate limit.
@@ -122,8 +122,8 @@ public final class Session {
   }
 
   /// Sets the target for the access log.
-  public void target(String requested) {
-    target = Optional.of(requested);
+  public void target(String requestedTarget) {
+    target = Optional.of(requestedTarget);
   }
 
   /// Sets the assigned addresses or public port for the access log.
@@ -164,18 +164,18 @@ public final class Session {
     } else if (status == 0) {
       admission.counters().addAbandoned();
     }
-    String end = isDeniedAfterReload ? "denied after reload" : endReason;
+    String effectiveReason = isDeniedAfterReload ? "denied after reload" : endReason;
     admission
         .log()
         .ended(
             new TunnelRecord(
                 stream.version(),
                 kind.name().toLowerCase(Locale.ROOT),
-                client,
+                clientAddress,
                 user,
                 settings().logTargets() ? target : Optional.empty(),
                 originStatus == 0 ? status : originStatus,
-                permit.isRevoked() ? "credentials revoked" : end,
+                permit.isRevoked() ? "credentials revoked" : effectiveReason,
                 toTargetBytes,
                 toClientBytes,
                 System.nanoTime() - startNs,

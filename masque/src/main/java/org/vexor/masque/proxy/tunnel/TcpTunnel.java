@@ -48,7 +48,7 @@ final class TcpTunnel implements StreamListener {
   private boolean finishedEarly;
 
   /// Whether the setup phase is over, because the request was granted, refused or abandoned.
-  private boolean over;
+  private boolean isSetupDone;
 
   /// The relay to the target; a no-op listener until the tunnel is granted.
   private StreamListener relay = Unheard.STREAM;
@@ -80,7 +80,7 @@ final class TcpTunnel implements StreamListener {
                       .get()
                       .connect(request.target(), via, new UpstreamResponse()));
     } else {
-      dispatcher.resolveTarget(request, stream.eventLoop(), this::resolved);
+      dispatcher.resolveTarget(request, stream.eventLoop(), this::onResolved);
     }
   }
 
@@ -98,16 +98,16 @@ final class TcpTunnel implements StreamListener {
     public StreamListener response(RequestStream upstreamStream, ResponseHead head) {
       if (!head.isSuccess()) {
         upstreamStream.abort(StreamError.CANCELLED);
-        runOnStreamLoop(() -> refuseIfOpen(Refusal.of(head)));
+        runOnStreamLoop(() -> refuseIfPending(Refusal.of(head)));
         return Unheard.STREAM;
       }
-      var newRelay = new StreamRelay(stream, upstreamStream, TcpTunnel.this::over);
+      var newRelay = new StreamRelay(stream, upstreamStream, TcpTunnel.this::onRelayEnded);
       runOnStreamLoop(
           () -> {
-            if (over) {
+            if (isSetupDone) {
               newRelay.near().closed();
             } else {
-              granted(request.target().host(), newRelay.near());
+              grant(request.target().host(), newRelay.near());
             }
           });
       return newRelay.far();
@@ -117,22 +117,22 @@ final class TcpTunnel implements StreamListener {
     public void failed(RequestFailure failure) {
       runOnStreamLoop(
           () ->
-              refuseIfOpen(
+              refuseIfPending(
                   Refusal.of(
                       RefusalReason.UNROUTABLE,
                       "no response from the upstream proxy: " + failure)));
     }
 
-    private void refuseIfOpen(Refusal refusal) {
-      if (!over) {
+    private void refuseIfPending(Refusal refusal) {
+      if (!isSetupDone) {
         refuse(refusal);
       }
     }
   }
 
   /// Connects to the target's addresses, or refuses the request if there are no usable ones.
-  private void resolved(TargetFinder.Found resolved) {
-    if (over) {
+  private void onResolved(TargetFinder.Found resolved) {
+    if (isSetupDone) {
       return;
     }
     switch (resolved) {
@@ -163,11 +163,11 @@ final class TcpTunnel implements StreamListener {
   }
 
   private void onConnected(@Nullable Channel channel, @Nullable Throwable failure) {
-    if (channel != null && over) {
+    if (channel != null && isSetupDone) {
       var _ = channel.close();
     } else if (channel != null) {
-      granted(channel);
-    } else if (failure != null && !over) {
+      grant(channel);
+    } else if (failure != null && !isSetupDone) {
       refuse(refusal(failure));
     }
   }
@@ -197,7 +197,7 @@ final class TcpTunnel implements StreamListener {
   }
 
   /// Starts relaying between the client's stream and the connection to the target.
-  private void granted(Channel channel) {
+  private void grant(Channel channel) {
     String nextHop =
         channel.remoteAddress() instanceof InetSocketAddress socketAddress
             ? socketAddress.getAddress().getHostAddress()
@@ -205,14 +205,14 @@ final class TcpTunnel implements StreamListener {
     if (channel.remoteAddress() instanceof InetSocketAddress remote) {
       session.connectedTo(remote.getAddress(), remote.getPort());
     }
-    var newRelay = new TcpRelay(stream, channel, StreamError.CONNECT, this::over);
-    granted(nextHop, newRelay);
+    var newRelay = new TcpRelay(stream, channel, StreamError.CONNECT, this::onRelayEnded);
+    grant(nextHop, newRelay);
     newRelay.begin();
   }
 
   /// Sends the success response, and passes the early data and all further stream events to
   /// `newRelay`. `nextHop` is reported in the `Proxy-Status` field.
-  private void granted(String nextHop, StreamListener newRelay) {
+  private void grant(String nextHop, StreamListener newRelay) {
     session.granted();
     stream.respond(
         new ResponseHead(
@@ -234,17 +234,18 @@ final class TcpTunnel implements StreamListener {
   }
 
   /// Called when the relay has ended. Updates the counters and ends the session.
-  private void over(String reason, boolean targetFailed, long toTarget, long toClient) {
+  private void onRelayEnded(
+      String reason, boolean targetFailed, long toTargetBytes, long toClientBytes) {
     if (targetFailed) {
       dispatcher.counters().addEndedByTarget();
     }
-    dispatcher.counters().addTcp(toTarget, toClient);
-    session.over(reason, toTarget, toClient);
+    dispatcher.counters().addTcpBytes(toTargetBytes, toClientBytes);
+    session.over(reason, toTargetBytes, toClientBytes);
   }
 
   /// Ends the setup phase, and releases the buffered early data.
   private void endSetup() {
-    over = true;
+    isSetupDone = true;
     earlyData.forEach(ByteBuf::release);
     earlyData.clear();
   }
@@ -252,7 +253,7 @@ final class TcpTunnel implements StreamListener {
   @Override
   public void data(ByteBuf bytes) {
     stream.received(bytes.readableBytes());
-    if (over) {
+    if (isSetupDone) {
       relay.data(bytes);
     } else {
       earlyData.add(bytes.retainedSlice());
@@ -273,7 +274,7 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void finished() {
-    finishedEarly = !over;
+    finishedEarly = !isSetupDone;
     relay.finished();
   }
 
@@ -285,7 +286,7 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void stopped() {
-    if (over) {
+    if (isSetupDone) {
       relay.stopped();
     } else {
       aborted(StreamError.CANCELLED.http3());
@@ -300,7 +301,7 @@ final class TcpTunnel implements StreamListener {
 
   /// Ends the session if the client's stream ends during the setup phase.
   private void abandon(String reason) {
-    if (!over) {
+    if (!isSetupDone) {
       endSetup();
       session.over(reason, 0, 0);
     }

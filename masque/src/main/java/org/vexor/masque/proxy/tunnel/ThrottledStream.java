@@ -15,23 +15,23 @@ import org.vexor.masque.proxy.limit.Allowance;
 final class ThrottledStream implements ServerStream {
   private final ServerStream stream;
   private final Allowance allowance;
-  private final Pause readPause;
-  private final Pause writePause;
-  private boolean reading = true;
+  private final Throttle readThrottle;
+  private final Throttle writeThrottle;
+  private boolean isReadingRequested = true;
 
   /// Wraps `stream`, and counts its traffic against a rate limit.
   ///
   /// @param allowance the client's rate limit
-  /// @param writable called when writing may resume after a pause
-  ThrottledStream(ServerStream stream, Allowance allowance, Runnable writable) {
+  /// @param onWritable called when writing may resume after a pause
+  ThrottledStream(ServerStream stream, Allowance allowance, Runnable onWritable) {
     this.stream = stream;
     this.allowance = allowance;
-    readPause = new Pause(() -> stream.setReading(reading));
-    writePause =
-        new Pause(
+    readThrottle = new Throttle(() -> stream.setReading(isReadingRequested));
+    writeThrottle =
+        new Throttle(
             () -> {
               if (stream.isWritable()) {
-                writable.run();
+                onWritable.run();
               }
             });
   }
@@ -39,31 +39,31 @@ final class ThrottledStream implements ServerStream {
   /// Counts bytes received from the client against the rate limit, and pauses reading if the limit
   /// is exceeded.
   void received(int length) {
-    readPause.charge(length);
-    if (readPause.active) {
+    readThrottle.charge(length);
+    if (readThrottle.isPaused) {
       stream.setReading(false);
     }
   }
 
   boolean isWritePaused() {
-    return writePause.active;
+    return writeThrottle.isPaused;
   }
 
   @Override
   public void write(ByteBuf bytes) {
-    writePause.charge(bytes.readableBytes());
+    writeThrottle.charge(bytes.readableBytes());
     stream.write(bytes);
   }
 
   @Override
   public boolean isWritable() {
-    return !writePause.active && stream.isWritable();
+    return !writeThrottle.isPaused && stream.isWritable();
   }
 
   @Override
   public void setReading(boolean enabled) {
-    reading = enabled;
-    stream.setReading(enabled && !readPause.active);
+    isReadingRequested = enabled;
+    stream.setReading(enabled && !readThrottle.isPaused);
   }
 
   @Override
@@ -112,13 +112,13 @@ final class ThrottledStream implements ServerStream {
   }
 
   /// The throttling state of one direction.
-  private final class Pause {
-    private final Runnable resume;
-    private boolean active;
+  private final class Throttle {
+    private final Runnable onResume;
+    private boolean isPaused;
     private long resumeAtNs;
 
-    private Pause(Runnable resume) {
-      this.resume = resume;
+    private Throttle(Runnable onResume) {
+      this.onResume = onResume;
     }
 
     /// Counts `length` bytes against the rate limit, and starts or extends a pause if necessary.
@@ -129,23 +129,23 @@ final class ThrottledStream implements ServerStream {
       long nowNs = System.nanoTime();
       long delayNs = allowance.charge(length, nowNs);
       resumeAtNs = nowNs + delayNs;
-      if (delayNs > 0 && !active) {
-        active = true;
-        schedule(delayNs);
+      if (delayNs > 0 && !isPaused) {
+        isPaused = true;
+        scheduleResume(delayNs);
       }
     }
 
-    private void schedule(long delayNs) {
-      var _ = stream.eventLoop().schedule(this::expire, delayNs, TimeUnit.NANOSECONDS);
+    private void scheduleResume(long delayNs) {
+      var _ = stream.eventLoop().schedule(this::resumeIfDue, delayNs, TimeUnit.NANOSECONDS);
     }
 
-    private void expire() {
+    private void resumeIfDue() {
       long remainingNs = resumeAtNs - System.nanoTime();
       if (remainingNs > 0) {
-        schedule(remainingNs);
+        scheduleResume(remainingNs);
       } else {
-        active = false;
-        resume.run();
+        isPaused = false;
+        onResume.run();
       }
     }
   }

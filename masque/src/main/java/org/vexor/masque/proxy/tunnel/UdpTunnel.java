@@ -83,21 +83,21 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
           .checkUpstreamTarget(request)
           .ifPresentOrElse(this::refuse, () -> openUpstream(dispatcher.upstream().get()));
     } else {
-      dispatcher.resolveTarget(request, stream.eventLoop(), this::resolved);
+      dispatcher.resolveTarget(request, stream.eventLoop(), this::onResolved);
     }
   }
 
-  private void openUpstream(Upstream next) {
+  private void openUpstream(Upstream nextHop) {
     var _ =
         dispatcher
             .sockets()
-            .openUpstream(next, stream.eventLoop(), request.target(), via, this)
+            .openUpstream(nextHop, stream.eventLoop(), request.target(), via, this)
             .whenComplete(
-                (opened, failure) -> {
+                (openedSocket, failure) -> {
                   if (isClosed) {
-                    Optional.ofNullable(opened).ifPresent(TargetSocket::close);
-                  } else if (opened != null) {
-                    granted(opened, request.target().host());
+                    Optional.ofNullable(openedSocket).ifPresent(TargetSocket::close);
+                  } else if (openedSocket != null) {
+                    grant(openedSocket, request.target().host());
                   } else {
                     refuse(TcpTunnel.refusal(failure));
                   }
@@ -105,7 +105,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   /// Opens a socket to the target, or refuses the request if the target has no usable address.
-  private void resolved(TargetFinder.Found resolved) {
+  private void onResolved(TargetFinder.Found resolved) {
     if (isClosed) {
       return;
     }
@@ -119,18 +119,18 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   /// concurrently (Happy Eyeballs), because UDP has no handshake that would show which of them
   /// works.
   private void open(Iterator<Endpoint> addresses) {
-    Endpoint next = addresses.next();
+    Endpoint nextHop = addresses.next();
     var _ =
         dispatcher
             .sockets()
-            .open(stream.eventLoop(), next, this)
+            .open(stream.eventLoop(), nextHop, this)
             .whenComplete(
-                (opened, failure) -> {
+                (openedSocket, failure) -> {
                   if (isClosed) {
-                    Optional.ofNullable(opened).ifPresent(TargetSocket::close);
-                  } else if (opened != null) {
-                    session.connectedTo(next.address(), next.port());
-                    granted(opened, next.address().getHostAddress());
+                    Optional.ofNullable(openedSocket).ifPresent(TargetSocket::close);
+                  } else if (openedSocket != null) {
+                    session.connectedTo(nextHop.address(), nextHop.port());
+                    grant(openedSocket, nextHop.address().getHostAddress());
                   } else if (addresses.hasNext()) {
                     open(addresses);
                   } else {
@@ -141,7 +141,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
 
   private static Refusal refusal(Throwable failure) {
     boolean isOutOfDescriptors =
-        failure.getCause() instanceof KernelException kernel && kernel.errno() == Errno.EMFILE;
+        failure.getCause() instanceof KernelException kernelError
+            && kernelError.errno() == Errno.EMFILE;
     return isOutOfDescriptors
         ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets")
         : Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
@@ -154,21 +155,21 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
 
   /// Sends the success response, and forwards the buffered payloads. `nextHop` is reported in the
   /// `Proxy-Status` field.
-  private void granted(TargetSocket opened, String next) {
-    socket = opened;
+  private void grant(TargetSocket openedSocket, String nextHop) {
+    socket = openedSocket;
     session.granted();
     stream.respond(
         ResponseHead.tunnel(
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME,
-                ProxyStatus.success(dispatcher.gatekeeper().proxy(), next).format())),
+                ProxyStatus.success(dispatcher.gatekeeper().proxy(), nextHop).format())),
         false);
     while (!earlyPayloads.isEmpty()) {
       ByteBuf payload = earlyPayloads.remove();
-      forward(opened, payload);
+      forward(openedSocket, payload);
       payload.release();
     }
-    opened.flush();
+    openedSocket.flush();
     scheduleIdleCheck();
   }
 
@@ -185,7 +186,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
     long datagramCount = flow.counters().received() + flow.counters().sent();
     if (datagramCount == datagramsAtLastCheck) {
-      dispatcher.counters().addIdle();
+      dispatcher.counters().addEndedIdle();
       flow.close();
     } else {
       datagramsAtLastCheck = datagramCount;

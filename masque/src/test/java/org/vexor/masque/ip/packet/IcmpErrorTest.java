@@ -72,12 +72,12 @@ final class IcmpErrorTest {
     "::, fd00::7, 17, 0, false"
   })
   void suppressesForbiddenErrors(
-      String source, String target, int protocol, int icmpType, boolean errorAllowed) {
+      String source, String destination, int protocol, int icmpType, boolean errorAllowed) {
     byte[] payload = {(byte) icmpType, 0, 0, 0, 0, 0, 0, 0};
     ByteBuf packet =
         source.indexOf(':') < 0
-            ? IpPackets.ipv4(source, target, 64, protocol, payload)
-            : IpPackets.ipv6(source, target, 64, protocol, payload);
+            ? IpPackets.ipv4(source, destination, 64, protocol, payload)
+            : IpPackets.ipv6(source, destination, 64, protocol, payload);
     assertEquals(errorAllowed, isAllowed(packet));
   }
 }

@@ -49,7 +49,7 @@ final class IpHeaderTest {
           50 | 3c00010400000000                                | 50 | 40 | false
           0  | 11ff010400000000                                | 0  | 40 | false
           """)
-  void extensionHeadersAreWalked(
+  void skipsExtensionHeaders(
       int nextHeader, String payload, int protocol, int offset, boolean isLaterFragment) {
     byte[] bytes = HexFormat.of().parseHex(payload.replace(" ", ""));
     assertTrue(header.read(IpPackets.ipv6("2001:db8::1", "2001:db8::2", 64, nextHeader, bytes)));
@@ -70,7 +70,7 @@ final class IpHeaderTest {
   }
 
   @FuzzTest
-  void anyBytesAreReadOrRefused(byte[] bytes) {
+  void handlesArbitraryBytes(byte[] bytes) {
     ByteBuf packet = Unpooled.wrappedBuffer(bytes);
     if (header.read(packet)) {
       assertTrue(header.payloadOffset() <= bytes.length);
@@ -94,9 +94,9 @@ final class IpHeaderTest {
   @Property
   void fragmentsReassembleToThePacket(
       @ForAll @IntRange(min = 68, max = 1_400) int mtu,
-      @ForAll @IntRange(min = 1, max = 3_000) int excess) {
-    var payload = new byte[mtu - 20 + excess];
-    new Random(excess).nextBytes(payload);
+      @ForAll @IntRange(min = 1, max = 3_000) int bytesOverMtu) {
+    var payload = new byte[mtu - 20 + bytesOverMtu];
+    new Random(bytesOverMtu).nextBytes(payload);
     ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", 9, 17, payload);
     assertTrue(header.read(packet));
     assertFalse(Ipv4Fragmenter.split(packet, header, mtu, _ -> {}), "DF must prevent splitting");

@@ -31,7 +31,7 @@ import org.vexor.quic.PortLoops;
 /// Tests [TunPort] on real TUN devices. The tests are skipped if the process may not create one.
 @EnabledOnOs(OS.LINUX)
 final class TunPortTest {
-  private static final Network LOCAL = Network.parse("198.18.11.1");
+  private static final Network LOCAL_ADDRESS = Network.parse("198.18.11.1");
 
   /// The prefix length of an IPv4 /24 network in IPv4-mapped IPv6 form: 96 + 24.
   private static final int PREFIX_LENGTH = 120;
@@ -39,7 +39,7 @@ final class TunPortTest {
   private static final int IP_AND_UDP_HEADER_BYTES = 28;
 
   /// A packet that the port delivered, and the name of the thread that delivered it.
-  private record Arrival(String thread, ByteBuf packet) {}
+  private record Arrival(String threadName, ByteBuf packet) {}
 
   @Test
   void receivesOnADedicatedThread() throws Exception {
@@ -56,12 +56,12 @@ final class TunPortTest {
     exchangeWithEngine(new ChannelEngine(EngineOptions.DEFAULT), "tun-");
   }
 
-  private static void exchangeWithEngine(PacketEngine engine, String thread) throws Exception {
+  private static void exchangeWithEngine(PacketEngine engine, String threadName) throws Exception {
     try (PortLoops loops = PortLoops.start("tunnels", 1, () -> engine)) {
       exchange(
           (port, receiver) ->
               port.start(receiver, Optional.of(new EngineThread(engine, loops.executor()))),
-          thread);
+          threadName);
     }
   }
 
@@ -72,25 +72,25 @@ final class TunPortTest {
   /// Sends UDP datagrams to an address that is routed to the TUN device, and replies to them from
   /// that address through the port. Asserts that the port delivers each datagram on a thread whose
   /// name starts with `threadName`.
-  private static void exchange(PortStarter start, String thread) throws Exception {
+  private static void exchange(PortStarter start, String threadName) throws Exception {
     BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     TunDevice device = device();
     try (var port = new TunPort(device);
         InterfaceSetup setup = InterfaceSetup.of(device.name());
         var socket = new DatagramSocket()) {
       setup.up(1_500);
-      setup.addAddress(LOCAL.high(), LOCAL.low(), PREFIX_LENGTH);
+      setup.addAddress(LOCAL_ADDRESS.high(), LOCAL_ADDRESS.low(), PREFIX_LENGTH);
       start.start(port, packet -> arrivals.add(arrival(packet)));
       socket.setSoTimeout(10_000);
       for (int i = 0; i < 200; i++) {
         byte[] payload = {(byte) i, 7, 7};
         socket.send(new DatagramPacket(payload, 3, InetAddress.ofLiteral("198.18.11.9"), 4_000));
         Arrival request = nextIpv4(arrivals);
-        assertTrue(request.thread().startsWith(thread), request.thread());
+        assertTrue(request.threadName().startsWith(threadName), request.threadName());
         ByteBuf packet = request.packet();
         assertEquals(IP_AND_UDP_HEADER_BYTES + 3, packet.readableBytes());
         assertEquals((byte) i, packet.getByte(IP_AND_UDP_HEADER_BYTES));
-        port.send(reversed(packet));
+        port.send(swapSourceAndDestination(packet));
         var reply = new DatagramPacket(new byte[10], 10);
         socket.receive(reply);
         assertEquals(3, reply.getLength());
@@ -124,7 +124,7 @@ final class TunPortTest {
 
   /// Returns a copy of a UDP packet with its source and destination addresses and ports swapped,
   /// which leaves both checksums valid.
-  private static ByteBuf reversed(ByteBuf packet) {
+  private static ByteBuf swapSourceAndDestination(ByteBuf packet) {
     return packet
         .copy()
         .setInt(12, packet.getInt(16))

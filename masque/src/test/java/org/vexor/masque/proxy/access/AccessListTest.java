@@ -25,7 +25,7 @@ final class AccessListTest {
   private static final String PASSWORD_DIGEST =
       "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
 
-  private static final AccessList LIST =
+  private static final AccessList ACCESS_LIST =
       AccessList.parse(
           List.of(
               "# users",
@@ -40,15 +40,15 @@ final class AccessListTest {
   }
 
   private static String basic(String user, String password) {
-    byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
+    byte[] userAndPassword = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(userAndPassword);
   }
 
   @Test
   void acceptsAPasswordAsWrittenAndNormalized() {
-    String written = "pa\u0308ss\u00a0word";
-    AccessList list = AccessList.parse(List.of("basic alice " + written), false);
-    for (String password : List.of(written, "päss word")) {
+    String unnormalizedPassword = "pa\u0308ss\u00a0word";
+    AccessList list = AccessList.parse(List.of("basic alice " + unnormalizedPassword), false);
+    for (String password : List.of(unnormalizedPassword, "päss word")) {
       assertEquals(
           new AccessDecision.Granted("alice"),
           list.judge(authorization("authorization", basic("alice", password)), ANONYMOUS));
@@ -59,15 +59,15 @@ final class AccessListTest {
   void authenticatesEachKindOfSecret() {
     assertEquals(
         new AccessDecision.Granted("alice"),
-        LIST.judge(
+        ACCESS_LIST.judge(
             authorization("Proxy-Authorization", basic("alice", "correct horse battery staple")),
             ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("bob"),
-        LIST.judge(authorization("authorization", basic("bob", "password")), ANONYMOUS));
+        ACCESS_LIST.judge(authorization("authorization", basic("bob", "password")), ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("carol"),
-        LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
+        ACCESS_LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
   }
 
   /// A `#` that is surrounded by whitespace, or ends the line after whitespace, starts a comment.
@@ -124,17 +124,19 @@ final class AccessListTest {
   void rejectsWrongCredentials(String value) {
     assertEquals(
         new AccessDecision.Wrong(),
-        LIST.judge(authorization("proxy-authorization", value), ANONYMOUS));
+        ACCESS_LIST.judge(authorization("proxy-authorization", value), ANONYMOUS));
   }
 
   @Test
   void rejectsTheSecretOfAnotherUser() {
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        LIST.judge(authorization("proxy-authorization", basic("alice", "password")), ANONYMOUS));
+        ACCESS_LIST.judge(
+            authorization("proxy-authorization", basic("alice", "password")), ANONYMOUS));
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        LIST.judge(authorization("proxy-authorization", basic("carol", "s3cr3t")), ANONYMOUS));
+        ACCESS_LIST.judge(
+            authorization("proxy-authorization", basic("carol", "s3cr3t")), ANONYMOUS));
   }
 
   @Test
@@ -142,8 +144,8 @@ final class AccessListTest {
     FieldLines duplicateFields =
         authorization("proxy-authorization", "Bearer s3cr3t")
             .with("proxy-authorization", "Bearer s3cr3t");
-    assertInstanceOf(AccessDecision.Wrong.class, LIST.judge(duplicateFields, ANONYMOUS));
-    assertInstanceOf(AccessDecision.Missing.class, LIST.judge(FieldLines.EMPTY, ANONYMOUS));
+    assertInstanceOf(AccessDecision.Wrong.class, ACCESS_LIST.judge(duplicateFields, ANONYMOUS));
+    assertInstanceOf(AccessDecision.Missing.class, ACCESS_LIST.judge(FieldLines.EMPTY, ANONYMOUS));
   }
 
   @Test
@@ -193,7 +195,8 @@ final class AccessListTest {
       return;
     }
     String value = new String(bytes, StandardCharsets.UTF_8);
-    AccessDecision decision = LIST.judge(authorization("proxy-authorization", value), ANONYMOUS);
+    AccessDecision decision =
+        ACCESS_LIST.judge(authorization("proxy-authorization", value), ANONYMOUS);
     assertFalse(decision instanceof AccessDecision.Missing);
   }
 

@@ -24,7 +24,7 @@ final class IdleTimeoutsTest {
         throw new IllegalStateException("the request handler must not be called");
       };
 
-  private static EmbeddedChannel http1(String input) {
+  private static EmbeddedChannel http1ChannelAfterReceiving(String input) {
     var channel = new EmbeddedChannel();
     Http1Connection.server(
         channel, IdleTimeouts.withFirstRequestTimeout(channel, TIMEOUT, FAILING_HANDLER));
@@ -32,14 +32,14 @@ final class IdleTimeoutsTest {
     return channel;
   }
 
-  private static void advance(EmbeddedChannel channel, Duration time) {
-    channel.advanceTimeBy(time.toMillis(), TimeUnit.MILLISECONDS);
+  private static void advance(EmbeddedChannel channel, Duration elapsed) {
+    channel.advanceTimeBy(elapsed.toMillis(), TimeUnit.MILLISECONDS);
     long _ = channel.runScheduledPendingTasks();
   }
 
   @Test
   void anIncompleteRequestTimesOut() {
-    EmbeddedChannel channel = http1("CONNECT 127.0.0.1:21");
+    EmbeddedChannel channel = http1ChannelAfterReceiving("CONNECT 127.0.0.1:21");
     advance(channel, TIMEOUT.minusSeconds(1));
     assertTrue(channel.isOpen());
     advance(channel, Duration.ofSeconds(1));

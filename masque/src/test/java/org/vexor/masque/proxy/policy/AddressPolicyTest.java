@@ -30,7 +30,7 @@ final class AddressPolicyTest {
     return InetAddress.ofLiteral(literal);
   }
 
-  private static boolean allowed(AddressPolicy policy, String literal, int port) {
+  private static boolean isAllowed(AddressPolicy policy, String literal, int port) {
     return policy.judge(address(literal), port) instanceof Verdict.Allowed;
   }
 
@@ -84,8 +84,8 @@ final class AddressPolicyTest {
 
   @Test
   void deniesExactlyTheSpecialIpv4Ranges() {
-    DENIED.forEach(each -> assertTrue(!allowed(DEFAULTS, each, 53), each));
-    ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, each, 53), each));
+    DENIED.forEach(each -> assertTrue(!isAllowed(DEFAULTS, each, 53), each));
+    ALLOWED.forEach(each -> assertTrue(isAllowed(DEFAULTS, each, 53), each));
   }
 
   /// Returns the IPv6 address `prefix` with the four bytes of `ipv4` at `offset`.
@@ -123,11 +123,11 @@ final class AddressPolicyTest {
         assertInstanceOf(
             Verdict.Denied.class, DEFAULTS.judge(embedding, 53), each + " as " + embedding);
       }
-      ByteBuffer compatible = ByteBuffer.allocate(16).put(12, address(each).getAddress());
+      ByteBuffer ipv4Compatible = ByteBuffer.allocate(16).put(12, address(each).getAddress());
       try {
         assertInstanceOf(
             Verdict.Denied.class,
-            DEFAULTS.judge(InetAddress.getByAddress(compatible.array()), 53),
+            DEFAULTS.judge(InetAddress.getByAddress(ipv4Compatible.array()), 53),
             each);
       } catch (UnknownHostException e) {
         throw new AssertionError(e);
@@ -137,8 +137,8 @@ final class AddressPolicyTest {
 
   @Test
   void treatsMappedAddressesAsIpv4() {
-    DENIED.forEach(each -> assertTrue(!allowed(DEFAULTS, "::ffff:" + each, 53), each));
-    ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, "::ffff:" + each, 53), each));
+    DENIED.forEach(each -> assertTrue(!isAllowed(DEFAULTS, "::ffff:" + each, 53), each));
+    ALLOWED.forEach(each -> assertTrue(isAllowed(DEFAULTS, "::ffff:" + each, 53), each));
   }
 
   @Test
@@ -182,13 +182,13 @@ final class AddressPolicyTest {
   }
 
   @Property
-  void noIpv6AddressOutsideGlobalUnicastAndTranslationIsAllowed(@ForAll @Size(16) byte[] bytes)
+  void deniesIpv6OutsideGlobalUnicastAndNat64(@ForAll @Size(16) byte[] bytes)
       throws UnknownHostException {
     InetAddress candidate = InetAddress.getByAddress(bytes);
-    boolean global = (bytes[0] & 0xe0) == 0x20;
-    if (candidate.getAddress().length == 16 && !global) {
-      boolean translation = (bytes[0] == 0 && bytes[1] == 0x64);
-      assertTrue(translation || DEFAULTS.judge(candidate, 1) instanceof Verdict.Denied);
+    boolean isGlobalUnicast = (bytes[0] & 0xe0) == 0x20;
+    if (candidate.getAddress().length == 16 && !isGlobalUnicast) {
+      boolean hasNat64Prefix = (bytes[0] == 0 && bytes[1] == 0x64);
+      assertTrue(hasNat64Prefix || DEFAULTS.judge(candidate, 1) instanceof Verdict.Denied);
     }
   }
 
@@ -197,7 +197,7 @@ final class AddressPolicyTest {
     var policy = new AddressPolicy(List.of(), List.of(), Set.of(address("9.9.9.9")));
     assertEquals(
         new Verdict.Denied("the proxy's own address"), policy.judge(address("9.9.9.9"), 53));
-    assertTrue(allowed(policy, "9.9.9.8", 53));
+    assertTrue(isAllowed(policy, "9.9.9.8", 53));
     assertTrue(AddressPolicy.ownAddresses().contains(address("127.0.0.1")));
   }
 
@@ -207,12 +207,12 @@ final class AddressPolicyTest {
     var nowNs = new AtomicLong();
     var policy =
         new AddressPolicy(List.of(), List.of(), new OwnAddresses(() -> hostAddresses, nowNs::get));
-    assertTrue(allowed(policy, "9.9.9.8", 53));
+    assertTrue(isAllowed(policy, "9.9.9.8", 53));
     hostAddresses.add(address("9.9.9.8"));
     boolean _ = hostAddresses.remove(address("9.9.9.9"));
     nowNs.addAndGet(200_000_000);
-    assertTrue(!allowed(policy, "9.9.9.8", 53));
-    assertTrue(allowed(policy, "9.9.9.9", 53));
+    assertTrue(!isAllowed(policy, "9.9.9.8", 53));
+    assertTrue(isAllowed(policy, "9.9.9.9", 53));
   }
 
   @Test
@@ -222,15 +222,15 @@ final class AddressPolicyTest {
             List.of(Rule.parse("10.0.0.0/8:53,8000-8999"), Rule.parse("[fd00::/8]:443")),
             List.of(Rule.parse("10.1.0.0/16"), Rule.parse("*:25"), Rule.parse("8.8.0.0/16")),
             Set.of());
-    assertTrue(allowed(policy, "10.0.0.1", 53));
-    assertTrue(allowed(policy, "10.0.0.1", 8500));
-    assertTrue(!allowed(policy, "10.0.0.1", 54));
-    assertTrue(!allowed(policy, "10.1.0.1", 53), "a deny rule must override an allow rule");
-    assertTrue(allowed(policy, "fd00::1", 443));
-    assertTrue(!allowed(policy, "fd00::1", 444));
-    assertTrue(!allowed(policy, "1.1.1.1", 25));
-    assertTrue(!allowed(policy, "2606:4700:4700::1111", 25));
-    assertTrue(!allowed(policy, "8.8.8.8", 53));
+    assertTrue(isAllowed(policy, "10.0.0.1", 53));
+    assertTrue(isAllowed(policy, "10.0.0.1", 8500));
+    assertTrue(!isAllowed(policy, "10.0.0.1", 54));
+    assertTrue(!isAllowed(policy, "10.1.0.1", 53), "a deny rule must override an allow rule");
+    assertTrue(isAllowed(policy, "fd00::1", 443));
+    assertTrue(!isAllowed(policy, "fd00::1", 444));
+    assertTrue(!isAllowed(policy, "1.1.1.1", 25));
+    assertTrue(!isAllowed(policy, "2606:4700:4700::1111", 25));
+    assertTrue(!isAllowed(policy, "8.8.8.8", 53));
     assertInstanceOf(
         Verdict.Denied.class,
         policy.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53),
@@ -253,8 +253,8 @@ final class AddressPolicyTest {
           *                    | *
           0.0.0.0/0            | 0.0.0.0/0
           """)
-  void rulesAreReadAndPrinted(String text, String printed) {
-    assertEquals(printed, Rule.parse(text).toString());
+  void parsesAndFormatsRules(String text, String expectedText) {
+    assertEquals(expectedText, Rule.parse(text).toString());
   }
 
   @ParameterizedTest
@@ -285,10 +285,10 @@ final class AddressPolicyTest {
 
   @Test
   void onlyARuleForAllHostsDeniesAPortWithoutResolution() {
-    var rules =
+    var policy =
         new AddressPolicy(
             List.of(), List.of(Rule.parse("*:25"), Rule.parse("8.8.0.0/16:53")), Set.of());
-    assertTrue(rules.deniesPort(25));
-    assertFalse(rules.deniesPort(53));
+    assertTrue(policy.deniesPort(25));
+    assertFalse(policy.deniesPort(53));
   }
 }

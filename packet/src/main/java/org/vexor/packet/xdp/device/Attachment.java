@@ -22,14 +22,15 @@ final class Attachment implements AutoCloseable {
   private final XdpFilter filter;
   private final Map<Integer, FilterDrops> reportedDrops = new HashMap<>();
   private final int queuesBeforeAttach;
-  private int queues;
+  private int queueCount;
   private final int programId;
   private boolean zeroCopy;
   private Optional<XdpLink> link = Optional.empty();
 
-  private Attachment(int number, int interfaceIndex, int queues, ModePlan plan, XdpFilter filter) {
-    this.queues = queues;
-    queuesBeforeAttach = queues;
+  private Attachment(
+      int number, int interfaceIndex, int queueCount, ModePlan plan, XdpFilter filter) {
+    this.queueCount = queueCount;
+    queuesBeforeAttach = queueCount;
     this.number = number;
     this.interfaceIndex = interfaceIndex;
     this.plan = plan;
@@ -40,17 +41,17 @@ final class Attachment implements AutoCloseable {
   /// Loads the program, which passes all traffic to the kernel until a port is opened.
   ///
   /// @param number the generation number, which increases with each program that is loaded
-  /// @param queues the number of active receive queues
+  /// @param queueCount the number of active receive queues
   /// @param maxFrameBytes the largest frame to redirect; longer frames are passed to the kernel
   static Attachment load(
-      int number, Link link, int queues, int maxFrameBytes, ModePlan plan, String driver) {
+      int number, Link link, int queueCount, int maxFrameBytes, ModePlan plan, String driver) {
     XdpFilter filter =
         XdpFilter.load(
-            Math.max(queues, link.rxQueues()),
+            Math.max(queueCount, link.rxQueues()),
             maxFrameBytes,
             ModePolicy.usesMultiBuffer(link, driver, plan),
             plan.attach() == XdpMode.GENERIC);
-    return new Attachment(number, link.index(), queues, plan, filter);
+    return new Attachment(number, link.index(), queueCount, plan, filter);
   }
 
   /// Attaches or reattaches the program.
@@ -81,7 +82,7 @@ final class Attachment implements AutoCloseable {
   /// Raises the queue count to include queues that the driver activated when the program was
   /// attached, as virtio_net does.
   void growTo(int activeQueues) {
-    queues = Math.max(queues, activeQueues);
+    queueCount = Math.max(queueCount, activeQueues);
   }
 
   /// Returns how many queues may get an AF_XDP socket. In zero-copy mode this excludes the queues
@@ -90,7 +91,7 @@ final class Attachment implements AutoCloseable {
   /// 7.3). Closing in a particular order cannot prevent that, because the process may be killed
   /// with SIGKILL.
   int bindableQueues() {
-    return plan.bind() == BindMode.ZERO_COPY ? queuesBeforeAttach : queues;
+    return plan.bind() == BindMode.ZERO_COPY ? queuesBeforeAttach : queueCount;
   }
 
   /// Adds the packets that the program has dropped since the last call to the drop counts of the
@@ -100,7 +101,7 @@ final class Attachment implements AutoCloseable {
     var queuesByNumber = new TreeMap<Integer, XdpQueue>();
     members.forEach(
         member -> member.queues().forEach(queue -> queuesByNumber.put(queue.number(), queue)));
-    for (int queue = 0; queue < queues && !queuesByNumber.isEmpty(); queue++) {
+    for (int queue = 0; queue < queueCount && !queuesByNumber.isEmpty(); queue++) {
       FilterDrops total = filter.drops(queue);
       queuesByNumber
           .getOrDefault(queue, queuesByNumber.firstEntry().getValue())
@@ -110,8 +111,8 @@ final class Attachment implements AutoCloseable {
   }
 
   /// Returns the number of active receive queues, including those that [#growTo] added.
-  int queues() {
-    return queues;
+  int queueCount() {
+    return queueCount;
   }
 
   int interfaceIndex() {

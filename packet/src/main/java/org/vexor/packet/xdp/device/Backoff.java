@@ -39,7 +39,7 @@ final class Backoff {
   }
 
   /// Returns the nanoseconds until the next attempt is due, or 0 if it is already due.
-  long untilDueNs() {
+  long remainingDelayNs() {
     return Math.max(0, dueNs - System.nanoTime());
   }
 }

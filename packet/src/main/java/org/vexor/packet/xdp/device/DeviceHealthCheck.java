@@ -7,7 +7,7 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 
 /// Checks whether a network interface can currently be used for AF_XDP.
 final class DeviceHealthCheck {
-  private final String name;
+  private final String interfaceName;
   private final int confirmSeconds;
   private final long confirmDeadlineNs;
   private volatile boolean confirmed;
@@ -15,15 +15,15 @@ final class DeviceHealthCheck {
 
   /// The reason that was passed to [#disable(String)], or an empty string if AF_XDP is not
   /// disabled.
-  private volatile String disable = "";
+  private volatile String disableReason = "";
 
   /// Creates the check for an interface.
   ///
-  /// @param name the interface name
+  /// @param interfaceName the interface name
   /// @param confirmSeconds AF_XDP is disabled unless [#confirm] is called within this time, which
   ///   protects the operator from losing access to the host; 0 disables the timeout
-  DeviceHealthCheck(String name, int confirmSeconds) {
-    this.name = name;
+  DeviceHealthCheck(String interfaceName, int confirmSeconds) {
+    this.interfaceName = interfaceName;
     this.confirmSeconds = confirmSeconds;
     confirmed = confirmSeconds == 0;
     confirmDeadlineNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
@@ -37,7 +37,7 @@ final class DeviceHealthCheck {
 
   /// Disables AF_XDP on the device permanently, because it receives no packets. Thread-safe.
   void disable(String reason) {
-    disable = reason;
+    disableReason = reason;
   }
 
   /// Reports that traffic has stalled. The next check then requests that the XDP program and the
@@ -58,24 +58,24 @@ final class DeviceHealthCheck {
           "connectivity to this host was not confirmed within " + confirmSeconds + " s",
           "call confirm() once the host is reachable, or set no confirmation timeout");
     }
-    if (!disable.isEmpty()) {
+    if (!disableReason.isEmpty()) {
       return new DeviceProblem(
           DeviceProblem.Kind.ENDED,
-          "AF_XDP receives no packets on " + name + ": " + disable,
+          "AF_XDP receives no packets on " + interfaceName + ": " + disableReason,
           "if they arrive on another interface, restart with --interface NAME");
     }
-    Optional<Link> found = network.link(name);
-    if (found.isEmpty()) {
-      return needsRebuild("interface " + name + " was removed");
+    Optional<Link> foundLink = network.link(interfaceName);
+    if (foundLink.isEmpty()) {
+      return needsRebuild("interface " + interfaceName + " was removed");
     }
-    Link link = found.get();
+    Link link = foundLink.get();
     if (attachment.isPresent() && attachment.get().interfaceIndex() != link.index()) {
-      return needsRebuild("interface " + name + " was recreated");
+      return needsRebuild("interface " + interfaceName + " was recreated");
     }
-    if (attachment.isPresent() && attachment.get().queues() != queues) {
+    if (attachment.isPresent() && attachment.get().queueCount() != queues) {
       return needsRebuild(
           "interface %s has %d receive queues in use now instead of %d"
-              .formatted(name, queues, attachment.get().queues()));
+              .formatted(interfaceName, queues, attachment.get().queueCount()));
     }
     if (!stallReason.isEmpty() && attachment.isPresent()) {
       String reason = stallReason;
@@ -83,11 +83,12 @@ final class DeviceHealthCheck {
       return needsRebuild(reason);
     }
     if (!link.isUp()) {
-      return paused("interface " + name + " is down", "ip link set dev " + name + " up");
+      return paused(
+          "interface " + interfaceName + " is down", "ip link set dev " + interfaceName + " up");
     }
     if (!link.hasCarrier()) {
       return paused(
-          "interface " + name + " has no carrier", "check the cable and the link partner");
+          "interface " + interfaceName + " has no carrier", "check the cable and the link partner");
     }
     return checkProgram(attachment);
   }

@@ -34,9 +34,9 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
   }
 
   /// Returns the log message that announces the fallback to kernel sockets on the named interface.
-  String logMessage(String device) {
+  String logMessage(String interfaceName) {
     return "AF_XDP not in use on %s, falling back to kernel sockets: %s%s"
-        .formatted(device, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);
+        .formatted(interfaceName, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);
   }
 
   static DeviceProblem fromError(Kind kind, KernelException error) {

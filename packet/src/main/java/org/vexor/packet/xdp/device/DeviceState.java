@@ -32,11 +32,11 @@ public record DeviceState(
     Instant since,
     String outcome,
     String remedy) {
-  DeviceState withNetwork(NetworkSnapshot newer, Link newerLink) {
+  DeviceState withNetwork(NetworkSnapshot newNetwork, Link newLink) {
     return new DeviceState(
         version + 1,
-        newer,
-        newerLink,
+        newNetwork,
+        newLink,
         attachment,
         allQueues,
         carrying,
@@ -46,24 +46,24 @@ public record DeviceState(
         remedy);
   }
 
-  DeviceState withAllQueues(boolean all) {
-    return new DeviceState(
-        version + 1, network, link, attachment, all, carrying, mode, since, outcome, remedy);
-  }
-
-  /// Returns a state in which AF_XDP is active with the given program.
-  DeviceState activated(Attachment attached, Instant now) {
+  DeviceState withAllQueues(boolean coversAllQueues) {
     return new DeviceState(
         version + 1,
         network,
         link,
-        attached.number(),
-        allQueues,
-        true,
-        attached.mode(),
-        now,
-        "",
-        "");
+        attachment,
+        coversAllQueues,
+        carrying,
+        mode,
+        since,
+        outcome,
+        remedy);
+  }
+
+  /// Returns a state in which AF_XDP is active with the given program.
+  DeviceState activated(Attachment program, Instant now) {
+    return new DeviceState(
+        version + 1, network, link, program.number(), allQueues, true, program.mode(), now, "", "");
   }
 
   /// Returns a state in which AF_XDP is inactive, but the program and its sockets are kept.
@@ -83,12 +83,12 @@ public record DeviceState(
 
   /// Returns a state in which AF_XDP is inactive, and the sockets of every program generation other
   /// than `nextGeneration` must be closed.
-  DeviceState lost(int next, DeviceProblem problem, Instant now) {
+  DeviceState lost(int nextGeneration, DeviceProblem problem, Instant now) {
     return new DeviceState(
         version + 1,
         network,
         link,
-        next,
+        nextGeneration,
         allQueues,
         false,
         mode,
@@ -112,8 +112,10 @@ public record DeviceState(
   public boolean hasAddress(long high, long low) {
     List<OwnAddress> addresses = network.addresses();
     for (int i = 0; i < addresses.size(); i++) {
-      OwnAddress own = addresses.get(i);
-      if (own.low() == low && own.high() == high && isPartOf(own.interfaceIndex())) {
+      OwnAddress localAddress = addresses.get(i);
+      if (localAddress.low() == low
+          && localAddress.high() == high
+          && isPartOf(localAddress.interfaceIndex())) {
         return true;
       }
     }

@@ -19,18 +19,18 @@ public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evide
     return of(driver, System.getProperty("os.version", ""));
   }
 
-  static DriverPolicy of(String driver, String kernel) {
+  static DriverPolicy of(String driver, String kernelVersion) {
     return switch (driver) {
       case "veth" -> new DriverPolicy(true, true, "covered by Vexor's tests");
       case "virtio_net", "igb" -> new DriverPolicy(true, true, "tested on an emulated NIC");
       case "mlx5_core" ->
-          ModePolicy.isAtLeast(kernel, 6, 4) && !ModePolicy.isAtLeast(kernel, 6, 5)
+          ModePolicy.isAtLeast(kernelVersion, 6, 4) && !ModePolicy.isAtLeast(kernelVersion, 6, 5)
               ? new DriverPolicy(false, true, "Firedancer avoids native XDP on mlx5 with Linux 6.4")
               : new DriverPolicy(true, true, "Firedancer's default on mlx5");
       // Multi-buffer stays off, because this driver has a multi-buffer bug that Agave also works
       // around.
       case "i40e" ->
-          ModePolicy.isAtLeast(kernel, 5, 19)
+          ModePolicy.isAtLeast(kernelVersion, 5, 19)
               ? new DriverPolicy(true, false, "Firedancer's default on i40e")
               : new DriverPolicy(
                   false, false, "Firedancer avoids native XDP on i40e before Linux 5.19");

@@ -16,18 +16,18 @@ final class ModeNotes {
   /// Returns the notes about the mode that is currently selected in `modes`.
   ///
   /// @param isUpperDevice whether the interface receives through other interfaces, as a bond does
-  static List<Note> of(ModeFallback plans, Link link, String driver, boolean isUpperDevice) {
+  static List<Note> of(ModeFallback modes, Link link, String driver, boolean isUpperDevice) {
     DriverPolicy policy = DriverPolicy.of(driver);
-    if (plans.current().attach() != XdpMode.GENERIC) {
+    if (modes.current().attach() != XdpMode.GENERIC) {
       return policy.nativeMode()
           ? List.of()
           : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
     }
-    if (!plans.downgradeReason().isEmpty()) {
+    if (!modes.downgradeReason().isEmpty()) {
       return List.of(
-          new Note("generic mode, because in native mode " + plans.downgradeReason(), ""));
+          new Note("generic mode, because in native mode " + modes.downgradeReason(), ""));
     }
-    Optional<KernelException> nativeFailure = plans.preferredModeFailure();
+    Optional<KernelException> nativeFailure = modes.preferredModeFailure();
     if (nativeFailure.isPresent()) {
       KernelException failure = nativeFailure.get();
       return List.of(

@@ -24,9 +24,9 @@ final class ModePolicy {
   private ModePolicy() {}
 
   /// Returns an interface's driver name, or an empty string if it is unknown.
-  static String driver(String name) {
+  static String driver(String interfaceName) {
     try (Ethtool ethtool = Ethtool.open()) {
-      return ethtool.driver(name).map(DriverInfo::driver).orElse("");
+      return ethtool.driver(interfaceName).map(DriverInfo::driver).orElse("");
     } catch (KernelException e) {
       // The driver cannot be queried, for example because permission is denied.
       return "";
@@ -35,10 +35,10 @@ final class ModePolicy {
 
   /// Returns whether an interface receives through lower devices: a bond, a team, a bridge, or
   /// netvsc with a virtual function.
-  static boolean isUpperDevice(Link link, String driver, List<Link> all) {
+  static boolean isUpperDevice(Link link, String driver, List<Link> allLinks) {
     return PROPAGATING_DRIVERS.contains(driver)
         || link.kind().equals("bond")
-        || all.stream().anyMatch(other -> other.master() == link.index());
+        || allLinks.stream().anyMatch(other -> other.master() == link.index());
   }
 
   /// Returns the modes to try, in order. An explicitly requested mode has no fallback.
@@ -54,16 +54,17 @@ final class ModePolicy {
       case NATIVE -> List.of(ModePlan.NATIVE_COPY);
       case GENERIC -> List.of(ModePlan.GENERIC_COPY);
       case AUTO ->
-          automatic(driver, System.getProperty("os.version", ""), features(interfaceIndex));
+          automaticPlans(driver, System.getProperty("os.version", ""), features(interfaceIndex));
     };
   }
 
   /// Returns the modes to try for [DeviceMode#AUTO].
-  static List<ModePlan> automatic(String driver, String kernel, Optional<NetdevFeatures> features) {
+  static List<ModePlan> automaticPlans(
+      String driver, String kernelVersion, Optional<NetdevFeatures> features) {
     if (features.isPresent() && !features.get().hasRedirect()) {
       return List.of(ModePlan.GENERIC_COPY);
     }
-    if (!DriverPolicy.of(driver, kernel).nativeMode()) {
+    if (!DriverPolicy.of(driver, kernelVersion).nativeMode()) {
       return List.of(ModePlan.GENERIC_COPY);
     }
     return List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
@@ -99,7 +100,7 @@ final class ModePolicy {
     if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
       return false;
     }
-    int first = Integer.parseInt(parts[0]);
-    return first > major || (first == major && Integer.parseInt(parts[1]) >= minor);
+    int actualMajor = Integer.parseInt(parts[0]);
+    return actualMajor > major || (actualMajor == major && Integer.parseInt(parts[1]) >= minor);
   }
 }

@@ -25,7 +25,7 @@ final class NeighbourRefresher implements AutoCloseable {
   ///
   /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
   /// @param count the number of addresses
-  void inUse(long[] hops, int count) {
+  void recordInUse(long[] hops, int count) {
     reports.add(Arrays.copyOf(hops, 2 * count));
   }
 

@@ -18,16 +18,16 @@ public record NicLayout(int queues, int ringEntries) {
   /// Queries the driver in the calling thread's network namespace. If the interface does not exist,
   /// this returns a layout with one queue, and the error is reported later, when the program is
   /// attached.
-  public static NicLayout read(String name) {
+  public static NicLayout read(String interfaceName) {
     try (Ethtool ethtool = Ethtool.open()) {
-      Optional<Channels> channels = ethtool.channels(name);
+      Optional<Channels> channels = ethtool.channels(interfaceName);
       int queues = Math.max(1, channels.map(Channels::receiveQueues).orElse(1));
-      if (channels.isPresent() && ModePolicy.driver(name).equals("virtio_net")) {
+      if (channels.isPresent() && ModePolicy.driver(interfaceName).equals("virtio_net")) {
         // virtnet_xdp_set activates spare queues when a program is attached.
         queues = Math.max(queues, channels.get().maxCombined());
       }
       return new NicLayout(
-          queues, ethtool.rings(name).map(Rings::receive).orElse(ASSUMED_RING_ENTRIES));
+          queues, ethtool.rings(interfaceName).map(Rings::receive).orElse(ASSUMED_RING_ENTRIES));
     } catch (KernelException _) {
       return new NicLayout(1, ASSUMED_RING_ENTRIES);
     }
@@ -35,7 +35,7 @@ public record NicLayout(int queues, int ringEntries) {
 
   /// Returns how many of these queues are active once the XDP program is attached, but at least 1.
   public int inUse(List<Integer> queueIds) {
-    return (int) Math.max(1, queueIds.stream().filter(number -> number < queues).count());
+    return (int) Math.max(1, queueIds.stream().filter(queueId -> queueId < queues).count());
   }
 
   /// Returns the number of frames per queue that must stay with the driver. In zero-copy mode the

@@ -19,7 +19,7 @@ public final class PacketMemory {
   public static final int NONE = -1;
 
   private final Umem umem;
-  private final FrameLedger receive;
+  private final FrameLedger receivePool;
   private final int receiveFrames;
   private final int frameShift;
   private final int[] freeTransmitFrames;
@@ -27,7 +27,7 @@ public final class PacketMemory {
 
   /// The session (AF_XDP socket) that last registered the UMEM with the kernel. The other sessions
   /// of the same XDP program share that registration.
-  private Optional<QueueSession> registered = Optional.empty();
+  private Optional<QueueSession> registeringSession = Optional.empty();
 
   /// Maps the memory, and touches every page on the calling thread.
   ///
@@ -35,7 +35,7 @@ public final class PacketMemory {
   /// @param frameBytes the size of a frame, 2048 or 4096
   public PacketMemory(int receiveFrames, int transmitFrames, int reserve, int frameBytes) {
     this.receiveFrames = receiveFrames;
-    receive = new FrameLedger(receiveFrames, reserve);
+    receivePool = new FrameLedger(receiveFrames, reserve);
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
     // Round the frame count up to an even number, because a page holds two 2048-byte frames.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
@@ -55,8 +55,8 @@ public final class PacketMemory {
 
   /// Returns the session that registered this UMEM, if it is still open and belongs to the XDP
   /// program with the generation number `attachment`. Called only by the [Supervisor].
-  Optional<QueueSession> registered(int attachment) {
-    return registered.filter(
+  Optional<QueueSession> registeringSession(int attachment) {
+    return registeringSession.filter(
         session ->
             session.attachment() == attachment
                 && session.state() != QueueSession.State.GIVEN_UP
@@ -65,7 +65,7 @@ public final class PacketMemory {
 
   /// Records that the socket of `session` has registered this UMEM.
   void registeredBy(QueueSession session) {
-    registered = Optional.of(session);
+    registeringSession = Optional.of(session);
   }
 
   /// Returns the memory of all frames.
@@ -75,10 +75,10 @@ public final class PacketMemory {
 
   /// Returns the pool of receive frames.
   public FrameLedger receive() {
-    return receive;
+    return receivePool;
   }
 
-  boolean isReceive(int frame) {
+  boolean isReceiveFrame(int frame) {
     return frame < receiveFrames;
   }
 
@@ -100,10 +100,10 @@ public final class PacketMemory {
   /// Returns the number of frames that are neither free nor retained: held by the kernel, queued or
   /// leaked.
   public int outstanding() {
-    int _ = receive.reclaim();
+    int _ = receivePool.reclaim();
     return receiveFrames
-        - receive.available()
-        - receive.retained()
+        - receivePool.available()
+        - receivePool.retained()
         + freeTransmitFrames.length
         - freeTransmitCount;
   }

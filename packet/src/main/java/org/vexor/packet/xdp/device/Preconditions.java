@@ -14,8 +14,8 @@ final class Preconditions {
   /// attached before the link comes up.
   ///
   /// @throws PortException if the interface does not exist
-  static Link requireLink(String name, Optional<Link> found) {
-    return found.orElseThrow(
+  static Link requireLink(String name, Optional<Link> link) {
+    return link.orElseThrow(
         () ->
             new PortException(
                 "AF_XDP on " + name + " not opened: no such interface",

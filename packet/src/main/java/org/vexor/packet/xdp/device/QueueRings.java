@@ -38,15 +38,15 @@ public final class QueueRings {
   private final int[] lengths = new int[MAX_BATCH];
   private final PacketMemory memory;
   private final FrameLedger ledger;
-  private final FillRing fill;
-  private final ReceiveRing receive;
-  private final TransmitRing transmit;
-  private final CompletionRing completion;
+  private final FillRing fillRing;
+  private final ReceiveRing receiveRing;
+  private final TransmitRing transmitRing;
+  private final CompletionRing completionRing;
   private final boolean[] heldByKernel;
   private final int targetFilledFrames;
-  private int filled;
-  private int sending;
-  private long completed;
+  private int filledCount;
+  private int inFlightCount;
+  private long completedCount;
 
   // The result of prefetch() is stored here so that the compiler cannot remove its loads.
   @SuppressWarnings("UnusedVariable")
@@ -57,16 +57,16 @@ public final class QueueRings {
   /// @param targetFilledFrames the number of receive frames to keep with the kernel
   public QueueRings(
       PacketMemory memory,
-      FillRing fill,
-      ReceiveRing receive,
-      TransmitRing transmit,
-      CompletionRing completion,
+      FillRing fillRing,
+      ReceiveRing receiveRing,
+      TransmitRing transmitRing,
+      CompletionRing completionRing,
       int targetFilledFrames) {
     this.memory = memory;
-    this.fill = fill;
-    this.receive = receive;
-    this.transmit = transmit;
-    this.completion = completion;
+    this.fillRing = fillRing;
+    this.receiveRing = receiveRing;
+    this.transmitRing = transmitRing;
+    this.completionRing = completionRing;
     this.targetFilledFrames = targetFilledFrames;
     ledger = memory.receive();
     heldByKernel = new boolean[memory.umem().frames()];
@@ -75,7 +75,7 @@ public final class QueueRings {
   /// Returns the number of receive frames that the kernel holds: on the fill ring, in the driver,
   /// or on the RX ring.
   public int filled() {
-    return filled;
+    return filledCount;
   }
 
   /// Returns how many more packets may be redirected to this socket without overflowing the RX ring
@@ -84,28 +84,28 @@ public final class QueueRings {
   /// @param hostFrames the number of frames that must stay with the driver. In zero-copy mode the
   ///   driver also receives the host's other traffic, such as SSH, into these frames
   int spareCapacity(int hostFrames) {
-    int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
-    return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());
+    int entries = receiveRing.size() - Math.min(QueueSession.UNPUBLISHED, receiveRing.size() / 2);
+    return Math.max(0, Math.min(entries, filledCount - hostFrames) - receiveRing.backlog());
   }
 
   /// Returns the number of submitted packets that have not completed.
   public int sending() {
-    return sending;
+    return inFlightCount;
   }
 
   /// Returns the total number of completed transmissions.
   public long completed() {
-    return completed;
+    return completedCount;
   }
 
   /// Returns the number of packets on the RX ring, up to `limit`.
   public int available(int limit) {
-    return receive.available(limit);
+    return receiveRing.available(limit);
   }
 
   /// Returns whether the RX ring has ever had a packet. Thread-safe while the socket is open.
   boolean wasUsed() {
-    return receive.wasUsed();
+    return receiveRing.wasUsed();
   }
 
   /// Passes up to `limit` packets, and at most 64, to `arrival`, recycling each frame afterwards.
@@ -113,7 +113,7 @@ public final class QueueRings {
   ///
   /// @return the number of packets passed to `arrival`
   public int receive(int limit, Arrival arrival) {
-    int count = receive.available(Math.min(limit, MAX_BATCH));
+    int count = receiveRing.available(Math.min(limit, MAX_BATCH));
     prefetch(count);
     int delivered = 0;
     try {
@@ -130,8 +130,8 @@ public final class QueueRings {
         }
       }
     } finally {
-      filled -= delivered;
-      receive.release(delivered);
+      filledCount -= delivered;
+      receiveRing.release(delivered);
     }
     return delivered;
   }
@@ -140,8 +140,8 @@ public final class QueueRings {
   /// loop, so that the cache misses overlap.
   private void prefetch(int count) {
     for (int i = 0; i < count; i++) {
-      addresses[i] = receive.address(i);
-      lengths[i] = receive.length(i);
+      addresses[i] = receiveRing.address(i);
+      lengths[i] = receiveRing.length(i);
     }
     MemorySegment frames = memory.segment();
     int sum = 0;
@@ -154,70 +154,70 @@ public final class QueueRings {
   /// Adds free frames to the fill ring until the kernel holds the target number. Does nothing if
   /// too few frames are missing to be worth a batch.
   public void refill() {
-    int entryCount = targetFilledFrames - filled;
+    int entryCount = targetFilledFrames - filledCount;
     if (entryCount
         < Math.min(
-            MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receive.size()) / 8))) {
+            MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receiveRing.size()) / 8))) {
       return;
     }
-    int room = fill.reserve(entryCount);
-    int put = 0;
-    while (put < room) {
+    int reservedEntries = fillRing.reserve(entryCount);
+    int addedCount = 0;
+    while (addedCount < reservedEntries) {
       int frame = ledger.take();
       if (frame == FrameLedger.NONE) {
         break;
       }
       heldByKernel[frame] = true;
-      fill.put(put++, memory.offset(frame));
+      fillRing.put(addedCount++, memory.offset(frame));
     }
-    if (put > 0) {
-      filled += put;
-      fill.submit(put);
+    if (addedCount > 0) {
+      filledCount += addedCount;
+      fillRing.submit(addedCount);
     }
   }
 
   /// Reserves up to `entryCount` TX ring entries, and returns how many were reserved.
   public int room(int entryCount) {
-    return transmit.reserve(entryCount);
+    return transmitRing.reserve(entryCount);
   }
 
   /// Writes the reserved TX ring entry `index`.
   public void put(int index, int frame, long address, int length) {
     heldByKernel[frame] = true;
-    transmit.put(index, address, length);
+    transmitRing.put(index, address, length);
   }
 
   /// Publishes `count` TX ring entries. [QueueSession#kick] then starts the transmission.
   public void submit(int count) {
-    transmit.submit(count);
-    sending += count;
+    transmitRing.submit(count);
+    inFlightCount += count;
   }
 
   /// Returns the number of TX ring entries that the kernel has not consumed.
   public int pending() {
-    return transmit.pending();
+    return transmitRing.pending();
   }
 
   /// Moves the frames on the completion ring back to the transmit pool.
   ///
   /// @return the number of frames moved
   public int complete() {
-    if (sending == 0) {
+    if (inFlightCount == 0) {
       return 0;
     }
     int total = 0;
     int count;
-    while ((count = completion.available(Integer.MAX_VALUE)) > 0) {
+    while ((count = completionRing.available(Integer.MAX_VALUE)) > 0) {
       for (int i = 0; i < count; i++) {
-        int frame = memory.frame(completion.address(i));
+        int frame = memory.frame(completionRing.address(i));
         heldByKernel[frame] = false;
         memory.giveTransmit(frame);
       }
-      completion.release(count);
+      completionRing.release(count);
       total += count;
     }
-    sending -= total;
-    completed += total;
+    inFlightCount -= total;
+    completedCount += total;
     return total;
   }
 
@@ -226,22 +226,22 @@ public final class QueueRings {
     for (int frame = 0; frame < heldByKernel.length; frame++) {
       if (heldByKernel[frame]) {
         heldByKernel[frame] = false;
-        if (memory.isReceive(frame)) {
+        if (memory.isReceiveFrame(frame)) {
           ledger.give(frame);
         } else {
           memory.giveTransmit(frame);
         }
       }
     }
-    filled = 0;
-    sending = 0;
+    filledCount = 0;
+    inFlightCount = 0;
   }
 
   boolean fillNeedsWakeup() {
-    return fill.needsWakeup();
+    return fillRing.needsWakeup();
   }
 
   boolean transmitNeedsWakeup() {
-    return transmit.needsWakeup();
+    return transmitRing.needsWakeup();
   }
 }

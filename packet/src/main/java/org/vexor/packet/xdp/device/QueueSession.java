@@ -71,7 +71,7 @@ public final class QueueSession {
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
   ///   RLIMIT_MEMLOCK
   static QueueSession open(PacketMemory memory, RingSizes sizes, int attachment) {
-    boolean first = memory.registered(attachment).isEmpty();
+    boolean first = memory.registeringSession(attachment).isEmpty();
     var options =
         new XdpSocketOptions(
             memory.umem().frames(),

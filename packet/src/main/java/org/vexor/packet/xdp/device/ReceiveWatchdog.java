@@ -23,7 +23,7 @@ final class ReceiveWatchdog {
   /// redirected packets before a failure is reported.
   private static final int SILENT_TICKS = 2;
 
-  private int attachment;
+  private int generation;
   private boolean workedBefore;
 
   /// The number of packets that the program had passed to the kernel at the last tick because their
@@ -42,22 +42,24 @@ final class ReceiveWatchdog {
   }
 
   /// Returns a failure if one has been detected. Called once per second while AF_XDP is active.
-  Optional<Failure> tick(Attachment current, List<Member> members) {
-    if (current.number() != attachment) {
-      attachment = current.number();
+  Optional<Failure> tick(Attachment program, List<Member> members) {
+    if (program.number() != generation) {
+      generation = program.number();
       workedBefore = false;
       previousPassedCount = 0;
       silentTicks = 0;
       missing = "";
     }
     List<XdpQueue> boundQueues =
-        members.stream().flatMap(m -> m.activeQueues(current.bindableQueues()).stream()).toList();
+        members.stream()
+            .flatMap(member -> member.activeQueues(program.bindableQueues()).stream())
+            .toList();
     workedBefore |= boundQueues.stream().anyMatch(XdpQueue::wasUsed);
     // Only queues with a socket are counted. The other queues are expected to pass everything to
     // the kernel.
     FilterCounts counts =
         boundQueues.stream()
-            .map(queue -> current.filter().counts(queue.number()))
+            .map(queue -> program.filter().counts(queue.number()))
             .reduce(FilterCounts.NONE, FilterCounts::plus);
     silentTicks = !workedBefore && counts.taken() >= MIN_REDIRECTED ? silentTicks + 1 : 0;
     if (silentTicks == SILENT_TICKS) {

@@ -33,7 +33,7 @@ final class RedirectRules {
 
   private Set<Rule> installed = new HashSet<>();
 
-  private final Map<Integer, List<Subnet>> senders = new HashMap<>();
+  private final Map<Integer, List<Subnet>> allowedSenders = new HashMap<>();
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
   /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
@@ -77,10 +77,10 @@ final class RedirectRules {
   }
 
   private boolean updateForeignBindings() {
-    Set<Endpoint> now =
+    Set<Endpoint> current =
         sharedPorts.isEmpty() ? Set.of() : SharedNumber.specificBindings(sharedPorts);
-    boolean changed = !now.equals(foreignBindings);
-    foreignBindings = now;
+    boolean changed = !current.equals(foreignBindings);
+    foreignBindings = current;
     return changed;
   }
 
@@ -110,7 +110,7 @@ final class RedirectRules {
     }
     if (refCounts.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
       sharedPorts.remove(local.port());
-      senders.put(local.port(), List.of());
+      allowedSenders.put(local.port(), List.of());
       requireShreds(local.port(), -1);
     }
     sync();
@@ -135,9 +135,11 @@ final class RedirectRules {
 
   /// Sets the allowed senders of a port that is about to be added. If ports with the same number
   /// have different allowlists, the filter allows all senders and each port applies its own list.
-  private void setAllowedSenders(int number, List<Subnet> allowed) {
-    boolean first = refCounts.keySet().stream().noneMatch(other -> other.local.port() == number);
-    senders.merge(number, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
+  private void setAllowedSenders(int portNumber, List<Subnet> allowed) {
+    boolean first =
+        refCounts.keySet().stream().noneMatch(other -> other.local.port() == portNumber);
+    allowedSenders.merge(
+        portNumber, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
   }
 
   /// Brings the filter's maps up to date.
@@ -164,13 +166,13 @@ final class RedirectRules {
   }
 
   /// Returns the rules that the filter should have for the current local addresses.
-  private Set<Rule> desired(DeviceState now) {
+  private Set<Rule> desired(DeviceState current) {
     Set<Rule> desired = new HashSet<>();
-    for (OwnAddress own : now.network().addresses()) {
-      boolean onInterface = now.isPartOf(own.interfaceIndex());
-      if (onInterface || now.isServiceAddress(own)) {
+    for (OwnAddress localAddress : current.network().addresses()) {
+      boolean onInterface = current.isPartOf(localAddress.interfaceIndex());
+      if (onInterface || current.isServiceAddress(localAddress)) {
         for (Rule rule : refCounts.keySet()) {
-          var endpoint = new Endpoint(own.high(), own.low(), rule.local.port());
+          var endpoint = new Endpoint(localAddress.high(), localAddress.low(), rule.local.port());
           boolean wildcardMatches =
               onInterface && rule.local.isAnyLocal() && rule.local.isIpv4() == endpoint.isIpv4();
           if ((wildcardMatches && !foreignBindings.contains(endpoint))
@@ -183,17 +185,17 @@ final class RedirectRules {
     return desired;
   }
 
-  private void sync(XdpFilter now, Set<Rule> desired) {
-    senders.forEach((number, allowed) -> now.allow(number, ranges(allowed)));
+  private void sync(XdpFilter current, Set<Rule> desired) {
+    allowedSenders.forEach((portNumber, allowed) -> current.allow(portNumber, ranges(allowed)));
     for (Rule obsolete : installed) {
       if (!desired.contains(obsolete)) {
-        boolean _ = now.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
+        boolean _ = current.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
       }
     }
     installed.retainAll(desired);
     for (Rule fresh : desired) {
       if (!installed.contains(fresh)) {
-        now.open(fresh.local.address(), fresh.local.port(), fresh.queue);
+        current.open(fresh.local.address(), fresh.local.port(), fresh.queue);
         installed.add(fresh);
       }
     }

@@ -15,15 +15,15 @@ final class Sessions {
   /// Opens and binds a socket on each active queue of a new engine. If one fails, the others are
   /// closed again.
   static void start(Member member, Attachment program) {
-    int started = 0;
+    int startedCount = 0;
     List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
     try {
       for (XdpQueue queue : queues) {
         queue.start(program, queues.size());
-        started++;
+        startedCount++;
       }
     } catch (RuntimeException e) {
-      stop(queues.subList(0, started), Optional.of(program));
+      stop(queues.subList(0, startedCount), Optional.of(program));
       throw e;
     }
   }
@@ -36,12 +36,13 @@ final class Sessions {
   /// Closes the queues' sessions in any state, and reclaims their frames. Their engine must have
   /// stopped using them.
   static void stop(List<XdpQueue> queues, Optional<Attachment> attachment) {
-    List<XdpQueue> open = queues.stream().filter(queue -> queue.session().isPresent()).toList();
+    List<XdpQueue> openQueues =
+        queues.stream().filter(queue -> queue.session().isPresent()).toList();
     // Remove the sockets from the XSKMAP first, because a closed socket in the map drops packets.
     attachment.ifPresent(
-        program -> open.forEach(queue -> program.filter().clearSocket(queue.number())));
-    close(open);
-    for (XdpQueue queue : open) {
+        program -> openQueues.forEach(queue -> program.filter().clearSocket(queue.number())));
+    close(openQueues);
+    for (XdpQueue queue : openQueues) {
       queue.session().ifPresent(session -> session.rings().reclaim());
       queue.forget();
     }
@@ -55,9 +56,9 @@ final class Sessions {
       return;
     }
     var threads = Thread.ofPlatform().daemon().name("xdp-close-", 0).factory();
-    try (var closers = Executors.newThreadPerTaskExecutor(threads)) {
+    try (var executor = Executors.newThreadPerTaskExecutor(threads)) {
       List<Future<?>> closing = new ArrayList<>();
-      queues.forEach(queue -> closing.add(closers.submit(queue::close)));
+      queues.forEach(queue -> closing.add(executor.submit(queue::close)));
       closing.forEach(Sessions::await);
     }
   }
@@ -77,19 +78,19 @@ final class Sessions {
   /// prepared for an XDP program that has since been unloaded.
   ///
   /// @param currentGeneration the generation number of the XDP program whose sessions are kept
-  static void closeStale(List<Member> members, int current) {
+  static void closeStale(List<Member> members, int currentGeneration) {
     for (Member member : members) {
-      List<XdpQueue> old = new ArrayList<>();
+      List<XdpQueue> staleQueues = new ArrayList<>();
       for (XdpQueue queue : member.queues()) {
         boolean stale =
-            queue.is(QueueSession.State.FILLED)
-                && queue.session().orElseThrow().attachment() != current;
-        if (stale || queue.is(QueueSession.State.GIVEN_UP)) {
-          old.add(queue);
+            queue.isInState(QueueSession.State.FILLED)
+                && queue.session().orElseThrow().attachment() != currentGeneration;
+        if (stale || queue.isInState(QueueSession.State.GIVEN_UP)) {
+          staleQueues.add(queue);
         }
       }
-      if (!old.isEmpty()) {
-        close(old);
+      if (!staleQueues.isEmpty()) {
+        close(staleQueues);
         member.wake().run();
       }
     }
@@ -102,22 +103,22 @@ final class Sessions {
   /// @return whether any session is bound for `program`
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound
   static boolean advance(List<Member> members, Attachment program) {
-    boolean bound = false;
+    boolean anyBound = false;
     for (Member member : members) {
       List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
       for (XdpQueue queue : queues) {
         if (queue.session().isEmpty()) {
           queue.open(program, queues.size());
           member.wake().run();
-        } else if (queue.is(QueueSession.State.FILLED) && queue.mayBind(program)) {
+        } else if (queue.isInState(QueueSession.State.FILLED) && queue.mayBind(program)) {
           queue.bind(program);
           member.wake().run();
         }
-        bound |=
-            queue.is(QueueSession.State.BOUND)
+        anyBound |=
+            queue.isInState(QueueSession.State.BOUND)
                 && queue.session().orElseThrow().attachment() == program.number();
       }
     }
-    return bound;
+    return anyBound;
   }
 }

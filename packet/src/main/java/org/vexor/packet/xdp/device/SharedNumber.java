@@ -73,20 +73,20 @@ public final class SharedNumber {
   /// Returns the specific (non-wildcard) addresses that any socket has bound with one of these
   /// ports. The kernel prefers such a socket to a wildcard one (net/ipv4/udp.c, compute_score).
   static Set<Endpoint> specificBindings(Set<Integer> ports) {
-    Set<Endpoint> found = new HashSet<>();
+    Set<Endpoint> bindings = new HashSet<>();
     for (String table : List.of("udp", "udp6")) {
       try (var lines = Files.lines(SOCKET_TABLES.resolve(table))) {
         lines
             .skip(1)
             .map(line -> endpoint(line.strip().split("\\s+", -1)[LOCAL_ADDRESS_FIELD]))
             .filter(local -> ports.contains(local.port()) && !local.isAnyLocal())
-            .forEach(found::add);
+            .forEach(bindings::add);
       } catch (IOException | UncheckedIOException e) {
         // Without /proc, assume that there are no other sockets.
-        return found;
+        return bindings;
       }
     }
-    return found;
+    return bindings;
   }
 
   /// Parses an endpoint of /proc/net/udp, such as `0100007F:1F90` for 127.0.0.1:8080. The address

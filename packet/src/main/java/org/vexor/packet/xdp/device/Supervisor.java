@@ -129,7 +129,7 @@ final class Supervisor implements AutoCloseable {
 
   /// Reports next hops whose neighbor entries must be refreshed.
   void inUse(long[] hops, int count) {
-    neighbourRefresher.inUse(hops, count);
+    neighbourRefresher.recordInUse(hops, count);
   }
 
   RedirectRules redirectRules() {
@@ -258,7 +258,7 @@ final class Supervisor implements AutoCloseable {
         case NONE, DETACHED ->
             state.carrying()
                 ? SECOND_NS
-                : Math.clamp(backoff.untilDueNs(), RECOVERY_POLL_NS, SECOND_NS);
+                : Math.clamp(backoff.remainingDelayNs(), RECOVERY_POLL_NS, SECOND_NS);
       };
     }
   }
@@ -325,7 +325,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void reattach(DeviceProblem problem) {
-    DeviceProblem now = problem;
+    DeviceProblem currentProblem = problem;
     if (state.carrying()) {
       backoff.postpone(REATTACH_DELAY_NS);
     }
@@ -335,11 +335,11 @@ final class Supervisor implements AutoCloseable {
         activate(attachment.orElseThrow());
         return;
       } catch (KernelException e) {
-        now = DeviceProblem.fromError(DeviceProblem.Kind.DETACHED, e);
+        currentProblem = DeviceProblem.fromError(DeviceProblem.Kind.DETACHED, e);
         backoff.failed();
       }
     }
-    pause(now);
+    pause(currentProblem);
   }
 
   private void deactivate(DeviceProblem problem) {

@@ -26,12 +26,12 @@ public final class XdpDevice {
   private record Key(String namespace, String name) {}
 
   private final Key key;
-  private final DeviceMode asked;
+  private final DeviceMode requestedMode;
   private final Supervisor supervisor;
 
-  private XdpDevice(Key key, DeviceMode asked, Supervisor supervisor) {
+  private XdpDevice(Key key, DeviceMode requestedMode, Supervisor supervisor) {
     this.key = key;
-    this.asked = asked;
+    this.requestedMode = requestedMode;
     this.supervisor = supervisor;
   }
 
@@ -53,14 +53,14 @@ public final class XdpDevice {
       Clock clock) {
     synchronized (OPEN_DEVICES) {
       Key key = new Key(namespace(), name);
-      boolean first = !OPEN_DEVICES.containsKey(key);
+      boolean isFirstEngine = !OPEN_DEVICES.containsKey(key);
       try {
         XdpDevice device =
             OPEN_DEVICES.computeIfAbsent(
                 key,
                 newKey ->
                     new XdpDevice(newKey, mode, new Supervisor(name, mode, confirmSeconds, clock)));
-        device.add(mode, new Member(queues, wake), first);
+        device.add(mode, new Member(queues, wake), isFirstEngine);
         return device;
       } catch (KernelException e) {
         throw PortException.of("AF_XDP on " + name, e);
@@ -68,20 +68,20 @@ public final class XdpDevice {
     }
   }
 
-  private void add(DeviceMode mode, Member member, boolean first) {
+  private void add(DeviceMode mode, Member member, boolean isFirstEngine) {
     try {
-      if (mode != asked) {
+      if (mode != requestedMode) {
         throw new PortException(
             "AF_XDP on %s not opened in mode %s: already attached in mode %s"
-                .formatted(key.name, mode.label(), asked.label()),
+                .formatted(key.name, mode.label(), requestedMode.label()),
             "use the same XDP mode for all engines of an interface");
       }
       supervisor.add(member);
-      if (first) {
+      if (isFirstEngine) {
         supervisor.start();
       }
     } catch (RuntimeException e) {
-      if (first) {
+      if (isFirstEngine) {
         OPEN_DEVICES.remove(key);
         supervisor.close();
       }
@@ -100,14 +100,14 @@ public final class XdpDevice {
   /// Removes the engine that uses these queues, closing its sessions and reclaiming their frames.
   /// Called on the engine's thread.
   public void leave(List<XdpQueue> queues) {
-    boolean last;
+    boolean isLastEngine;
     synchronized (OPEN_DEVICES) {
-      last = supervisor.remove(queues);
-      if (last) {
+      isLastEngine = supervisor.remove(queues);
+      if (isLastEngine) {
         OPEN_DEVICES.remove(key);
       }
     }
-    if (last) {
+    if (isLastEngine) {
       supervisor.close();
     }
   }
@@ -190,7 +190,7 @@ public final class XdpDevice {
 
   /// Returns the XDP mode that was requested in [#join].
   public DeviceMode asked() {
-    return asked;
+    return requestedMode;
   }
 
   /// Returns the interface name.

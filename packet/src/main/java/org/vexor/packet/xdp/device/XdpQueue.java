@@ -19,7 +19,7 @@ public final class XdpQueue {
   private final PacketMemory memory;
   private final RingSizes sizes;
   private volatile Optional<QueueSession> session = Optional.empty();
-  private volatile XdpStatistics sampled = ZERO;
+  private volatile XdpStatistics sampledStatistics = ZERO;
   private XdpStatistics closedSessionsTotal = ZERO;
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
@@ -61,22 +61,22 @@ public final class XdpQueue {
     return memory.frameBytes() - XDP_PACKET_HEADROOM;
   }
 
-  boolean is(QueueSession.State expectedState) {
+  boolean isInState(QueueSession.State expectedState) {
     return session.isPresent() && session.get().state() == expectedState;
   }
 
   /// Opens a session, populates its fill ring and binds it in one step. This is for an engine that
   /// is being opened, where the calling thread acts as both the engine's thread and the control
   /// thread.
-  void start(Attachment attachment, int queues) {
-    open(attachment, queues);
-    QueueSession opened = session.orElseThrow();
+  void start(Attachment attachment, int activeQueueCount) {
+    open(attachment, activeQueueCount);
+    QueueSession newSession = session.orElseThrow();
     try {
-      opened.fill();
+      newSession.fill();
       bind(attachment);
     } catch (RuntimeException e) {
       close();
-      opened.rings().reclaim();
+      newSession.rings().reclaim();
       forget();
       throw e;
     }
@@ -84,21 +84,22 @@ public final class XdpQueue {
 
   /// Opens a session, but does not bind it yet.
   ///
-  /// @param queues the number of the engine's active queues, which share its frames
-  synchronized void open(Attachment attachment, int queues) {
+  /// @param activeQueueCount the number of the engine's active queues, which share its frames
+  synchronized void open(Attachment attachment, int activeQueueCount) {
     RingSizes queueSizes =
-        sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
-    QueueSession opened = QueueSession.open(memory, queueSizes, attachment.number());
+        sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / activeQueueCount));
+    QueueSession newSession = QueueSession.open(memory, queueSizes, attachment.number());
     // Queues that became active later reduce each queue's share of the frames, possibly below
     // `hostFrames`. In that case, reserve half of the share.
-    opened.reserveForHost(queueSizes.filled() > hostFrames ? hostFrames : queueSizes.filled() / 2);
-    session = Optional.of(opened);
+    newSession.reserveForHost(
+        queueSizes.filled() > hostFrames ? hostFrames : queueSizes.filled() / 2);
+    session = Optional.of(newSession);
   }
 
   /// Returns whether [#bind] may be called: the session that registered the packet memory (UMEM) is
   /// this queue's session, or is already bound.
   boolean mayBind(Attachment attachment) {
-    Optional<QueueSession> umemOwner = memory.registered(attachment.number());
+    Optional<QueueSession> umemOwner = memory.registeringSession(attachment.number());
     return umemOwner.isPresent()
         && (umemOwner.equals(session) || umemOwner.get().state() == QueueSession.State.BOUND);
   }
@@ -106,31 +107,31 @@ public final class XdpQueue {
   /// Binds the session, whose fill ring has been populated, and makes the XDP program redirect to
   /// it.
   void bind(Attachment attachment) {
-    QueueSession filled = session.orElseThrow();
-    filled.bind(
+    QueueSession filledSession = session.orElseThrow();
+    filledSession.bind(
         attachment.interfaceIndex(),
         number,
         attachment.plan().bind(),
-        memory.registered(attachment.number()).orElse(filled));
-    attachment.setZeroCopy(filled.zeroCopy());
-    if (filled.zeroCopy()) {
-      filled.limitBy(attachment.filter().credit(number));
+        memory.registeringSession(attachment.number()).orElse(filledSession));
+    attachment.setZeroCopy(filledSession.zeroCopy());
+    if (filledSession.zeroCopy()) {
+      filledSession.limitBy(attachment.filter().credit(number));
     }
-    attachment.filter().setSocket(number, filled.socket());
-    filled.markBound();
+    attachment.filter().setSocket(number, filledSession.socket());
+    filledSession.markBound();
   }
 
   /// Returns whether the current session is bound, and either it has received a packet or the
   /// kernel has dropped one on this queue. Called only by the [Supervisor].
   boolean wasUsed() {
-    return is(QueueSession.State.BOUND)
+    return isInState(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()
-            || sampled.rxDropped() + sampled.rxRingFull() > 0);
+            || sampledStatistics.rxDropped() + sampledStatistics.rxRingFull() > 0);
   }
 
   /// Samples the kernel's statistics. Control thread only.
   void sample() {
-    sampled = statistics();
+    sampledStatistics = statistics();
   }
 
   /// Adds to the count of packets that the XDP program has dropped.
@@ -151,12 +152,12 @@ public final class XdpQueue {
 
   /// Returns the kernel's statistics, as of the last sample. Thread-safe and non-blocking.
   public XdpStatistics sampled() {
-    return sampled;
+    return sampledStatistics;
   }
 
   /// Closes the session's socket, if it is open. The engine must then reclaim the frames.
   synchronized void close() {
-    if (session.isPresent() && !is(QueueSession.State.CLOSED)) {
+    if (session.isPresent() && !isInState(QueueSession.State.CLOSED)) {
       closedSessionsTotal = sum(closedSessionsTotal, session.get().statistics());
       session.get().close();
     }

@@ -27,8 +27,8 @@ public final class FrameHeader {
   /// @param newSourceHigh the upper half of the source address, which is used if the port is bound
   ///   to the wildcard address
   public void set(
-      long toMac,
-      long fromMac,
+      long targetMac,
+      long sourceMac,
       long newTargetHigh,
       long newTargetLow,
       long newSourceHigh,
@@ -38,11 +38,11 @@ public final class FrameHeader {
     targetLow = newTargetLow;
     sourceHigh = newSourceHigh;
     sourceLow = newSourceLow;
-    bytes0To7 = toMac << 16 | fromMac >>> 32;
+    bytes0To7 = targetMac << 16 | sourceMac >>> 32;
     // These bytes hold the rest of the source MAC address, the EtherType and the first two bytes of
     // the IP header. For IPv4 those two are version 4, IHL 5 and TOS 0. For IPv6, HeaderWriter
     // overwrites them.
-    bytes8To15 = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
+    bytes8To15 = sourceMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
     targetAddressSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
     sourceAddressSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
   }

@@ -13,7 +13,7 @@ public final class FrameParser {
 
   private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
-  private boolean verify;
+  private boolean verifyUdpChecksum;
   private boolean ipv4;
   private long payloadOffset;
   private int payloadBytes;
@@ -27,13 +27,13 @@ public final class FrameParser {
   /// Creates a parser.
   ///
   /// @param verifyUdpChecksum whether to verify UDP checksums
-  public FrameParser(boolean verify) {
-    this.verify = verify;
+  public FrameParser(boolean verifyUdpChecksum) {
+    this.verifyUdpChecksum = verifyUdpChecksum;
   }
 
   /// Sets whether to verify UDP checksums.
   public void verify(boolean enabled) {
-    verify = enabled;
+    verifyUdpChecksum = enabled;
   }
 
   /// Parses a frame.
@@ -46,33 +46,33 @@ public final class FrameParser {
       return false;
     }
     long end = at + length;
-    long ip = at + Wire.ETHERNET_BYTES;
-    int type = memory.get(Wire.SHORT, ip - 2) & 0xffff;
-    if (type == Wire.ETH_P_8021Q) {
-      ip += Wire.VLAN_TAG_BYTES;
-      type = memory.get(Wire.SHORT, ip - 2) & 0xffff;
+    long ipOffset = at + Wire.ETHERNET_BYTES;
+    int etherType = memory.get(Wire.SHORT, ipOffset - 2) & 0xffff;
+    if (etherType == Wire.ETH_P_8021Q) {
+      ipOffset += Wire.VLAN_TAG_BYTES;
+      etherType = memory.get(Wire.SHORT, ipOffset - 2) & 0xffff;
     }
-    if (type == Wire.ETH_P_IP) {
-      return ipv4(memory, ip, end);
+    if (etherType == Wire.ETH_P_IP) {
+      return ipv4(memory, ipOffset, end);
     }
-    return type == Wire.ETH_P_IPV6 && ipv6(memory, ip, end);
+    return etherType == Wire.ETH_P_IPV6 && ipv6(memory, ipOffset, end);
   }
 
   /// Parses an IPv4 packet, and returns whether it carries a valid UDP datagram.
-  private boolean ipv4(MemorySegment memory, long ip, long end) {
-    if (end - ip < Wire.IPV4_BYTES + Wire.UDP_BYTES) {
+  private boolean ipv4(MemorySegment memory, long ipOffset, long end) {
+    if (end - ipOffset < Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
     }
-    long bytes0To7 = memory.get(Wire.LONG, ip);
-    long bytes8To15 = memory.get(Wire.LONG, ip + 8);
-    long target = memory.get(Wire.INT, ip + 16) & Wire.INT_MASK;
-    int versionAndWords = (int) (bytes0To7 >>> 56);
-    int header = (versionAndWords & 0xf) * 4;
+    long bytes0To7 = memory.get(Wire.LONG, ipOffset);
+    long bytes8To15 = memory.get(Wire.LONG, ipOffset + 8);
+    long target = memory.get(Wire.INT, ipOffset + 16) & Wire.INT_MASK;
+    int versionAndIhl = (int) (bytes0To7 >>> 56);
+    int header = (versionAndIhl & 0xf) * 4;
     int ipLength = (int) (bytes0To7 >>> 32) & 0xffff;
-    if (versionAndWords >>> 4 != 4
+    if (versionAndIhl >>> 4 != 4
         || header < Wire.IPV4_BYTES
         || ipLength < header + Wire.UDP_BYTES
-        || ipLength > end - ip
+        || ipLength > end - ipOffset
         || (bytes0To7 & MORE_FRAGMENTS_OR_OFFSET) != 0
         || ((int) (bytes8To15 >>> 48) & 0xff) != Wire.IPPROTO_UDP) {
       return false;
@@ -80,7 +80,7 @@ public final class FrameParser {
     long sum = (bytes0To7 >>> 32) + (bytes0To7 & Wire.INT_MASK) + (bytes8To15 >>> 32) + target;
     sum += bytes8To15 & Wire.INT_MASK;
     for (int at = Wire.IPV4_BYTES; at < header; at += 4) {
-      sum += memory.get(Wire.INT, ip + at) & Wire.INT_MASK;
+      sum += memory.get(Wire.INT, ipOffset + at) & Wire.INT_MASK;
     }
     if (InternetChecksum.fold(sum) != 0xffff) {
       return false;
@@ -90,29 +90,29 @@ public final class FrameParser {
     sourceLow = IPV4_MAPPED_PREFIX | (bytes8To15 & Wire.INT_MASK);
     targetHigh = 0;
     targetLow = IPV4_MAPPED_PREFIX | target;
-    return udp(memory, ip + header, ipLength - header);
+    return udp(memory, ipOffset + header, ipLength - header);
   }
 
   /// Parses an IPv6 packet, and returns whether it carries a valid UDP datagram.
-  private boolean ipv6(MemorySegment memory, long ip, long end) {
-    if (end - ip < Wire.IPV6_BYTES + Wire.UDP_BYTES) {
+  private boolean ipv6(MemorySegment memory, long ipOffset, long end) {
+    if (end - ipOffset < Wire.IPV6_BYTES + Wire.UDP_BYTES) {
       return false;
     }
-    long bytes0To7 = memory.get(Wire.LONG, ip);
+    long bytes0To7 = memory.get(Wire.LONG, ipOffset);
     int ipLength = (int) (bytes0To7 >>> 16) & 0xffff;
     if (bytes0To7 >>> 60 != 6
         || ((int) (bytes0To7 >>> 8) & 0xff) != Wire.IPPROTO_UDP
-        || ipLength > end - ip - Wire.IPV6_BYTES) {
+        || ipLength > end - ipOffset - Wire.IPV6_BYTES) {
       return false;
     }
     ipv4 = false;
-    sourceHigh = memory.get(Wire.LONG, ip + 8);
-    sourceLow = memory.get(Wire.LONG, ip + 16);
-    targetHigh = memory.get(Wire.LONG, ip + 24);
-    targetLow = memory.get(Wire.LONG, ip + 32);
+    sourceHigh = memory.get(Wire.LONG, ipOffset + 8);
+    sourceLow = memory.get(Wire.LONG, ipOffset + 16);
+    targetHigh = memory.get(Wire.LONG, ipOffset + 24);
+    targetLow = memory.get(Wire.LONG, ipOffset + 32);
     // Reject an IPv4-mapped source address, with which an IPv6 packet could spoof an IPv4 sender.
-    boolean mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
-    return !mapped && udp(memory, ip + Wire.IPV6_BYTES, ipLength);
+    boolean isIpv4Mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
+    return !isIpv4Mapped && udp(memory, ipOffset + Wire.IPV6_BYTES, ipLength);
   }
 
   /// Parses the UDP header at the offset `udp`, and returns whether it is valid.
@@ -125,7 +125,7 @@ public final class FrameParser {
     if (length < Wire.UDP_BYTES || length > ipPayloadBytes || (checksum == 0 && !ipv4)) {
       return false;
     }
-    if (verify && checksum != 0 && !isChecksumValid(memory, udp, length)) {
+    if (verifyUdpChecksum && checksum != 0 && !isChecksumValid(memory, udp, length)) {
       return false;
     }
     sourcePort = (int) (header >>> 48);

@@ -66,7 +66,7 @@ public final class HeaderWriter {
   ///   its frame
   /// @param length the length of the payload
   public void write(
-      MemorySegment memory, long payload, int length, FrameHeader header, int targetPort) {
+      MemorySegment memory, long payloadOffset, int length, FrameHeader header, int targetPort) {
     int udpLength = length + Wire.UDP_BYTES;
     long sum =
         header.targetAddressSum
@@ -75,49 +75,49 @@ public final class HeaderWriter {
             + 2L * udpLength
             + sourcePort
             + targetPort
-            + InternetChecksum.of(memory, payload, length);
+            + InternetChecksum.of(memory, payloadOffset, length);
     int checksum = InternetChecksum.fold(sum) ^ 0xffff;
     // A zero would mean "no checksum"; 0xffff is equivalent in one's complement (RFC 768).
     checksum = checksum == 0 ? 0xffff : checksum;
     long ports = (long) sourcePort << 48 | (long) targetPort << 32;
-    memory.set(Wire.LONG, payload - 8, ports | (long) udpLength << 16 | checksum);
+    memory.set(Wire.LONG, payloadOffset - 8, ports | (long) udpLength << 16 | checksum);
     if (header.ipv4) {
-      ipv4(memory, payload - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      ipv4(memory, payloadOffset - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     } else {
-      ipv6(memory, payload - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      ipv6(memory, payloadOffset - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     }
   }
 
   /// Writes the Ethernet and IPv4 headers.
-  private void ipv4(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
-    int total = udpLength + Wire.IPV4_BYTES;
+  private void ipv4(MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
+    int totalLength = udpLength + Wire.IPV4_BYTES;
     long source = (hasFixedSource ? sourceLow : header.sourceLow) & Wire.INT_MASK;
     long sum =
         IPV4_FIXED_SUM
             + trafficClass
-            + total
+            + totalLength
             + header.targetAddressSum
             + (hasFixedSource ? sourceSum : header.sourceAddressSum);
     long checksum = InternetChecksum.fold(sum) ^ 0xffff;
-    memory.set(Wire.LONG, frame, header.bytes0To7);
-    memory.set(Wire.LONG, frame + 8, header.bytes8To15 | trafficClass);
-    memory.set(Wire.LONG, frame + 16, (long) total << 48 | IPV4_FIXED_FIELDS);
-    memory.set(Wire.SHORT, frame + 24, (short) checksum);
-    memory.set(Wire.LONG, frame + 26, source << 32 | (header.targetLow & Wire.INT_MASK));
+    memory.set(Wire.LONG, frameOffset, header.bytes0To7);
+    memory.set(Wire.LONG, frameOffset + 8, header.bytes8To15 | trafficClass);
+    memory.set(Wire.LONG, frameOffset + 16, (long) totalLength << 48 | IPV4_FIXED_FIELDS);
+    memory.set(Wire.SHORT, frameOffset + 24, (short) checksum);
+    memory.set(Wire.LONG, frameOffset + 26, source << 32 | (header.targetLow & Wire.INT_MASK));
   }
 
   /// Writes the Ethernet and IPv6 headers.
-  private void ipv6(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
-    long ip = frame + Wire.ETHERNET_BYTES;
-    memory.set(Wire.LONG, frame, header.bytes0To7);
-    memory.set(Wire.LONG, frame + 8, header.bytes8To15);
+  private void ipv6(MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
+    long ipOffset = frameOffset + Wire.ETHERNET_BYTES;
+    memory.set(Wire.LONG, frameOffset, header.bytes0To7);
+    memory.set(Wire.LONG, frameOffset + 8, header.bytes8To15);
     memory.set(
         Wire.LONG,
-        ip,
+        ipOffset,
         6L << 60 | (long) trafficClass << 52 | (long) udpLength << 16 | IPV6_FIXED_FIELDS);
-    memory.set(Wire.LONG, ip + 8, hasFixedSource ? sourceHigh : header.sourceHigh);
-    memory.set(Wire.LONG, ip + 16, hasFixedSource ? sourceLow : header.sourceLow);
-    memory.set(Wire.LONG, ip + 24, header.targetHigh);
-    memory.set(Wire.LONG, ip + 32, header.targetLow);
+    memory.set(Wire.LONG, ipOffset + 8, hasFixedSource ? sourceHigh : header.sourceHigh);
+    memory.set(Wire.LONG, ipOffset + 16, hasFixedSource ? sourceLow : header.sourceLow);
+    memory.set(Wire.LONG, ipOffset + 24, header.targetHigh);
+    memory.set(Wire.LONG, ipOffset + 32, header.targetLow);
   }
 }

@@ -45,7 +45,7 @@ public final class Destination {
   ///
   /// @param egressLink the interface that AF_XDP sends on
   /// @param newGeneration the generation number of `network`
-  void set(
+  void resolve(
       long newHigh,
       long newLow,
       long newFromHigh,

@@ -29,8 +29,8 @@ public final class Destinations {
   }
 
   /// Switches to a new snapshot of the network configuration, which invalidates all entries.
-  public void use(NetworkSnapshot newest, Link newEgressLink) {
-    network = newest;
+  public void use(NetworkSnapshot newNetwork, Link newEgressLink) {
+    network = newNetwork;
     egressLink = newEgressLink;
     generation++;
   }
@@ -45,11 +45,11 @@ public final class Destinations {
   /// `fromHigh` and `fromLow` are 0, the route's source address is used.
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
-    Destination found = slots[slot];
-    if (found.generation() != generation || !found.matches(high, low, fromHigh, fromLow)) {
-      found.set(high, low, fromHigh, fromLow, network, egressLink, generation);
+    Destination entry = slots[slot];
+    if (entry.generation() != generation || !entry.matches(high, low, fromHigh, fromLow)) {
+      entry.resolve(high, low, fromHigh, fromLow, network, egressLink, generation);
     }
-    return found;
+    return entry;
   }
 
   /// Writes the addresses of the next hops that were used since the last call to `hops`, until the

@@ -36,22 +36,22 @@ final class FakeKernel {
 
   private final List<Long> transmitFrames = new ArrayList<>();
 
-  FakeKernel(int size, int start, SplittableRandom random) {
+  FakeKernel(int size, int initialIndex, SplittableRandom random) {
     this.random = random;
-    fill = new Ring(size, start, Long.BYTES);
-    receive = new Ring(size, start, DESCRIPTOR_BYTES);
-    transmit = new Ring(size, start, DESCRIPTOR_BYTES);
-    completion = new Ring(size, start, Long.BYTES);
+    fill = new Ring(size, initialIndex, Long.BYTES);
+    receive = new Ring(size, initialIndex, DESCRIPTOR_BYTES);
+    transmit = new Ring(size, initialIndex, DESCRIPTOR_BYTES);
+    completion = new Ring(size, initialIndex, Long.BYTES);
   }
 
-  QueueRings rings(PacketMemory memory, int target) {
+  QueueRings rings(PacketMemory memory, int targetFilledFrames) {
     return new QueueRings(
         memory,
         new FillRing(fill.memory, OFFSETS, fill.size),
         new ReceiveRing(receive.memory, OFFSETS, receive.size),
         new TransmitRing(transmit.memory, OFFSETS, transmit.size),
         new CompletionRing(completion.memory, OFFSETS, completion.size),
-        target);
+        targetFilledFrames);
   }
 
   void consumeFillRing() {
@@ -62,9 +62,9 @@ final class FakeKernel {
     consume(transmit, transmitFrames);
   }
 
-  private void consume(Ring ring, List<Long> to) {
-    for (int remaining = random.nextInt(ring.used() + 1); remaining > 0; remaining--) {
-      to.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer())));
+  private void consume(Ring ring, List<Long> heldFrames) {
+    for (int remaining = random.nextInt(ring.entryCount() + 1); remaining > 0; remaining--) {
+      heldFrames.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer())));
       ring.memory.set(JAVA_INT, OFFSETS.consumer(), ring.consumer() + 1);
     }
   }
@@ -77,10 +77,10 @@ final class FakeKernel {
     produce(completion, transmitFrames, 0);
   }
 
-  private void produce(Ring ring, List<Long> from, int headroom) {
-    int maxCount = Math.min(ring.size - ring.used(), from.size());
+  private void produce(Ring ring, List<Long> heldFrames, int headroom) {
+    int maxCount = Math.min(ring.size - ring.entryCount(), heldFrames.size());
     for (int remaining = random.nextInt(maxCount + 1); remaining > 0; remaining--) {
-      long address = from.remove(random.nextInt(from.size())) + headroom;
+      long address = heldFrames.remove(random.nextInt(heldFrames.size())) + headroom;
       long entry = ring.entry(ring.producer());
       ring.memory.set(JAVA_LONG, entry, address);
       if (ring.entryBytes == DESCRIPTOR_BYTES) {
@@ -95,7 +95,7 @@ final class FakeKernel {
     List<Long> all = new ArrayList<>(receiveFrames);
     all.addAll(transmitFrames);
     for (Ring ring : List.of(fill, receive, transmit, completion)) {
-      for (int i = 0; i < ring.used(); i++) {
+      for (int i = 0; i < ring.entryCount(); i++) {
         all.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer() + i)));
       }
     }
@@ -107,12 +107,12 @@ final class FakeKernel {
     private final int size;
     private final int entryBytes;
 
-    Ring(int size, int start, int entryBytes) {
+    Ring(int size, int initialIndex, int entryBytes) {
       this.size = size;
       this.entryBytes = entryBytes;
       memory = Arena.ofAuto().allocate(OFFSETS.entries() + (long) size * entryBytes, 64);
-      memory.set(JAVA_INT, OFFSETS.producer(), start);
-      memory.set(JAVA_INT, OFFSETS.consumer(), start);
+      memory.set(JAVA_INT, OFFSETS.producer(), initialIndex);
+      memory.set(JAVA_INT, OFFSETS.consumer(), initialIndex);
     }
 
     int producer() {
@@ -123,7 +123,7 @@ final class FakeKernel {
       return memory.get(JAVA_INT, OFFSETS.consumer());
     }
 
-    int used() {
+    int entryCount() {
       return producer() - consumer();
     }
 

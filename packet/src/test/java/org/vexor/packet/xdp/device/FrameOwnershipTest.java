@@ -52,12 +52,12 @@ final class FrameOwnershipTest {
   @Property(tries = 2000)
   void everyFrameHasExactlyOneOwner(
       @ForAll @Size(min = 1, max = 150) List<Step> steps,
-      @ForAll @IntRange(min = -20, max = 0) int start,
+      @ForAll @IntRange(min = -20, max = 0) int initialIndex,
       @ForAll long seed) {
     random = new SplittableRandom(seed);
-    open(start);
+    openRings(initialIndex);
     for (Step step : steps) {
-      perform(step, start);
+      perform(step, initialIndex);
       assertEachFrameHasOneOwner();
     }
     for (int frame : retained) {
@@ -74,12 +74,12 @@ final class FrameOwnershipTest {
     assertEquals(TRANSMIT_FRAMES, free(false).size());
   }
 
-  private void open(int start) {
-    kernel = new FakeKernel(RING_SIZE, start, random);
+  private void openRings(int initialIndex) {
+    kernel = new FakeKernel(RING_SIZE, initialIndex, random);
     rings = kernel.rings(memory, TARGET_FILLED_FRAMES);
   }
 
-  private void perform(Step step, int start) {
+  private void perform(Step step, int initialIndex) {
     switch (step) {
       case REFILL -> rings.refill();
       case KERNEL_TAKES -> kernel.consumeFillRing();
@@ -120,7 +120,7 @@ final class FrameOwnershipTest {
       case COMPLETE -> rings.complete();
       case SOCKET_REPLACED -> {
         rings.reclaim();
-        open(start);
+        openRings(initialIndex);
       }
     }
   }
@@ -138,8 +138,8 @@ final class FrameOwnershipTest {
   }
 
   private void send() {
-    int room = rings.room(committed.size());
-    int count = random.nextInt(room + 1);
+    int reservedEntries = rings.room(committed.size());
+    int count = random.nextInt(reservedEntries + 1);
     for (int i = 0; i < count; i++) {
       int frame = committed.removeFirst();
       rings.put(i, frame, memory.offset(frame) + 22, 60);
@@ -150,34 +150,38 @@ final class FrameOwnershipTest {
   /// Checks that each frame is in exactly one place: with the kernel, retained, committed for
   /// sending, or free.
   private void assertEachFrameHasOneOwner() {
-    Set<Integer> seen = new HashSet<>();
-    int receiving = 0;
-    int sending = 0;
+    Set<Integer> ownedFrames = new HashSet<>();
+    int receiveFramesInKernel = 0;
+    int transmitFramesInKernel = 0;
     for (long address : kernel.addresses()) {
       int frame = memory.frame(address);
-      assertTrue(seen.add(frame), () -> "frame " + frame + " is with the kernel twice");
-      if (memory.isReceive(frame)) {
-        receiving++;
+      assertTrue(ownedFrames.add(frame), () -> "frame " + frame + " is with the kernel twice");
+      if (memory.isReceiveFrame(frame)) {
+        receiveFramesInKernel++;
       } else {
-        sending++;
+        transmitFramesInKernel++;
       }
     }
     for (int frame : new HashSet<>(retained)) {
-      assertTrue(seen.add(frame), () -> "frame " + frame + " is retained and with the kernel");
+      assertTrue(
+          ownedFrames.add(frame), () -> "frame " + frame + " is retained and with the kernel");
     }
     for (int frame : committed) {
-      assertTrue(seen.add(frame), () -> "frame " + frame + " is committed but has another owner");
+      assertTrue(
+          ownedFrames.add(frame), () -> "frame " + frame + " is committed but has another owner");
     }
-    assertEquals(receiving, rings.filled());
-    assertEquals(sending, rings.sending());
+    assertEquals(receiveFramesInKernel, rings.filled());
+    assertEquals(transmitFramesInKernel, rings.sending());
     memory.receive().reclaim();
     assertEquals(
-        RECEIVE_FRAMES, receiving + memory.receive().available() + memory.receive().retained());
+        RECEIVE_FRAMES,
+        receiveFramesInKernel + memory.receive().available() + memory.receive().retained());
     assertEquals(new HashSet<>(retained).size(), memory.receive().retained());
-    assertEquals(TRANSMIT_FRAMES, sending + committed.size() + memory.transmitAvailable());
+    assertEquals(
+        TRANSMIT_FRAMES, transmitFramesInKernel + committed.size() + memory.transmitAvailable());
     Set<Integer> free = free(true);
     free.addAll(free(false));
-    assertTrue(free.stream().allMatch(seen::add), "a free frame has another owner");
+    assertTrue(free.stream().allMatch(ownedFrames::add), "a free frame has another owner");
   }
 
   /// Returns the free receive frames if `receive` is true, and otherwise the free transmit frames.

@@ -22,17 +22,19 @@ final class ModePolicyTest {
     List<ModePlan> generic = List.of(ModePlan.GENERIC_COPY);
     for (String driver : List.of("mlx5_core", "i40e", "igb", "virtio_net")) {
       assertEquals(
-          nativeThenGeneric, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL_FEATURES)));
+          nativeThenGeneric,
+          ModePolicy.automaticPlans(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
     for (String driver : List.of("ixgbe", "ice", "")) {
-      assertEquals(generic, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL_FEATURES)));
+      assertEquals(generic, ModePolicy.automaticPlans(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
-    assertEquals(generic, ModePolicy.automatic("mlx5_core", "6.4.9", Optional.of(ALL_FEATURES)));
-    assertEquals(generic, ModePolicy.automatic("i40e", "5.15.0", Optional.empty()));
-    assertEquals(nativeThenGeneric, ModePolicy.automatic("veth", "5.15.0", Optional.empty()));
+    assertEquals(
+        generic, ModePolicy.automaticPlans("mlx5_core", "6.4.9", Optional.of(ALL_FEATURES)));
+    assertEquals(generic, ModePolicy.automaticPlans("i40e", "5.15.0", Optional.empty()));
+    assertEquals(nativeThenGeneric, ModePolicy.automaticPlans("veth", "5.15.0", Optional.empty()));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY),
-        ModePolicy.automatic("e1000", "6.18.1", Optional.of(NO_REDIRECT)));
+        ModePolicy.automaticPlans("e1000", "6.18.1", Optional.of(NO_REDIRECT)));
   }
 
   @Test
@@ -87,10 +89,10 @@ final class ModePolicyTest {
     var bond = new Link(5, "bond0", 2, 1500, 0x43, 6, 16, 0, 0, 0, "bond");
     var bondMember = new Link(6, "eth0", 2, 1500, 0x43, 6, 16, 0, 0, 5, "");
     var netvsc = new Link(7, "eth1", 2, 1500, 0x43, 6, 16, 0, 0, 0, "");
-    List<Link> all = List.of(bond, bondMember, netvsc);
-    assertTrue(ModePolicy.isUpperDevice(bond, "bonding", all));
-    assertTrue(ModePolicy.isUpperDevice(netvsc, "hv_netvsc", all));
-    assertFalse(ModePolicy.isUpperDevice(bondMember, "ixgbe", all));
+    List<Link> allLinks = List.of(bond, bondMember, netvsc);
+    assertTrue(ModePolicy.isUpperDevice(bond, "bonding", allLinks));
+    assertTrue(ModePolicy.isUpperDevice(netvsc, "hv_netvsc", allLinks));
+    assertFalse(ModePolicy.isUpperDevice(bondMember, "ixgbe", allLinks));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY), ModePolicy.plans(DeviceMode.AUTO, "bonding", 5, true));
   }

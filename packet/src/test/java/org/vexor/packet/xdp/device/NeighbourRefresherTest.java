@@ -23,34 +23,35 @@ final class NeighbourRefresherTest {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         var refresher = new NeighbourRefresher()) {
-      int index = hosts.left().interfaceIndex();
-      Endpoint right = Endpoint.parse(hosts.right().ipv4() + ":0");
-      refresher.inUse(new long[] {right.high(), right.low(), 0, 0}, 1);
-      refresher.refresh(index, 29);
+      int interfaceIndex = hosts.left().interfaceIndex();
+      Endpoint peer = Endpoint.parse(hosts.right().ipv4() + ":0");
+      refresher.recordInUse(new long[] {peer.high(), peer.low(), 0, 0}, 1);
+      refresher.refresh(interfaceIndex, 29);
       assertFalse(isResolved(hosts));
-      refresher.refresh(index, 30);
+      refresher.refresh(interfaceIndex, 30);
       long start = System.nanoTime();
       while (!isResolved(hosts)) {
         assertTrue(System.nanoTime() - start < TIMEOUT_NS, "timed out resolving the neighbour");
       }
       hosts.left().ip("neigh", "flush", "dev", "v0");
-      refresher.refresh(index, 60);
+      refresher.refresh(interfaceIndex, 60);
       assertFalse(isResolved(hosts), "an unused neighbour must not be refreshed");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"nud permanent", "nud noarp", "nud stale extern_learn"})
-  void leavesStaticEntriesUnchanged(String kind) {
+  void leavesStaticEntriesUnchanged(String entryState) {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         var refresher = new NeighbourRefresher()) {
       for (String address : List.of("10.77.0.9", "fd77::9")) {
-        String add = "neigh add " + address + " lladdr 02:00:00:00:00:09 dev v0 " + kind;
-        hosts.left().ip(add.split(" ", -1));
+        String addCommand =
+            "neigh add " + address + " lladdr 02:00:00:00:00:09 dev v0 " + entryState;
+        hosts.left().ip(addCommand.split(" ", -1));
         String before = hosts.left().ip("neigh", "show", "nud", "all", "to", address);
         Endpoint hop = Endpoint.of(InetAddress.ofLiteral(address), 0);
-        refresher.inUse(new long[] {hop.high(), hop.low()}, 1);
+        refresher.recordInUse(new long[] {hop.high(), hop.low()}, 1);
         refresher.refresh(hosts.left().interfaceIndex(), 30);
         assertEquals(before, hosts.left().ip("neigh", "show", "nud", "all", "to", address));
       }

@@ -25,9 +25,9 @@ final class FrameTest {
 
   /// Returns a test endpoint whose address ends in the given host number. The last argument is the
   /// port.
-  private static Endpoint endpoint(boolean ipv4, int last, int writerSource) {
+  private static Endpoint endpoint(boolean ipv4, int hostNumber, int port) {
     return Endpoint.parse(
-        (ipv4 ? "10.1.2." + last : "[fd00::1:" + last + "]") + ":" + writerSource);
+        (ipv4 ? "10.1.2." + hostNumber : "[fd00::1:" + hostNumber + "]") + ":" + port);
   }
 
   /// Writes a frame with a random payload, and returns its offset.
@@ -35,17 +35,18 @@ final class FrameTest {
   /// @param writerSuppliesSource whether the writer supplies the source address, rather than the
   ///   header template. Whichever of the two does not supply it gets a different address, which
   ///   must not appear in the frame
-  private int write(Endpoint from, Endpoint to, boolean bound, int length) {
+  private int write(Endpoint from, Endpoint to, boolean writerSuppliesSource, int length) {
     for (int i = 0; i < length; i++) {
       memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_OFFSET + i, (byte) random.nextInt());
     }
     var header = new FrameHeader();
     Endpoint decoySource = endpoint(from.isIpv4(), 99, 0);
-    Endpoint templateSource = bound ? decoySource : from;
+    Endpoint templateSource = writerSuppliesSource ? decoySource : from;
     header.set(MAC_B, MAC_A, to.high(), to.low(), templateSource.high(), templateSource.low());
-    Endpoint writerSource = bound ? from : endpoint(from.isIpv4(), 98, from.port());
+    Endpoint writerSource = writerSuppliesSource ? from : endpoint(from.isIpv4(), 98, from.port());
     var writer =
-        new HeaderWriter(bound, writerSource.high(), writerSource.low(), writerSource.port());
+        new HeaderWriter(
+            writerSuppliesSource, writerSource.high(), writerSource.low(), writerSource.port());
     writer.write(memory, PAYLOAD_OFFSET, length, header, to.port());
     return PAYLOAD_OFFSET - HeaderWriter.frameBytes(from.isIpv4());
   }
@@ -58,33 +59,39 @@ final class FrameTest {
       int length = random.nextInt(1900);
       Endpoint from = endpoint(ipv4, random.nextInt(90), 1 + random.nextInt(65535));
       Endpoint to = endpoint(ipv4, 100 + random.nextInt(90), 1 + random.nextInt(65535));
-      int at = write(from, to, random.nextBoolean(), length);
-      int bytes = PAYLOAD_OFFSET - at + length;
-      assertTrue(parser.parse(memory, at, bytes));
+      int frameOffset = write(from, to, random.nextBoolean(), length);
+      int frameBytes = PAYLOAD_OFFSET - frameOffset + length;
+      assertTrue(parser.parse(memory, frameOffset, frameBytes));
       assertEquals(PAYLOAD_OFFSET, parser.payloadOffset());
       assertEquals(length, parser.payloadBytes());
       assertEquals(
           from, new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()));
       assertEquals(to, new Endpoint(parser.targetHigh(), parser.targetLow(), parser.targetPort()));
       // Trailing bytes are allowed, because Ethernet pads short frames.
-      assertTrue(parser.parse(memory, at, bytes + 6));
-      assertFalse(parser.parse(memory, at, bytes - 1));
-      assertBitFlipIsDetected(at + 14 + random.nextInt(bytes - 14), parser, at, bytes);
+      assertTrue(parser.parse(memory, frameOffset, frameBytes + 6));
+      assertFalse(parser.parse(memory, frameOffset, frameBytes - 1));
+      assertBitFlipIsDetected(
+          frameOffset + 14 + random.nextInt(frameBytes - 14), parser, frameOffset, frameBytes);
     }
   }
 
   /// Checks that a flipped bit after the Ethernet header is detected. For IPv6, this is checked
   /// only for the next header field and from the addresses on, because no checksum covers the other
   /// fields.
-  private void assertBitFlipIsDetected(int flippedOffset, FrameParser parser, int at, int bytes) {
-    byte before = memory.get(ValueLayout.JAVA_BYTE, flippedOffset);
-    memory.set(ValueLayout.JAVA_BYTE, flippedOffset, (byte) (before ^ (1 << random.nextInt(8))));
-    boolean ipv6 = memory.get(ValueLayout.JAVA_BYTE, at + 12) == (byte) 0x86;
-    boolean covered = !ipv6 || flippedOffset >= at + 22 || flippedOffset == at + 20;
+  private void assertBitFlipIsDetected(
+      int flippedOffset, FrameParser parser, int frameOffset, int frameBytes) {
+    byte originalByte = memory.get(ValueLayout.JAVA_BYTE, flippedOffset);
+    memory.set(
+        ValueLayout.JAVA_BYTE, flippedOffset, (byte) (originalByte ^ (1 << random.nextInt(8))));
+    boolean ipv6 = memory.get(ValueLayout.JAVA_BYTE, frameOffset + 12) == (byte) 0x86;
+    boolean covered =
+        !ipv6 || flippedOffset >= frameOffset + 22 || flippedOffset == frameOffset + 20;
     if (covered) {
-      assertFalse(parser.parse(memory, at, bytes), () -> "flipped byte " + (flippedOffset - at));
+      assertFalse(
+          parser.parse(memory, frameOffset, frameBytes),
+          () -> "flipped byte " + (flippedOffset - frameOffset));
     }
-    memory.set(ValueLayout.JAVA_BYTE, flippedOffset, before);
+    memory.set(ValueLayout.JAVA_BYTE, flippedOffset, originalByte);
   }
 
   /// The expected headers were computed by hand from RFC 791 and 768, except for the UDP checksum,
@@ -129,11 +136,11 @@ final class FrameTest {
 
   @Test
   void skipsVlanTag() {
-    int at = write(endpoint(true, 1, 5), endpoint(true, 2, 6), true, 40);
-    MemorySegment.copy(memory, at, memory, at - 4, 12);
-    memory.set(Wire.INT, at + 8, 0x8100_0005);
+    int frameOffset = write(endpoint(true, 1, 5), endpoint(true, 2, 6), true, 40);
+    MemorySegment.copy(memory, frameOffset, memory, frameOffset - 4, 12);
+    memory.set(Wire.INT, frameOffset + 8, 0x8100_0005);
     var parser = new FrameParser(true);
-    assertTrue(parser.parse(memory, at - 4, 42 + 4 + 40));
+    assertTrue(parser.parse(memory, frameOffset - 4, 42 + 4 + 40));
     assertEquals(40, parser.payloadBytes());
     assertEquals(6, parser.targetPort());
   }
@@ -146,13 +153,16 @@ final class FrameTest {
     for (int round = 0; round < 50_000; round++) {
       boolean ipv4 = random.nextBoolean();
       int payload = random.nextInt(64);
-      int at = write(endpoint(ipv4, 1, 5), endpoint(ipv4, 2, 6), true, payload);
-      int bytes = PAYLOAD_OFFSET - at + payload;
-      for (int change = random.nextInt(4); change > 0; change--) {
-        memory.set(ValueLayout.JAVA_BYTE, at + random.nextInt(bytes), (byte) random.nextInt());
+      int frameOffset = write(endpoint(ipv4, 1, 5), endpoint(ipv4, 2, 6), true, payload);
+      int frameBytes = PAYLOAD_OFFSET - frameOffset + payload;
+      for (int remainingChanges = random.nextInt(4); remainingChanges > 0; remainingChanges--) {
+        memory.set(
+            ValueLayout.JAVA_BYTE,
+            frameOffset + random.nextInt(frameBytes),
+            (byte) random.nextInt());
       }
-      int sliceLength = random.nextInt(3) == 0 ? random.nextInt(bytes + 1) : bytes;
-      boolean accepted = parser.parse(memory.asSlice(at, sliceLength), 0, sliceLength);
+      int sliceLength = random.nextInt(3) == 0 ? random.nextInt(frameBytes + 1) : frameBytes;
+      boolean accepted = parser.parse(memory.asSlice(frameOffset, sliceLength), 0, sliceLength);
       if (accepted) {
         acceptedCount++;
         assertTrue(parser.payloadOffset() + parser.payloadBytes() <= sliceLength);

@@ -22,22 +22,22 @@ final class DestinationsTest {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {
-      String right = hosts.right().ipv4();
-      hosts.left().ip("route", "add", "default", "via", right);
-      hosts.left().ip("route", "add", "192.0.2.0/24", "via", right, "mtu", "1000");
+      String peer = hosts.right().ipv4();
+      hosts.left().ip("route", "add", "default", "via", peer);
+      hosts.left().ip("route", "add", "192.0.2.0/24", "via", peer, "mtu", "1000");
       hosts.left().ip("route", "add", "blackhole", "198.51.100.0/24");
       Destinations destinations = destinations(reader);
-      assertFalse(canUseXdp(destinations, right, 10), "neighbour unknown");
+      assertFalse(canUseXdp(destinations, peer, 10), "neighbour unknown");
       assertFalse(canUseXdp(destinations, "203.0.113.7", 10), "gateway unknown");
 
       String mac = hosts.right().run("cat", "/sys/class/net/v0/address").strip();
-      for (String to : new String[] {right, hosts.right().ipv6()}) {
+      for (String to : new String[] {peer, hosts.right().ipv6()}) {
         hosts.left().ip("neigh", "replace", to, "lladdr", mac, "dev", "v0", "nud", "reachable");
       }
       NetworkSnapshot network = reader.read();
       destinations.use(network, network.link("v0").orElseThrow());
-      assertTrue(canUseXdp(destinations, right, 1472));
-      assertFalse(canUseXdp(destinations, right, 1473), "exceeds the MTU");
+      assertTrue(canUseXdp(destinations, peer, 1472));
+      assertFalse(canUseXdp(destinations, peer, 1473), "exceeds the MTU");
       assertTrue(canUseXdp(destinations, hosts.right().ipv6(), 1452));
       assertFalse(
           canUseXdp(destinations, hosts.right().ipv6(), 1453),
@@ -66,7 +66,7 @@ final class DestinationsTest {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {
-      Endpoint right = endpoint(hosts.right().ipv4());
+      Endpoint peer = endpoint(hosts.right().ipv4());
       hosts.left().run("ping", "-c", "1", "-W", "5", hosts.right().ipv4());
       hosts.left().ip("route", "add", "default", "via", hosts.right().ipv4());
       Destinations destinations = destinations(reader);
@@ -78,12 +78,12 @@ final class DestinationsTest {
           0, destinations.takeUsed(hops), "a lookup alone must not mark the next hop as used");
       FrameHeader header = destinations.find(remote.high(), remote.low()).header();
       assertTrue(header.isIpv4());
-      NetworkSnapshot newer = reader.read();
-      destinations.use(newer, newer.link("v0").orElseThrow());
+      NetworkSnapshot newSnapshot = reader.read();
+      destinations.use(newSnapshot, newSnapshot.link("v0").orElseThrow());
       assertTrue(destinations.find(remote.high(), remote.low()).takes(10));
       assertEquals(1, destinations.takeUsed(hops));
       assertEquals(
-          Arrays.asList(right.high(), right.low()),
+          Arrays.asList(peer.high(), peer.low()),
           Arrays.asList(hops[0], hops[1]),
           "the next hop must be the gateway");
       assertEquals(0, destinations.takeUsed(hops));

@@ -32,7 +32,7 @@ import org.vexor.masque.proxy.tunnel.TunnelRecord;
 
 /// Tests the proxy as an HTTP forward proxy for `http://` URLs.
 @EnabledOnOs(OS.LINUX)
-final class ProxyPageTest {
+final class ForwardProxyTest {
   private static final String END_OF_HEADERS = "\r\n\r\n";
   private static final String OK_STATUS_LINE = "HTTP/1.1 200 OK\r\n";
 
@@ -67,7 +67,7 @@ final class ProxyPageTest {
   @Test
   void stripsHopByHopFields() throws Exception {
     try (var origin =
-        new Origin(
+        new OriginServer(
             END_OF_HEADERS,
             OK_STATUS_LINE + "Keep-Alive: 5\r\nContent-Length: 4\r\nETag: x\r\n\r\npage")) {
       String url = "http://" + origin.authority();
@@ -91,8 +91,8 @@ final class ProxyPageTest {
               + "\r\nAccept: */*\r\nVia: 1.1 lab-[0-9a-f]+\r\nConnection: close\r\n\r\n";
       assertTrue(request.matches(expected.replace("*/*", "\\*/\\*").replace("?", "\\?")), request);
     }
-    MasqueLab.await("an access log record", () -> !lab.records.isEmpty());
-    TunnelRecord record = lab.records.remove();
+    MasqueLab.await("an access log record", () -> !lab.accessLog.isEmpty());
+    TunnelRecord record = lab.accessLog.remove();
     assertEquals("tcp", record.kind());
     assertEquals(200, record.status());
     assertEquals("finished", record.end());
@@ -103,31 +103,32 @@ final class ProxyPageTest {
   void relaysFixedLengthAndChunkedBodies() throws Exception {
     String chunks = "5\r\nhello\r\n1;x=y\r\n!\r\n0\r\n\r\n";
     String chunked = "Transfer-Encoding: chunked\r\n\r\n" + chunks;
-    try (var origin = new Origin("!", "HTTP/1.1 404 No\r\nContent-Length: 2\r\n\r\nno")) {
-      String post = "POST http://" + origin.authority() + " HTTP/1.1\r\nHost: a\r\n";
-      assertStartsWith("HTTP/1.1 404 ", response(post + "Content-Length: 6\r\n\r\nhello!"));
+    try (var origin = new OriginServer("!", "HTTP/1.1 404 No\r\nContent-Length: 2\r\n\r\nno")) {
+      String postRequestPrefix = "POST http://" + origin.authority() + " HTTP/1.1\r\nHost: a\r\n";
+      assertStartsWith(
+          "HTTP/1.1 404 ", response(postRequestPrefix + "Content-Length: 6\r\n\r\nhello!"));
       String fixedLengthRequest = origin.request();
       assertTrue(
           fixedLengthRequest.startsWith("POST / HTTP/1.1\r\n")
               && fixedLengthRequest.endsWith(END_OF_HEADERS + "hello!"),
           fixedLengthRequest);
-      assertTrue(response(post + chunked).text().endsWith("no"));
+      assertTrue(response(postRequestPrefix + chunked).text().endsWith("no"));
       String chunkedRequest = origin.request();
       assertTrue(
           chunkedRequest.contains("\r\nTransfer-Encoding: chunked\r\n")
               && chunkedRequest.endsWith("5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n"),
           chunkedRequest);
     }
-    MasqueLab.await("two access log records", () -> lab.records.size() == 2);
-    assertEquals(404, lab.records.remove().status());
+    MasqueLab.await("two access log records", () -> lab.accessLog.size() == 2);
+    assertEquals(404, lab.accessLog.remove().status());
     for (String framedBody : new String[] {"\r\nhello!", chunked}) {
-      try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + framedBody)) {
+      try (var origin = new OriginServer(END_OF_HEADERS, OK_STATUS_LINE + framedBody)) {
         // The minor version is appended below, to send both an HTTP/1.1 and an HTTP/1.0 request.
-        String get = "GET http://" + origin.authority() + "/ HTTP/1.";
-        String response = response(get + "1\r\nHost: a\r\n\r\n").text();
+        String getRequestPrefix = "GET http://" + origin.authority() + "/ HTTP/1.";
+        String response = response(getRequestPrefix + "1\r\nHost: a\r\n\r\n").text();
         assertTrue(response.contains("\r\ntransfer-encoding: chunked\r\n"), response);
         assertTrue(response.endsWith("\r\n0\r\n\r\n"), response);
-        String http10Response = response(get + "0\r\n\r\n").text();
+        String http10Response = response(getRequestPrefix + "0\r\n\r\n").text();
         assertTrue(http10Response.endsWith("\r\n\r\nhello!"), http10Response);
       }
     }
@@ -152,10 +153,10 @@ final class ProxyPageTest {
                 }
               });
       int length = 20_000_000;
-      String post =
+      String postRequestPrefix =
           "POST http://127.0.0.1:%d/ HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n"
               .formatted(origin.getLocalPort(), length);
-      RawResponse response = response(post + "x".repeat(length));
+      RawResponse response = response(postRequestPrefix + "x".repeat(length));
       assertStartsWith("HTTP/1.1 413 ", response);
       assertTrue(response.text().endsWith("less"), response::text);
     }
@@ -163,7 +164,8 @@ final class ProxyPageTest {
 
   @Test
   void relaysBodilessAndInterimResponses() throws Exception {
-    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 1000\r\n\r\n")) {
+    try (var origin =
+        new OriginServer(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 1000\r\n\r\n")) {
       RawResponse head =
           response("HEAD http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
       assertStartsWith(OK_STATUS_LINE, head);
@@ -171,7 +173,8 @@ final class ProxyPageTest {
           head.text().contains("content-length: 1000") && head.text().endsWith(END_OF_HEADERS));
     }
     String interim = "HTTP/1.1 100 Continue\r\n\r\n";
-    try (var origin = new Origin(END_OF_HEADERS, interim + "HTTP/1.1 304 Not Modified\r\n\r\n")) {
+    try (var origin =
+        new OriginServer(END_OF_HEADERS, interim + "HTTP/1.1 304 Not Modified\r\n\r\n")) {
       RawResponse response =
           response(
               "PUT http://"
@@ -186,13 +189,13 @@ final class ProxyPageTest {
   @ValueSource(
       strings = {"Content-Length: 9\r\n\r\nhalf", "Transfer-Encoding: chunked\r\n\r\n9\r\nhalf"})
   void propagatesTruncation(String truncatedBody) throws Exception {
-    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + truncatedBody)) {
+    try (var origin = new OriginServer(END_OF_HEADERS, OK_STATUS_LINE + truncatedBody)) {
       RawResponse response =
           response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
       assertFalse(response.closedCleanly(), response::toString);
       assertFalse(response.text().endsWith("0\r\n\r\n"), response::toString);
     }
-    try (var origin = new Origin(END_OF_HEADERS, "")) {
+    try (var origin = new OriginServer(END_OF_HEADERS, "")) {
       assertStartsWith(
           "HTTP/1.1 502 ",
           response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n"));
@@ -222,38 +225,41 @@ final class ProxyPageTest {
         "Transfer-Encoding: chunked\r\n\r\n1\na\n0\n\n",
       })
   void rejectsAmbiguousFraming(String framing) throws Exception {
-    try (var origin = new Origin("\0", "")) {
-      String post = "POST http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n";
-      assertStartsWith("HTTP/1.1 400 ", response(post + framing));
+    try (var origin = new OriginServer("\0", "")) {
+      String postRequestPrefix = "POST http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n";
+      assertStartsWith("HTTP/1.1 400 ", response(postRequestPrefix + framing));
     }
   }
 
   @Test
   void appliesTheSameAdmissionAsTunnels() throws Exception {
-    String end = " HTTP/1.1\r\nHost: a\r\n\r\n";
-    assertStartsWith("HTTP/1.1 403 ", response("GET http://10.0.0.1/" + end));
-    assertStartsWith("HTTP/1.1 403 ", response("GET http://169.254.169.254/latest/" + end));
-    assertStartsWith("HTTP/1.1 504 ", response("GET http://silent.test/" + end));
+    String requestSuffix = " HTTP/1.1\r\nHost: a\r\n\r\n";
+    assertStartsWith("HTTP/1.1 403 ", response("GET http://10.0.0.1/" + requestSuffix));
+    assertStartsWith(
+        "HTTP/1.1 403 ", response("GET http://169.254.169.254/latest/" + requestSuffix));
+    assertStartsWith("HTTP/1.1 504 ", response("GET http://silent.test/" + requestSuffix));
     assertStartsWith(
         "HTTP/1.1 508 ",
-        response("GET http://127.0.0.1:" + proxy.localAddress().getPort() + "/" + end));
+        response("GET http://127.0.0.1:" + proxy.localAddress().getPort() + "/" + requestSuffix));
     assertStartsWith(
         "HTTP/1.1 508 ",
         response("GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\nVia: 1.1 lab\r\n\r\n"));
-    assertStartsWith("HTTP/1.1 405 ", response("GET https://127.0.0.1/" + end));
-    assertStartsWith("HTTP/1.1 405 ", response("GET /" + end));
+    assertStartsWith("HTTP/1.1 405 ", response("GET https://127.0.0.1/" + requestSuffix));
+    assertStartsWith("HTTP/1.1 405 ", response("GET /" + requestSuffix));
     for (String url :
         new String[] {"http://", "http:///a", "http://a b/", "http://127.1/", "http://a:b/"}) {
-      assertStartsWith("HTTP/1.1 400 ", response("GET " + url + end));
+      assertStartsWith("HTTP/1.1 400 ", response("GET " + url + requestSuffix));
     }
     MasqueProxy authenticatingProxy = start(AccessList.parse(List.of("basic me secret"), false));
     // The prefix "A" or "Proxy-A" completes the field name. The value is "me:secret" in Base64.
     String credentialsSuffix = "uthorization: Basic bWU6c2VjcmV0\r\n";
-    String get = "GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\n";
-    assertStartsWith("HTTP/1.1 407 ", response(authenticatingProxy, get + "\r\n"));
+    String getRequestPrefix = "GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\n";
+    assertStartsWith("HTTP/1.1 407 ", response(authenticatingProxy, getRequestPrefix + "\r\n"));
     assertStartsWith(
-        "HTTP/1.1 407 ", response(authenticatingProxy, get + "A" + credentialsSuffix + "\r\n"));
-    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 0\r\n\r\n")) {
+        "HTTP/1.1 407 ",
+        response(authenticatingProxy, getRequestPrefix + "A" + credentialsSuffix + "\r\n"));
+    try (var origin =
+        new OriginServer(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 0\r\n\r\n")) {
       assertStartsWith(
           OK_STATUS_LINE,
           response(
@@ -274,7 +280,7 @@ final class ProxyPageTest {
   void forwardsOverHttp2AndHttp3(HttpVersion version) throws Exception {
     FieldLines fields = FieldLines.EMPTY.with("content-length", "0");
     try (var origin =
-            new Origin(
+            new OriginServer(
                 END_OF_HEADERS,
                 OK_STATUS_LINE + "Transfer-Encoding: chunked\r\n\r\n4\r\npage\r\n0\r\n\r\n");
         ProxyLab.ClientConnection client = lab.client(version, proxy)) {

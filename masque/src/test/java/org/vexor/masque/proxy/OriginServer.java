@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// An HTTP origin server for tests, which sends a fixed response and records each request.
-final class Origin implements AutoCloseable {
+final class OriginServer implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final String terminator;
@@ -22,7 +22,7 @@ final class Origin implements AutoCloseable {
   ///
   /// @param terminator the server responds as soon as the bytes that it has received end with this
   ///   text, or when the client closes its sending direction
-  Origin(String terminator, String response) throws IOException {
+  OriginServer(String terminator, String response) throws IOException {
     this.terminator = terminator;
     this.response = response;
     Thread.ofVirtual().start(this::serve);
@@ -44,10 +44,10 @@ final class Origin implements AutoCloseable {
     var received = new ByteArrayOutputStream();
     try {
       InputStream in = connection.getInputStream();
-      int next = in.read();
-      while (next >= 0) {
-        received.write(next);
-        next = text(received).endsWith(terminator) ? -1 : in.read();
+      int nextByte = in.read();
+      while (nextByte >= 0) {
+        received.write(nextByte);
+        nextByte = text(received).endsWith(terminator) ? -1 : in.read();
       }
       connection.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
       connection.shutdownOutput();
