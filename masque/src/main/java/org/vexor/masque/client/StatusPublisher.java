@@ -43,12 +43,11 @@ final class StatusPublisher {
     listeners.add(listener);
   }
 
-  /// Records why a dialer failed, to explain a fallback to a less preferred HTTP version.
+  /// Records why a dialer failed, to explain a fallback to a less preferred HTTP version. If that
+  /// fallback has already happened, updates its reason.
   void dialFailed(String dialerName, String cause) {
     dialFailures.put(dialerName, cause);
-    if (status.phase() == Phase.DEGRADED && status.reason().isEmpty()) {
-      updateStatus(Phase.DEGRADED, status.version(), dialerName + ": " + cause);
-    }
+    status.version().filter(version -> version != preferredVersion).ifPresent(this::connected);
   }
 
   void connected(HttpVersion version) {
