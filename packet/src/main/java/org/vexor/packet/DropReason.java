@@ -25,6 +25,7 @@ public enum DropReason {
   PORT_CLOSED,
   /// A simulated network dropped the datagram deliberately.
   INJECTED_LOSS,
-  /// No port is bound to the destination on a simulated network.
+  /// On a simulated network, no port is bound to the destination, or it is connected to another
+  /// peer.
   NO_RECEIVER
 }

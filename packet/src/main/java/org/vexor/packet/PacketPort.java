@@ -83,6 +83,7 @@ public interface PacketPort extends AutoCloseable {
   /// Connects the port to a peer. The port then receives only from this peer, and reports ICMP port
   /// unreachable errors through [DatagramHandler#onPeerRefused]. It can still send to other
   /// addresses, and datagrams from other sources that have already arrived may still be delivered.
+  /// The AF_XDP backend filters only the datagrams that arrive through its kernel socket.
   ///
   /// @return false if the backend does not support connecting
   /// @throws PortException if the system call fails, for example without a route to the peer

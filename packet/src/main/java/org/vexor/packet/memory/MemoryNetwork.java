@@ -100,7 +100,8 @@ public final class MemoryNetwork {
 
   private void deliver(MemoryPort from, MemorySegment payload, Endpoint to) {
     MemoryPort receiver = boundPorts.get(to);
-    if (receiver == null) {
+    // As in the kernel, a port that is connected to another peer counts as unreachable.
+    if (receiver == null || !receiver.receivesFrom(from.localEndpoint())) {
       from.onPortUnreachable(to);
       return;
     }

@@ -28,7 +28,9 @@ final class MemoryPort extends RingPort {
   private final DatagramHandler handler;
   private final PriorityQueue<InFlight> receiveQueue = new PriorityQueue<>();
   private final FrameDatagram datagram;
-  private Optional<Endpoint> peer = Optional.empty();
+
+  /// The connected peer. It is also read on the threads of senders.
+  private volatile Optional<Endpoint> peer = Optional.empty();
 
   /// Whether a datagram to the connected peer found no receiver. [#flush] reports this to the
   /// handler.
@@ -52,6 +54,11 @@ final class MemoryPort extends RingPort {
     int slotBytes = options.maxPayloadBytes();
     MemorySegment memory = Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes);
     return new SendRing(memory, options.sendFrames(), slotBytes, 0, slotBytes, counters);
+  }
+
+  /// Returns whether this port is unconnected, or connected to `source`. Thread-safe.
+  boolean receivesFrom(Endpoint source) {
+    return peer.map(source::equals).orElse(true);
   }
 
   /// Adds a datagram to this port's receive queue. Called on the sender's thread.
@@ -164,10 +171,10 @@ final class MemoryPort extends RingPort {
     peer = Optional.empty();
   }
 
-  /// Called when no port is bound to the destination of a datagram that this port sent.
+  /// Called when no port at the destination accepts a datagram that this port sent.
   void onPortUnreachable(Endpoint destination) {
     counters().dropped(DropReason.NO_RECEIVER, 1);
-    peerRefused |= peer.isPresent() && peer.get().equals(destination);
+    peerRefused |= peer.map(destination::equals).orElse(false);
   }
 
   @Override

@@ -73,6 +73,35 @@ final class MemoryNetworkTest {
     }
   }
 
+  @Test
+  void connectedPortReceivesOnlyFromItsPeer() {
+    try (var engine = new MemoryNetwork(1).engine(EngineOptions.DEFAULT)) {
+      var sourcePorts = new ArrayList<Integer>();
+      PacketPort peer = engine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+      PacketPort other = engine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:2")), (_, _) -> {});
+      PacketPort receiver =
+          engine.open(
+              PortOptions.bind(Endpoint.parse("10.0.0.2:1")),
+              (_, datagram) -> sourcePorts.add(datagram.sourcePort()));
+      assertTrue(receiver.connect(peer.localEndpoint()));
+      sendOneByte(other, receiver);
+      sendOneByte(peer, receiver);
+      engine.doWork();
+      assertEquals(List.of(1), sourcePorts);
+      assertEquals(1, other.counters().dropped(DropReason.NO_RECEIVER));
+
+      receiver.disconnect();
+      sendOneByte(other, receiver);
+      engine.doWork();
+      assertEquals(List.of(1, 2), sourcePorts);
+    }
+  }
+
+  private static void sendOneByte(PacketPort from, PacketPort to) {
+    from.send(MemorySegment.ofArray(new byte[1]), 0, 1, to.localEndpoint());
+    from.flush();
+  }
+
   /// Sends [#DATAGRAM_COUNT] numbered datagrams, one per simulated microsecond, and then delivers
   /// those that are still in flight.
   private static Run run(long seed, Impairment impairment) {
