@@ -56,7 +56,8 @@ public final class Doctor {
   public List<Finding> examineFor(
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
-    findings.add(new ProgramFinding(validator).of(program));
+    String searchPath = System.getenv().getOrDefault("PATH", "");
+    findings.add(new ProgramFinding(validator, searchPath).of(program));
     findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {
       DeviceFacts device = DeviceFacts.read(link, environment.files());

@@ -16,23 +16,27 @@ final class ProgramFinding {
   private static final String TOPIC = "program";
 
   private final Validator validator;
+  private final String searchPath;
 
-  ProgramFinding(Validator validator) {
+  /// Prepares the check.
+  ///
+  /// @param searchPath the value of the PATH environment variable
+  ProgramFinding(Validator validator, String searchPath) {
     this.validator = validator;
+    this.searchPath = searchPath;
   }
 
   /// Finds the validator's executable and checks its file capabilities.
   ///
-  /// @param executable the path of the executable. If it is empty or not a regular file, PATH is
-  ///   searched
+  /// @param executable the path of the executable, or empty to search PATH
   Finding of(Optional<Path> executable) {
-    Optional<Path> resolvedPath = executable.filter(Files::isRegularFile).or(this::findInPath);
+    Optional<Path> resolvedPath = executable.or(this::findInPath).filter(Files::isRegularFile);
     if (resolvedPath.isEmpty()) {
       return Finding.of(
           TOPIC,
           State.UNKNOWN,
           executable
-              .map(path -> path + " does not exist")
+              .map(path -> path + (Files.exists(path) ? " is not a regular file" : " does not exist"))
               .orElse("no " + programNames() + " in PATH"),
           "cannot read its capabilities",
           Remedy.advice("specify the executable: --program PATH"));
@@ -75,11 +79,10 @@ final class ProgramFinding {
   }
 
   private Optional<Path> findInPath() {
-    String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-    return Stream.of(path.split(":", -1))
+    return Stream.of(searchPath.split(":", -1))
         .filter(directory -> !directory.isEmpty())
         .flatMap(directory -> validator.programs().stream().map(name -> Path.of(directory, name)))
-        .filter(Files::isExecutable)
+        .filter(path -> Files.isRegularFile(path) && Files.isExecutable(path))
         .findFirst();
   }
 

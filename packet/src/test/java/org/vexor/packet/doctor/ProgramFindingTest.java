@@ -1,0 +1,32 @@
+package org.vexor.packet.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ProgramFindingTest {
+  @TempDir private Path directory;
+
+  private Path createExecutable(String name) throws IOException {
+    return Files.setPosixFilePermissions(
+        Files.createFile(directory.resolve(name)), PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void searchesPathOnlyIfNoProgramIsSpecified() throws IOException {
+    Path installed = createExecutable("fdctl");
+    var check = new ProgramFinding(Validator.FIREDANCER, directory.toString());
+    assertEquals(installed.toString(), check.of(Optional.empty()).fact());
+
+    Path missing = directory.resolve("missing");
+    assertEquals(State.UNKNOWN, check.of(Optional.of(missing)).state());
+    assertEquals(missing + " does not exist", check.of(Optional.of(missing)).fact());
+    assertEquals(directory + " is not a regular file", check.of(Optional.of(directory)).fact());
+  }
+}
