@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.vexor.base.text.ShellWord;
 import org.vexor.gateway.nft.CommandResult;
-import org.vexor.packet.probe.AsRoot;
 
 /// Enables IP forwarding for the proxy's tunnel interfaces only, and undoes it. Not thread-safe.
 ///
@@ -144,9 +144,7 @@ final class HostForwarding {
             Sysctl.ACCEPT_RA.pendingChanges().stream()
                 .filter(each -> !each.device().startsWith(IpGateway.PREFIX))
                 .map(each -> "net/ipv6/conf/" + each.device() + "/accept_ra=2")
-                .map(
-                    each ->
-                        "sysctl -w " + (each.matches("[\\w./=-]+") ? each : AsRoot.quote(each))),
+                .map(each -> "sysctl -w " + ShellWord.quoteIfNeeded(each)),
             Stream.of("sysctl -w net.ipv6.conf.all.forwarding=1"))
         .toList();
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.NetdevFeatures;
@@ -20,6 +21,10 @@ import org.vexor.packet.xdp.device.DriverPolicy;
 final class DeviceFindings {
   private final DeviceFacts device;
   private final String interfaceName;
+
+  /// The interface name as a shell word. Linux allows shell metacharacters in interface names.
+  private final String quotedName;
+
   private final DeviceProbe probe;
   private final CpuTopology topology;
 
@@ -30,6 +35,7 @@ final class DeviceFindings {
   DeviceFindings(DeviceFacts device, AsRoot root, CpuTopology topology) {
     this.device = device;
     interfaceName = device.link().name();
+    quotedName = ShellWord.quoteIfNeeded(interfaceName);
     probe = new DeviceProbe(root);
     this.topology = topology;
   }
@@ -70,8 +76,8 @@ final class DeviceFindings {
           "down",
           "no backend can receive on it",
           Remedy.command(
-                  "ip link set dev " + interfaceName + " up",
-                  "ip link set dev " + interfaceName + " down")
+                  "ip link set dev " + quotedName + " up",
+                  "ip link set dev " + quotedName + " down")
               .disruptive("check first that it is not down on purpose"));
     }
     return device.link().isRunning()
@@ -166,8 +172,8 @@ final class DeviceFindings {
             "exceeds the native XDP maximum of %d: generic mode is used"
                 .formatted(DeviceProbe.NATIVE_MTU),
             Remedy.command(
-                    "ip link set dev " + interfaceName + " mtu 1500",
-                    "ip link set dev " + interfaceName + " mtu " + device.link().mtu())
+                    "ip link set dev " + quotedName + " mtu 1500",
+                    "ip link set dev " + quotedName + " mtu " + device.link().mtu())
                 .disruptive("all hosts on the network segment must use the same MTU"))
         : finding("mtu", State.OK, observation, "fits");
   }
@@ -199,8 +205,8 @@ final class DeviceFindings {
             observation + " for " + cpuCount + " CPUs",
             "each queue needs an AF_XDP socket and memory; more queues than CPUs add no throughput",
             Remedy.command(
-                    "ethtool -L " + interfaceName + " combined " + cpuCount,
-                    "ethtool -L " + interfaceName + " combined " + queues)
+                    "ethtool -L " + quotedName + " combined " + cpuCount,
+                    "ethtool -L " + quotedName + " combined " + queues)
                 .disruptive("briefly resets the link on some NICs"))
         : finding("queues", State.OK, observation, "one AF_XDP socket per queue");
   }
@@ -251,7 +257,7 @@ final class DeviceFindings {
   /// Returns the `ethtool` command that sets these offloads to `state`, which is `on` or `off`.
   private String ethtoolCommand(List<String> features, String state) {
     return "ethtool -K "
-        + interfaceName
+        + quotedName
         + features.stream()
             .map(feature -> " " + feature + " " + state)
             .collect(Collectors.joining());
@@ -270,8 +276,8 @@ final class DeviceFindings {
                 + " distinguishes VLAN traffic from that of "
                 + interfaceName,
             Remedy.command(
-                "ethtool -K " + interfaceName + " rxvlan off",
-                "ethtool -K " + interfaceName + " rxvlan on")));
+                "ethtool -K " + quotedName + " rxvlan off",
+                "ethtool -K " + quotedName + " rxvlan on")));
   }
 
   /// Names the CPUs that are local to the NIC. Returns empty unless the host has several NUMA nodes

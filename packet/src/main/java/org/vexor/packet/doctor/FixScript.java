@@ -55,11 +55,14 @@ public final class FixScript {
     if (!remedy.note().isEmpty()) {
       script.append("#   note: ").append(singleLine(remedy.note())).append('\n');
     }
-    remedy
-        .undo()
-        .ifPresent(undo -> script.append("#   undo: ").append(singleLine(undo)).append('\n'));
-    script.append(remedy.disturbs() ? "# " : "");
-    script.append("{ ").append(remedy.text()).append("; } || failed=1\n");
+    remedy.undo().ifPresent(undo -> script.append(commentOut("  undo: " + undo)).append('\n'));
+    String line = "{ " + remedy.text() + "; } || failed=1";
+    script.append(remedy.disturbs() ? commentOut(line) : line).append('\n');
+  }
+
+  /// Comments out every line of a command, whose quoted arguments may contain line breaks.
+  private static String commentOut(String command) {
+    return "# " + command.replace("\n", "\n# ");
   }
 
   /// Collapses whitespace, so that external text such as an interface name cannot break out of a

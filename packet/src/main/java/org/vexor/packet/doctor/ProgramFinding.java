@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
@@ -36,7 +37,9 @@ final class ProgramFinding {
           TOPIC,
           State.UNKNOWN,
           executable
-              .map(path -> path + (Files.exists(path) ? " is not a regular file" : " does not exist"))
+              .map(
+                  path ->
+                      path + (Files.exists(path) ? " is not a regular file" : " does not exist"))
               .orElse("no " + programNames() + " in PATH"),
           "cannot read its capabilities",
           Remedy.advice("specify the executable: --program PATH"));
@@ -48,10 +51,11 @@ final class ProgramFinding {
   }
 
   private Finding capabilities(Path program) {
+    Path realPath;
     long permitted;
     try {
-      permitted =
-          FileCapabilities.of(program.toRealPath()).map(FileCapabilities::permitted).orElse(0L);
+      realPath = program.toRealPath();
+      permitted = FileCapabilities.of(realPath).map(FileCapabilities::permitted).orElse(0L);
     } catch (java.io.IOException | KernelException e) {
       return Finding.of(TOPIC, State.UNKNOWN, program + ": " + e.getMessage(), "not checked");
     }
@@ -61,6 +65,8 @@ final class ProgramFinding {
         validator.capabilities().stream()
             .map(capability -> capability.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
+    // setcap rejects symbolic links, and may be run from another directory.
+    String quotedPath = ShellWord.quoteIfNeeded(realPath.toString());
     return missing.isEmpty()
         ? Finding.of(
             TOPIC,
@@ -74,7 +80,8 @@ final class ProgramFinding {
                 + " lacks "
                 + missing.stream().map(Capability::name).collect(Collectors.joining(", ")),
             "AF_XDP fails unless it runs as root or its service sets AmbientCapabilities=",
-            Remedy.command("setcap " + requiredNames + "=p " + program, "setcap -r " + program)
+            Remedy.command(
+                    "setcap " + requiredNames + "=p " + quotedPath, "setcap -r " + quotedPath)
                 .withNote("repeat after each upgrade of the executable"));
   }
 

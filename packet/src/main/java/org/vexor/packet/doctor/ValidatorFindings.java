@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.ethtool.Channels;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DriverPolicy;
@@ -155,6 +156,7 @@ final class ValidatorFindings {
   }
 
   private Finding offloads() {
+    String quotedName = ShellWord.quoteIfNeeded(interfaceName);
     return device.has("rx-udp-gro-forwarding")
         ? finding(
             "offloads",
@@ -162,8 +164,8 @@ final class ValidatorFindings {
             "rx-udp-gro-forwarding on",
             "datagrams are coalesced before the validator's XDP program sees them",
             Remedy.command(
-                "ethtool -K " + interfaceName + " rx-udp-gro-forwarding off",
-                "ethtool -K " + interfaceName + " rx-udp-gro-forwarding on"))
+                "ethtool -K " + quotedName + " rx-udp-gro-forwarding off",
+                "ethtool -K " + quotedName + " rx-udp-gro-forwarding on"))
         : finding(
             "offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
   }

@@ -2,6 +2,7 @@ package org.vexor.packet.probe;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.vexor.base.text.ShellWord;
 
 /// How the current user runs a command as root.
 public enum AsRoot {
@@ -45,6 +46,6 @@ public enum AsRoot {
 
   /// Quotes `text` as a single shell word.
   public static String quote(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
+    return ShellWord.quote(text);
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.packet.probe;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
@@ -36,7 +37,7 @@ public final class DeviceProbe {
       return new Probe.Unsupported(
           Cause.LINK_DOWN,
           "interface " + name + " is down",
-          root.line("ip link set dev " + name + " up"));
+          root.line("ip link set dev " + ShellWord.quoteIfNeeded(name) + " up"));
     }
     if (!device.link().hasCarrier()) {
       return new Probe.Unsupported(
@@ -97,7 +98,8 @@ public final class DeviceProbe {
             Cause.MTU,
             "MTU %d of %s exceeds the native XDP maximum of %d"
                 .formatted(device.link().mtu(), device.link().name(), NATIVE_MTU),
-            root.line("ip link set dev " + device.link().name() + " mtu 1500"))
+            root.line(
+                "ip link set dev " + ShellWord.quoteIfNeeded(device.link().name()) + " mtu 1500"))
         : new Probe.Supported("native");
   }
 

@@ -98,6 +98,18 @@ final class DeviceFindingsTest {
   }
 
   @Test
+  void quotesInterfaceNameInEveryCommand() {
+    var down = new Link(3, "a;b", 0x020000000001L, 9000, 0, 6, 2, 0, 0);
+    DeviceFacts device =
+        device(down, Optional.of(NATIVE_XDP_FEATURES), List.of("rx-lro", "rx-vlan-hw-parse"));
+    for (String topic : List.of("link", "mtu", "queues", "offloads", "vlan")) {
+      Remedy remedy = find(device, topic).remedies().getFirst();
+      assertTrue(remedy.text().contains(" 'a;b' "), remedy::toString);
+      assertTrue(remedy.undo().orElseThrow().contains(" 'a;b' "), remedy::toString);
+    }
+  }
+
+  @Test
   void distinguishesLinkDownFromNoCarrier() {
     Finding down = find(device(link(0, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of()), "link");
     assertEquals(State.PROBLEM, down.state());

@@ -42,6 +42,14 @@ final class FixScriptTest {
         script.lines().filter(line -> line.contains("caught")).allMatch(FixScriptTest::isComment));
   }
 
+  @Test
+  void commentsOutEveryLineOfDisruptiveAndUndoCommands() {
+    Remedy remedy = Remedy.command("ls 'a\nb'", "ls 'c  d\ne'").disruptive("note");
+    String script = script(Finding.of("link", State.WARN, "f", "m", remedy));
+    assertTrue(
+        script.contains("\n#   undo: ls 'c  d\n# e'\n# { ls 'a\n# b'; } || failed=1\n"), script);
+  }
+
   private static boolean isComment(String line) {
     return line.startsWith("#");
   }

@@ -29,4 +29,15 @@ final class ProgramFindingTest {
     assertEquals(missing + " does not exist", check.of(Optional.of(missing)).fact());
     assertEquals(directory + " is not a regular file", check.of(Optional.of(directory)).fact());
   }
+
+  @Test
+  void setcapCommandQuotesRealPath() throws IOException {
+    Path link = Files.createSymbolicLink(directory.resolve("link"), createExecutable("it's $x"));
+    Remedy remedy =
+        new ProgramFinding(Validator.AGAVE, "").of(Optional.of(link)).remedies().getFirst();
+    String quotedPath = "'" + directory.toRealPath() + "/it'\\''s $x'";
+    assertEquals(
+        "setcap cap_net_raw,cap_net_admin,cap_bpf,cap_perfmon=p " + quotedPath, remedy.text());
+    assertEquals(Optional.of("setcap -r " + quotedPath), remedy.undo());
+  }
 }

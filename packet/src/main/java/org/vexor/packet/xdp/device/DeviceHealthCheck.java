@@ -1,6 +1,7 @@
 package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
@@ -84,7 +85,8 @@ final class DeviceHealthCheck {
     }
     if (!link.isUp()) {
       return paused(
-          "interface " + interfaceName + " is down", "ip link set dev " + interfaceName + " up");
+          "interface " + interfaceName + " is down",
+          "ip link set dev " + ShellWord.quoteIfNeeded(interfaceName) + " up");
     }
     if (!link.hasCarrier()) {
       return paused(

@@ -2,6 +2,7 @@ package org.vexor.packet.xdp.device;
 
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.text.ShellWord;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.bpf.XdpMode;
@@ -54,7 +55,7 @@ final class ModeNotes {
   /// Returns a fix for a driver's rejection of native mode, based on the checks in that driver's
   /// `ndo_bpf` function.
   private static String remedy(int errno, Link link, String driver) {
-    String name = link.name();
+    String name = ShellWord.quoteIfNeeded(link.name());
     if (errno == Errno.ERANGE) {
       return "lower the MTU, for veth on both ends: ip link set dev " + name + " mtu 1500";
     }
