@@ -61,11 +61,15 @@ public final class ByteRing {
   /// Reserves space for a message. The caller must then call [#commit]. Thread-safe.
   ///
   /// @return the offset in [#memory], or [#FULL] if there is no space or the message is too large
+  /// @throws IllegalArgumentException if `length` is not positive
   public int claim(int length) {
-    int slotBytes = HEADER_BYTES + (length + 7 & -8);
-    if (slotBytes > capacity / 8) {
+    if (length <= 0) {
+      throw new IllegalArgumentException("the message length must be positive: " + length);
+    }
+    if (length > capacity / 8 - HEADER_BYTES) {
       return FULL;
     }
+    int slotBytes = HEADER_BYTES + (length + 7 & -8);
     while (true) {
       long at = writePosition.get();
       int bytesToEnd = capacity - (int) (at & mask);
@@ -85,7 +89,7 @@ public final class ByteRing {
   /// Publishes a claimed message to the consumer.
   ///
   /// @param at the offset that [#claim] returned
-  /// @param length the length that was passed to [#claim], which must be positive
+  /// @param length the length that was passed to [#claim]
   public void commit(int at, int length) {
     LENGTH.setRelease(memory, (long) at - HEADER_BYTES, length);
   }

@@ -54,6 +54,16 @@ final class ByteRingTest {
   @Test
   void rejectsOversizedMessage() {
     assertEquals(ByteRing.FULL, ring.claim(CAPACITY_BYTES / 8));
+    assertEquals(ByteRing.FULL, ring.claim(Integer.MAX_VALUE));
+    assertTrue(ring.isEmpty());
+  }
+
+  @Test
+  void rejectsNonPositiveLengthWithoutBlockingTheRing() {
+    assertThrows(IllegalArgumentException.class, () -> ring.claim(0));
+    assertThrows(IllegalArgumentException.class, () -> ring.claim(-1));
+    ring.commit(ring.claim(1), 1);
+    assertEquals(1, ring.read((_, length) -> assertEquals(1, length), 2));
   }
 
   @Test
