@@ -16,8 +16,10 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   private static final int ADDRESS_BITS = 128;
 
   public IpRange {
-    boolean isSameFamily = Endpoint.isIpv4(startHigh, startLow) == Endpoint.isIpv4(endHigh, endLow);
-    if (!isSameFamily || compare(startHigh, startLow, endHigh, endLow) > 0) {
+    if (Endpoint.isIpv4(startHigh, startLow) != Endpoint.isIpv4(endHigh, endLow)) {
+      throw new IllegalArgumentException("the IP range mixes an IPv4 and an IPv6 address");
+    }
+    if (compare(startHigh, startLow, endHigh, endLow) > 0) {
       throw new IllegalArgumentException("the start of the IP range is after its end");
     }
     if (protocol < 0 || protocol > 0xff) {

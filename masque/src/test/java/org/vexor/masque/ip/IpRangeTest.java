@@ -1,6 +1,7 @@
 package org.vexor.masque.ip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -14,6 +15,19 @@ import org.vexor.packet.Endpoint;
 final class IpRangeTest {
   private static List<String> networks(IpRange range) {
     return range.networks().stream().map(Network::toString).toList();
+  }
+
+  @Test
+  void distinguishesMixedIpVersionsFromReversedBounds() {
+    long ipv4 = Endpoint.ipv4Low(0x0a000001);
+    assertEquals(
+        "the IP range mixes an IPv4 and an IPv6 address",
+        assertThrows(IllegalArgumentException.class, () -> new IpRange(0, ipv4, 1, 0, 0))
+            .getMessage());
+    assertEquals(
+        "the start of the IP range is after its end",
+        assertThrows(IllegalArgumentException.class, () -> new IpRange(0, ipv4, 0, ipv4 - 1, 0))
+            .getMessage());
   }
 
   @Test
