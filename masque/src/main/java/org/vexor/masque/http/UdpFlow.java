@@ -303,7 +303,10 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
       // The capsule is larger than the largest valid DATAGRAM capsule. A payload that exceeds the
       // UDP maximum must abort the stream (RFC 9298 §5).
       if (tooLong) {
-        abortAsMalformed(StreamError.MESSAGE, "a DATAGRAM capsule of " + lengthBytes + " bytes");
+        String name =
+            type == CapsuleType.DATAGRAM ? "DATAGRAM" : "type 0x" + Long.toHexString(type);
+        abortAsMalformed(
+            StreamError.MESSAGE, "a " + name + " capsule of " + lengthBytes + " bytes");
       }
     }
   }
