@@ -37,7 +37,7 @@ public final class PacketQueue {
   /// Creates a queue that calls `consumer` on `loop`.
   ///
   /// @param drops incremented for each packet that [#add] rejects because the queue is full or
-  ///   closed
+  ///   closed, or that is still queued at [#close]
   public PacketQueue(EventLoop loop, Consumer consumer, LongAdder drops) {
     this.loop = loop;
     this.consumer = consumer;
@@ -79,7 +79,9 @@ public final class PacketQueue {
       if (packet == null) {
         break;
       }
-      if (!closed) {
+      if (closed) {
+        drops.increment();
+      } else {
         consumer.packet(packet);
         needsFlush = true;
       }
@@ -94,8 +96,8 @@ public final class PacketQueue {
     }
   }
 
-  /// Closes the queue. Packets that are still queued, or are added later, are discarded.
-  /// Thread-safe.
+  /// Closes the queue. Packets that are still queued, or are added later, are discarded and counted
+  /// as drops. Thread-safe.
   public void close() {
     closed = true;
     if (drainScheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {

@@ -20,7 +20,7 @@ public enum IpDrop {
   TOO_BIG,
   /// No client holds the destination address.
   NOBODY,
-  /// A queue towards the client is full.
+  /// A queue towards the client is full or closed.
   QUEUE_FULL,
   /// The destination has never responded, and the client has reached the limit on packets to such
   /// destinations (`ProxyLimits.unanswered`).

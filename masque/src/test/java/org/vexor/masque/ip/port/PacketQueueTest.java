@@ -1,0 +1,46 @@
+package org.vexor.masque.ip.port;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.DefaultEventLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Test;
+
+final class PacketQueueTest {
+  @Test
+  void countsPacketsDiscardedAtClose() throws Exception {
+    var delivered = new LongAdder();
+    var drops = new LongAdder();
+    var consumer =
+        new PacketQueue.Consumer() {
+          @Override
+          public void packet(ByteBuf packet) {
+            delivered.increment();
+          }
+
+          @Override
+          public void packetsRead() {}
+        };
+    var loop = new DefaultEventLoop();
+    var resume = new CompletableFuture<Boolean>();
+    try {
+      // Block the event loop, so that the packets are still queued at close.
+      loop.execute(resume::join);
+      var queue = new PacketQueue(loop, consumer, drops);
+      queue.add(Unpooled.wrappedBuffer(new byte[1]));
+      queue.add(Unpooled.wrappedBuffer(new byte[1]));
+      queue.close();
+      queue.add(Unpooled.wrappedBuffer(new byte[1]));
+      resume.complete(true);
+      assertEquals(3, loop.submit(drops::sum).get(20, TimeUnit.SECONDS));
+      assertEquals(0, delivered.sum());
+    } finally {
+      resume.complete(true);
+      var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+  }
+}
