@@ -50,6 +50,11 @@ public abstract class ForwardingEngine implements PacketEngine {
     beneath.leave(companion);
   }
 
+    @Override
+  public boolean enableGro(PacketPort port) {
+    return beneath.enableGro(port);
+  }
+
   @Override
   public void release(long frame) {
     beneath.release(frame);

@@ -39,6 +39,16 @@ public interface PacketEngine extends AutoCloseable {
   /// Unregisters a device that was passed to [#attend]. Allocates.
   default void leave(Companion companion) {}
 
+  /// Enables generic receive offload (UDP_GRO) for one of this engine's ports: the kernel then
+  /// queues consecutive datagrams of one flow as one buffer. The handler still receives them one by
+  /// one. This is faster for a few heavy flows, but costs a copy per datagram, and a buffer that
+  /// the kernel drops counts as one drop.
+  ///
+  /// @return false if the backend or the kernel does not support it; the port is then unchanged
+  default boolean enableGro(PacketPort port) {
+    return false;
+  }
+
   /// Releases a retained frame. Call it exactly once for each handle that [Datagram#retain]
   /// returned. Thread-safe.
   void release(long frame);

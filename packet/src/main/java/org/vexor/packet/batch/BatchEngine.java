@@ -76,6 +76,11 @@ public final class BatchEngine implements SocketEngine {
     ports.leave(companion);
   }
 
+    @Override
+  public boolean enableGro(PacketPort port) {
+    return port instanceof SocketPort own && ports.list().contains(own) && own.enableGro();
+  }
+
   @Override
   public int doWork() {
     receiver.ledger().reclaim();

@@ -17,7 +17,8 @@ import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
 /// ports' handlers. The receive buffers are called frames, and a [FrameLedger] tracks which of them
-/// are free.
+/// are free. For a port with UDP_GRO, the kernel writes into larger buffers, from which each
+/// datagram is copied into a frame.
 final class Receiver {
   /// The maximum number of messages per recvmmsg call. At this size, the overhead of the system
   /// call is small compared with the cost of the kernel's UDP stack.
@@ -28,12 +29,24 @@ final class Receiver {
 
   private static final int CACHE_LINE_BYTES = 64;
 
+    /// The number of messages per recvmmsg call with UDP_GRO.
+  private static final int GRO_BATCH_SIZE = 32;
+
+  /// The size of a buffer with UDP_GRO. The extra cache line keeps the buffers from starting in the
+  /// same cache set.
+  private static final int GRO_BUFFER_BYTES = 64 * 1024 + CACHE_LINE_BYTES;
+
   private final FrameLedger ledger;
   private final MemorySegment frames;
   private final ReceiveBatch batch;
   private final FrameDatagram datagram;
   private final PacketInfo packetInfo = new PacketInfo();
-  private final int frameBytes;
+    private final int frameBytes;
+  private final int maxPayloadBytes;
+
+  /// The batch for ports with UDP_GRO, created when the first of them receives.
+  private Optional<ReceiveBatch> groBatch = Optional.empty();
+
 
   /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
   private final int[] slotFrames;
@@ -48,10 +61,9 @@ final class Receiver {
   /// The port on which the current batch was received.
   private Optional<SocketPort> batchPort = Optional.empty();
 
-  /// The index of the next message to deliver, out of the [#messageCount] in the current batch.
-  private int nextMessage;
+  /// The position in the current batch.
+  private final SegmentCursor cursor;
 
-  private int messageCount;
   private long receivedNs;
 
   Receiver(EngineOptions options) {
@@ -64,6 +76,8 @@ final class Receiver {
     slotFrames = new int[Math.min(BATCH_SIZE, frameCount)];
     Arrays.fill(slotFrames, FrameLedger.NONE);
     batch = new ReceiveBatch(Arena.ofAuto(), slotFrames.length, frames, options.maxPayloadBytes());
+    maxPayloadBytes = options.maxPayloadBytes();
+    cursor = new SegmentCursor(batch);
     datagram = new FrameDatagram(frames, ledger);
   }
 
@@ -73,7 +87,7 @@ final class Receiver {
 
   /// Returns whether a handler's exception left datagrams undelivered.
   boolean hasUndelivered() {
-    return nextMessage < messageCount;
+    return cursor.hasNext();
   }
 
   /// Delivers the datagrams that a handler's exception left undelivered, and returns their number.
@@ -88,8 +102,10 @@ final class Receiver {
   int receive(SocketPort socketPort) {
     int work = 0;
     while (socketPort.isOpen() && work < MAX_PER_CYCLE) {
-      int capacity = refillSlots();
-      int received = capacity == 0 ? -Errno.EAGAIN : batch.receive(socketPort.number(), capacity);
+      boolean gro = socketPort.usesGro();
+      ReceiveBatch messages = gro ? groBatch() : batch;
+      int capacity = gro ? GRO_BATCH_SIZE : refillSlots();
+      int received = capacity == 0 ? -Errno.EAGAIN : messages.receive(socketPort.number(), capacity);
       if (received <= 0) {
         handleError(-received, socketPort);
         return work;
@@ -97,11 +113,10 @@ final class Receiver {
       if (batchPort.isEmpty() || batchPort.get() != socketPort) {
         batchPort = Optional.of(socketPort);
       }
-      nextMessage = 0;
-      messageCount = received;
+      cursor.reset(messages, received, gro);
       receivedNs = System.nanoTime();
       // The drop counter is cumulative, so the last message covers the batch.
-      socketPort.countLost(batch.dropped(received - 1));
+      socketPort.countLost(messages.dropped(received - 1));
       work += deliver();
       if (received < capacity) {
         return work;
@@ -110,53 +125,84 @@ final class Receiver {
     return work;
   }
 
+    private ReceiveBatch groBatch() {
+    if (groBatch.isEmpty()) {
+      MemorySegment buffers =
+          MappedMemory.mapOnDemand(Arena.ofAuto(), (long) GRO_BATCH_SIZE * GRO_BUFFER_BYTES);
+      var created = new ReceiveBatch(Arena.ofAuto(), GRO_BATCH_SIZE, buffers, GRO_BUFFER_BYTES);
+      for (int i = 0; i < GRO_BATCH_SIZE; i++) {
+        created.point(i, (long) i * GRO_BUFFER_BYTES);
+      }
+      groBatch = Optional.of(created);
+    }
+    return groBatch.get();
+  }
+
   /// Drops the undelivered datagrams of the current batch if it was received on this port, which
   /// has been closed.
   void dropUndelivered(SocketPort closedPort) {
     if (batchPort.isPresent() && batchPort.get() == closedPort) {
-      if (nextMessage < messageCount) {
-        closedPort.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, messageCount - nextMessage);
+      if (cursor.hasNext()) {
+        closedPort.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, cursor.skipRemaining());
       }
-      messageCount = 0;
-      nextMessage = 0;
       batchPort = Optional.empty();
     }
   }
 
-  /// Passes the remaining messages of the current batch to the port's handler, and returns their
+  /// Passes the remaining datagrams of the current batch to the port's handler, and returns their
   /// number, including those that were dropped.
   private int deliver() {
     int work = 0;
-    while (nextMessage < messageCount) {
+    while (cursor.hasNext()) {
       SocketPort receivingPort = batchPort.orElseThrow();
-      int message = nextMessage++;
+      cursor.next();
+      ReceiveBatch messages = cursor.batch();
+      int message = cursor.message();
+      int length = cursor.length();
       work++;
-      if (batch.truncated(message)) {
+      if (messages.truncated(message) || length > maxPayloadBytes) {
         receivingPort.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
         continue;
       }
-      if (!receivingPort.admits(batch.sourceHigh(message), batch.sourceLow(message))) {
+      if (!receivingPort.admits(messages.sourceHigh(message), messages.sourceLow(message))) {
         continue;
       }
-      int frame = slotFrames[message];
-      slotFrames[message] = FrameLedger.NONE;
-      hasEmptySlots = true;
+      int frame = cursor.isCoalesced() ? copyToFrame() : takeFrame(message);
       try {
-        int length = batch.length(message);
         receivingPort.counters().received(length);
-        datagram.payload(frame, batch.offset(message), length, receivedNs);
+        datagram.payload(frame, (long) frame * frameBytes, length, receivedNs);
         datagram.source(
-            batch.sourceHigh(message), batch.sourceLow(message), batch.sourcePort(message));
+            messages.sourceHigh(message), messages.sourceLow(message), messages.sourcePort(message));
         // Set the datagram's destination address, from IP_PKTINFO if the port needs that.
-        boolean hasTarget = receivingPort.asksForTarget() && batch.readTarget(message, packetInfo);
+        boolean hasTarget = receivingPort.asksForTarget() && messages.readTarget(message, packetInfo);
         receivingPort.tellTarget(datagram, packetInfo, hasTarget);
         receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
-        ledger.give(frame);
+                ledger.give(frame);
       }
     }
     return work;
   }
+
+  /// Removes and returns the frame of a slot.
+  private int takeFrame(int slot) {
+    int frame = slotFrames[slot];
+    slotFrames[slot] = FrameLedger.NONE;
+    hasEmptySlots = true;
+    return frame;
+  }
+
+  /// Copies the current datagram into the frame of the last slot, and removes and returns that
+  /// frame. There always is one, because handlers cannot retain the ledger's reserve.
+  private int copyToFrame() {
+    filledSlots = refillSlots() - 1;
+    int frame = slotFrames[filledSlots];
+    slotFrames[filledSlots] = FrameLedger.NONE;
+    MemorySegment.copy(
+        cursor.batch().payload(), cursor.offset(), frames, (long) frame * frameBytes, cursor.length());
+    return frame;
+  }
+
 
   /// Moves the frames that have not been delivered to the first slots, and fills the remaining
   /// slots with free frames from the ledger.

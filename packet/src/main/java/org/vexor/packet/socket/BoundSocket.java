@@ -193,6 +193,11 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
+    /// Sets UDP_GRO, and returns whether the kernel supports it.
+  boolean enableGro() {
+    return socket.trySet(SocketOption.UDP_GRO, 1) >= 0;
+  }
+
   /// Implements [org.vexor.packet.PacketPort#join].
   void join(Endpoint group, int interfaceIndex) {
     try {

@@ -26,6 +26,7 @@ public final class SocketPort extends RingPort {
   private final boolean hasSpecificAddress;
   private final PortOptions options;
   private Optional<ErrorReader> errorReader = Optional.empty();
+  private boolean usesGro;
 
   SocketPort(
       BoundSocket socket,
@@ -95,6 +96,19 @@ public final class SocketPort extends RingPort {
   /// Returns whether [#tellTarget] needs the PKTINFO control message.
   public boolean asksForTarget() {
     return !hasSpecificAddress;
+  }
+
+    /// Sets UDP_GRO on the socket. Only an engine that splits coalesced buffers may call this.
+  ///
+  /// @return false if the kernel does not support it
+  public boolean enableGro() {
+    usesGro = socket.enableGro();
+    return usesGro;
+  }
+
+  /// Returns whether [#enableGro] has succeeded.
+  public boolean usesGro() {
+    return usesGro;
   }
 
   /// Returns the port's handler.
