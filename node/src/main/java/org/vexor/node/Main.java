@@ -54,6 +54,8 @@ public final class Main {
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
     setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));
     setIfAbsent(KEY_STORE_ITERATIONS, "1");
+    // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
+    setIfAbsent("io.netty.leakDetection.level", "disabled");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitOnUncaughtException);
     HeapTrimmer.startIfEnabled();
     preferUnpackedLibraries();

@@ -2,7 +2,7 @@ package org.vexor.node.cli.proxy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.netty.util.ResourceLeakDetector;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -78,10 +78,6 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
   @Override
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
-    if (System.getProperty("io.netty.leakDetection.level") == null) {
-      // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
-      ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
-    }
     // Renegotiation lets a client waste the proxy's CPU, and HTTP/2 forbids it (RFC 9113 §9.2.1).
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     try {
