@@ -84,7 +84,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return portWriter;
   }
 
-    /// Enables generic receive offload on the bound port; see
+  /// Enables generic receive offload on the bound port; see
   /// [org.vexor.packet.PacketEngine#enableGro]. Call it only on the event loop.
   ///
   /// @return false if the channel is not bound, or its backend does not support it

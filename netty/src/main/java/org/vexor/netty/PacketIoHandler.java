@@ -80,7 +80,8 @@ public final class PacketIoHandler implements IoHandler {
       int handled = runOnce(context);
       if (handled == 0 && context.canBlock()) {
         idle(context);
-        handled = runOnce(context);
+        // A task that ended the wait runs first; the next iteration polls the engine.
+        handled = context.canBlock() ? runOnce(context) : 0;
       }
       sleepBeforeNextRun =
           idleMode == IdleMode.MODERATE

@@ -70,4 +70,12 @@ public final class PortWriter {
   public void end() {
     channel.registration().requestFlush();
   }
+
+  /// Sends the committed datagrams at once, instead of later in the current loop iteration. This
+  /// lowers their latency, at the cost of a system call that other datagrams could have shared.
+  public void flush() {
+    if (channel.port().isPresent()) {
+      int _ = port().flush();
+    }
+  }
 }

@@ -50,7 +50,7 @@ public abstract class ForwardingEngine implements PacketEngine {
     beneath.leave(companion);
   }
 
-    @Override
+  @Override
   public boolean enableGro(PacketPort port) {
     return beneath.enableGro(port);
   }

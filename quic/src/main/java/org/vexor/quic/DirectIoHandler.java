@@ -52,6 +52,15 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     }
   }
 
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    if (context.channel() instanceof PacketDatagramChannel packetChannel) {
+      // Peers send runs of equal packets, which are cheaper to receive as one buffer.
+      boolean _ = packetChannel.enableGro();
+    }
+    context.fireChannelActive();
+  }
+
   /// Returns the dead peer detector of this channel.
   SilenceWatch silenceWatch() {
     return silenceWatch;
@@ -67,6 +76,16 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   /// sent through Netty; during a read batch, Netty defers them to the end of the batch.
   void flush(DirectConnection connection) {
     outlet.ifPresent(direct -> direct.send(connection));
+    connection.sent();
+    QuicheCalls.sendAndFlush(connection.channel());
+  }
+
+  /// Like [#flush], but the packets leave before Netty updates the connection's timers and before
+  /// the event loop's other tasks run.
+  void flushNow(DirectConnection connection) {
+    if (outlet.isPresent()) {
+      outlet.get().sendNow(connection);
+    }
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
   }

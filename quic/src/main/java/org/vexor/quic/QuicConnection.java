@@ -140,7 +140,8 @@ public final class QuicConnection {
     // Until the handshake is complete, 0-RTT data can be sent only through Netty's pipeline.
     return direct == null
         ? new MessageSender<>(channel, maxInFlight, outcome)
-        : new MessageSender<>(channel, maxInFlight, outcome, () -> directIoHandler.flush(direct));
+        : new MessageSender<>(
+            channel, maxInFlight, outcome, () -> directIoHandler.flushNow(direct));
   }
 
   /// Sets the listener that runs on the event loop after each batch of received packets, before

@@ -10,13 +10,14 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.CacheObserver;
-import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.QuicSender;
@@ -33,9 +34,17 @@ import org.vexor.tpu.server.TpuServer;
 /// It sends dummy transactions with a throwaway identity to a temporary server on loopback. An
 /// in-memory network would leave out the system calls, which are the slowest part to interpret.
 public final class SendPathWarmUp {
-  /// The number of dummy transactions. The optimizing JIT compiler (C2) compiles a method after
-  /// 5,000 to 15,000 calls.
-  private static final int TRANSACTIONS = 20_000;
+  /// The number of dummy transactions in each round. Every round has its own sender and server. The
+  /// optimizing JIT compiler (C2) compiles a method after 5,000 to 15,000 calls. It leaves out
+  /// branches that have never run, and discards the compiled code when one is taken. The short
+  /// rounds therefore come first, to show it how connections open and close.
+  private static final int[] ROUNDS = {400, 400, 400, 400, 400, 400, 3_000, 6_000, 6_000, 6_000};
+
+  /// The number of transactions that start a round without a pause. They exceed the server's
+  /// [#STREAM_LIMIT], so that the code that waits for more streams runs too.
+  private static final int BURST = 64;
+
+  private static final int STREAM_LIMIT = 16;
 
   private static final int[] TRANSACTION_SIZES = {360, 680, 1_040, 1_232};
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -54,16 +63,22 @@ public final class SendPathWarmUp {
   /// @return the number of transactions that were delivered
   /// @throws IllegalStateException if loopback cannot be bound
   public static long run(BooleanSupplier cancelled) {
-    if (cancelled.getAsBoolean()) {
-      return 0;
+    long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+    BooleanSupplier stop = () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
+    long delivered = 0;
+    for (int round = 0; round < ROUNDS.length && !stop.getAsBoolean(); round++) {
+      delivered += runRound(round, stop);
     }
+    return delivered;
+  }
+
+  /// Starts a server and a sender, sends one round of transactions, and returns how many arrived.
+  private static long runRound(int round, BooleanSupplier stop) {
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Keypair identity = Keypair.generate();
     var delivered = new LongAdder();
-    var history =
-        new TransactionHistory(
-            1_024, System::nanoTime, () -> 0, _ -> Optional.empty(), (_, _, _) -> {});
-    ServerLimits limits = ServerLimits.DEFAULT.withRates(UNLIMITED_RATE, UNLIMITED_RATE);
+    ServerLimits limits =
+        ServerLimits.DEFAULT.withRates(UNLIMITED_RATE, UNLIMITED_RATE).withStreams(STREAM_LIMIT);
     try (PortLoops loops =
             PortLoops.start("tpu-warm-up", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
         TpuServer server =
@@ -76,37 +91,57 @@ public final class SendPathWarmUp {
                 Stakes.NONE,
                 (_, _) -> delivered.increment());
         LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
-      List<TpuTarget> leaders = List.of(new TpuTarget(Pubkey.ZERO, server.localAddress()));
+      List<TpuTarget> leaders = List.of(new TpuTarget(identity.publicKey(), server.localAddress()));
+      TransactionHistory history = history(round);
+      // Vary the options and the requests, so that both sides of their branches run.
+      boolean resends = round % 2 == 0;
       try (QuicSender sender =
           QuicSender.start(
               paths,
-              SenderOptions.DEFAULT,
+              resends
+                  ? SenderOptions.DEFAULT
+                  : SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
               () -> leaders,
               history,
               paths.timer(),
               new SplittableRandom(),
               CacheObserver.NONE)) {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        BooleanSupplier stop = () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
-        for (int i = 0; i < TRANSACTIONS && !stop.getAsBoolean(); i++) {
-          Signature signature = signature(i);
-          boolean _ = history.accepted(signature);
-          var _ =
-              sender.submit(
-                  SendRequest.of(
-                      signature,
-                      new byte[TRANSACTION_SIZES[i % TRANSACTION_SIZES.length]],
-                      SendRequest.NO_LIMIT));
-          do {
-            LockSupport.parkNanos(PAUSE_NS);
-          } while (delivered.sum() <= i && !stop.getAsBoolean());
-          // Report the previous transaction as landed, so that the sender stops tracking it. It has
-          // been acknowledged by now.
-          boolean _ = sender.landed(signature(i - 1));
+        for (int i = 0; i < ROUNDS[round] && !stop.getAsBoolean(); i++) {
+          SendRequest request =
+              SendRequest.of(
+                  signature(i),
+                  new byte[TRANSACTION_SIZES[i % TRANSACTION_SIZES.length]],
+                  SendRequest.NO_LIMIT);
+          if (i % 8 != 0) {
+            boolean _ = history.accepted(request.signature());
+          }
+          var _ = sender.submit(i % 3 == 0 ? request.withTargets(leaders) : request);
+          if (i >= BURST) {
+            do {
+              LockSupport.parkNanos(PAUSE_NS);
+            } while (delivered.sum() <= i && !stop.getAsBoolean());
+            // Report an earlier transaction as landed, so that the sender stops tracking it.
+            boolean _ = sender.landed(signature(i - BURST));
+          }
         }
       }
     }
     return delivered.sum();
+  }
+
+  /// Returns a history whose callbacks have one of three classes. With fewer, C2 would inline them,
+  /// and discard the compiled code when it meets the application's own callbacks.
+  private static TransactionHistory history(int round) {
+    return switch (round % 3) {
+      case 0 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+      case 1 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+      default -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+    };
+  }
+
+  private static TransactionHistory history(
+      LongSupplier clockNs, LongSupplier currentSlot, HistoryListener listener) {
+    return new TransactionHistory(1_024, clockNs, currentSlot, _ -> Optional.empty(), listener);
   }
 
   private static Signature signature(int index) {

@@ -76,7 +76,7 @@ public final class BatchEngine implements SocketEngine {
     ports.leave(companion);
   }
 
-    @Override
+  @Override
   public boolean enableGro(PacketPort port) {
     return port instanceof SocketPort own && ports.list().contains(own) && own.enableGro();
   }

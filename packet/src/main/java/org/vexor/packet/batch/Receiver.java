@@ -29,7 +29,7 @@ final class Receiver {
 
   private static final int CACHE_LINE_BYTES = 64;
 
-    /// The number of messages per recvmmsg call with UDP_GRO.
+  /// The number of messages per recvmmsg call with UDP_GRO.
   private static final int GRO_BATCH_SIZE = 32;
 
   /// The size of a buffer with UDP_GRO. The extra cache line keeps the buffers from starting in the
@@ -41,12 +41,11 @@ final class Receiver {
   private final ReceiveBatch batch;
   private final FrameDatagram datagram;
   private final PacketInfo packetInfo = new PacketInfo();
-    private final int frameBytes;
+  private final int frameBytes;
   private final int maxPayloadBytes;
 
   /// The batch for ports with UDP_GRO, created when the first of them receives.
   private Optional<ReceiveBatch> groBatch = Optional.empty();
-
 
   /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
   private final int[] slotFrames;
@@ -105,7 +104,8 @@ final class Receiver {
       boolean gro = socketPort.usesGro();
       ReceiveBatch messages = gro ? groBatch() : batch;
       int capacity = gro ? GRO_BATCH_SIZE : refillSlots();
-      int received = capacity == 0 ? -Errno.EAGAIN : messages.receive(socketPort.number(), capacity);
+      int received =
+          capacity == 0 ? -Errno.EAGAIN : messages.receive(socketPort.number(), capacity);
       if (received <= 0) {
         handleError(-received, socketPort);
         return work;
@@ -125,7 +125,7 @@ final class Receiver {
     return work;
   }
 
-    private ReceiveBatch groBatch() {
+  private ReceiveBatch groBatch() {
     if (groBatch.isEmpty()) {
       MemorySegment buffers =
           MappedMemory.mapOnDemand(Arena.ofAuto(), (long) GRO_BATCH_SIZE * GRO_BUFFER_BYTES);
@@ -172,13 +172,16 @@ final class Receiver {
         receivingPort.counters().received(length);
         datagram.payload(frame, (long) frame * frameBytes, length, receivedNs);
         datagram.source(
-            messages.sourceHigh(message), messages.sourceLow(message), messages.sourcePort(message));
+            messages.sourceHigh(message),
+            messages.sourceLow(message),
+            messages.sourcePort(message));
         // Set the datagram's destination address, from IP_PKTINFO if the port needs that.
-        boolean hasTarget = receivingPort.asksForTarget() && messages.readTarget(message, packetInfo);
+        boolean hasTarget =
+            receivingPort.asksForTarget() && messages.readTarget(message, packetInfo);
         receivingPort.tellTarget(datagram, packetInfo, hasTarget);
         receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
-                ledger.give(frame);
+        ledger.give(frame);
       }
     }
     return work;
@@ -199,10 +202,13 @@ final class Receiver {
     int frame = slotFrames[filledSlots];
     slotFrames[filledSlots] = FrameLedger.NONE;
     MemorySegment.copy(
-        cursor.batch().payload(), cursor.offset(), frames, (long) frame * frameBytes, cursor.length());
+        cursor.batch().payload(),
+        cursor.offset(),
+        frames,
+        (long) frame * frameBytes,
+        cursor.length());
     return frame;
   }
-
 
   /// Moves the frames that have not been delivered to the first slots, and fills the remaining
   /// slots with free frames from the ledger.

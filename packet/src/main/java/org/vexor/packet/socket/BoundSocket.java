@@ -193,7 +193,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-    /// Sets UDP_GRO, and returns whether the kernel supports it.
+  /// Sets UDP_GRO, and returns whether the kernel supports it.
   boolean enableGro() {
     return socket.trySet(SocketOption.UDP_GRO, 1) >= 0;
   }

@@ -98,7 +98,7 @@ public final class SocketPort extends RingPort {
     return !hasSpecificAddress;
   }
 
-    /// Sets UDP_GRO on the socket. Only an engine that splits coalesced buffers may call this.
+  /// Sets UDP_GRO on the socket. Only an engine that splits coalesced buffers may call this.
   ///
   /// @return false if the kernel does not support it
   public boolean enableGro() {

@@ -57,6 +57,12 @@ public final class PacketOutlet {
     port.end();
   }
 
+  /// Like [#send], but passes the packets to the kernel before it returns.
+  public void sendNow(DirectConnection connection) {
+    send(connection);
+    port.flush();
+  }
+
   /// Returns the destination of the packet that quiche has just generated. The address is decoded
   /// only if it differs from that of the connection's previous packet.
   private Endpoint destination(DirectConnection connection) {

@@ -4,6 +4,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap.PrimitiveEntry;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
@@ -20,6 +21,10 @@ public final class MessageReceiver {
   private final long timeoutNs;
   private final MessageSink sink;
   private final LongObjectHashMap<PartialMessage> partialMessages = new LongObjectHashMap<>(4);
+
+  /// A delivered message whose buffer can be reused. A client that packs its packets splits most
+  /// messages across two of them.
+  private @Nullable PartialMessage spare;
 
   /// Creates a receiver. Must be called on the channel's event loop.
   ///
@@ -122,7 +127,7 @@ public final class MessageReceiver {
       return true;
     }
     if (!fin) {
-      PartialMessage updated = partial == null ? new PartialMessage(count, nowNs) : partial;
+      PartialMessage updated = partial == null ? startPartial(nowNs) : partial;
       updated.add(scratch, count);
       partialMessages.put(stream, updated);
       return false;
@@ -135,8 +140,16 @@ public final class MessageReceiver {
       partialMessages.remove(stream);
       partial.add(scratch, count);
       sink.message(partial.toBuffer());
+      spare = partial;
     }
     return true;
+  }
+
+  private PartialMessage startPartial(long nowNs) {
+    PartialMessage partial = spare == null ? new PartialMessage() : spare;
+    spare = null;
+    partial.restart(nowNs);
+    return partial;
   }
 
   /// Discards the incomplete messages whose timeout has expired, and sends STOP_SENDING for their

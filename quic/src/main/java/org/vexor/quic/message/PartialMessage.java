@@ -8,13 +8,15 @@ import org.vexor.quic.quiche.Scratch;
 final class PartialMessage {
   private static final int MIN_CAPACITY = 64;
 
-  private final long firstArrivalNs;
-  private byte[] bytes;
+  private long firstArrivalNs;
+  private byte[] bytes = new byte[MIN_CAPACITY];
+  private ByteBuffer view = ByteBuffer.wrap(bytes);
   private int length;
 
-  PartialMessage(int firstChunkLength, long nowNs) {
-    bytes = new byte[Math.max(firstChunkLength, MIN_CAPACITY)];
+  /// Discards the content, for a message whose first bytes arrived at `nowNs`.
+  void restart(long nowNs) {
     firstArrivalNs = nowNs;
+    length = 0;
   }
 
   /// Returns the arrival time of the first bytes.
@@ -30,12 +32,14 @@ final class PartialMessage {
   void add(Scratch scratch, int count) {
     if (length + count > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length + count, 2 * bytes.length));
+      view = ByteBuffer.wrap(bytes);
     }
     scratch.copyTo(bytes, length, count);
     length += count;
   }
 
+  /// Returns the content, which is valid until the next [#restart].
   ByteBuffer toBuffer() {
-    return ByteBuffer.wrap(bytes, 0, length);
+    return view.clear().limit(length);
   }
 }

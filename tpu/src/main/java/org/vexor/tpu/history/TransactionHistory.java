@@ -34,6 +34,7 @@ public final class TransactionHistory implements SendListener {
 
   private final HistoryStripe[] stripes = new HistoryStripe[STRIPES];
   private final LeaderTable leaders = new LeaderTable(MAX_LEADERS);
+  private final TargetLabels labels = new TargetLabels();
   private final LongAdder[] counts = new LongAdder[Step.values().length];
   private final LongSupplier clockNs;
   private final LongSupplier currentSlot;
@@ -158,7 +159,7 @@ public final class TransactionHistory implements SendListener {
         .withEntry(signature, acknowledge::applyAsLong)
         .filter(ns -> ns >= 0)
         .ifPresent(ns -> leaders.acknowledged(target.identity(), ns));
-    emit(signature, Step.ACKNOWLEDGED, target.toString());
+    emit(signature, Step.ACKNOWLEDGED, labels.of(target));
   }
 
   @Override
@@ -230,7 +231,7 @@ public final class TransactionHistory implements SendListener {
               update.accept(entry);
               return true;
             });
-    emit(signature, step, target.toString());
+    emit(signature, step, labels.of(target));
   }
 
   private void emit(Signature signature, Step step, String detail) {

@@ -38,6 +38,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// An attempt that was dequeued, but that the connection has not accepted yet.
   private @Nullable Attempt heldAttempt;
 
+  /// The attempts that the connection accepted at [#offeredNs], and that are not reported yet. The
+  /// listener is called after the flush, so that it does not delay the packets.
+  private final List<Attempt> unreported = new ArrayList<>();
+
+  private long offeredNs;
+
   private final List<ProvisionalAck> provisionalAcks = new ArrayList<>();
   private Optional<Pacer> pacer = Optional.empty();
   private boolean isPacingTimerSet;
@@ -66,6 +72,14 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private void onPackets() {
     lastReceivedNs = System.nanoTime();
     pump();
+    reportSent();
+  }
+
+  private void reportSent() {
+    for (int i = 0; i < unreported.size(); i++) {
+      table.sent(unreported.get(i), offeredNs);
+    }
+    unreported.clear();
   }
 
   private void endProbation() {
@@ -95,6 +109,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     isWakeupPending.set(false);
     pump();
     sender.ifPresent(MessageSender::flush);
+    reportSent();
   }
 
   /// Processes acknowledgements and stopped streams, which frees capacity, and then sends queued
@@ -151,6 +166,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       return;
     }
     long nowNs = System.nanoTime();
+    offeredNs = nowNs;
     while (true) {
       Attempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
       heldAttempt = next;
@@ -165,7 +181,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
         if (pacer.isPresent()) {
           pacer.get().onSent(bytes.length, nowNs);
         }
-        table.sent(next, nowNs);
+        unreported.add(next);
       }
       heldAttempt = null;
     }
@@ -209,6 +225,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   @Override
   public void closed(QuicConnection closedConnection, CloseReason reason) {
+    reportSent();
     queue.closed(this, reason.toString());
     CloseCode code = CloseCode.of(reason);
     long nowNs = System.nanoTime();

@@ -162,6 +162,23 @@ public record ServerLimits(
         idleTimeout);
   }
 
+  /// Returns a copy with this maximum number of concurrent streams per connection.
+  public ServerLimits withStreams(int maxStreams) {
+    return new ServerLimits(
+        stakedConnections,
+        unstakedConnections,
+        perIdentity,
+        perAddress,
+        newPerMinutePerAddress,
+        newPerSecond,
+        perSecond,
+        unstakedPerSecond,
+        maxStreams,
+        transactionBytes,
+        patience,
+        idleTimeout);
+  }
+
   /// Returns the limits that apply before a client's identity is known. Many staked clients may
   /// share an address, so [ClientTable] enforces the per-peer limits after the handshake.
   ConnectionLimits admission() {
