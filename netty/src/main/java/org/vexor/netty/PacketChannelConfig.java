@@ -190,6 +190,14 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     activeOnRegistration = active;
   }
 
+  /// Enables generic receive offload on the channel's port; see
+  /// [org.vexor.packet.PacketEngine#enableGro]. Call it only on the event loop.
+  ///
+  /// @return false if the channel is not bound, or its backend does not support it
+  public boolean enableGro() {
+    return packetChannel.port().filter(packetChannel.loop().engine()::enableGro).isPresent();
+  }
+
   /// Returns whether `SO_REUSEPORT` is set.
   public boolean isReusePort() {
     return reusePort;

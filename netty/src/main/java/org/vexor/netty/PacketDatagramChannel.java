@@ -84,14 +84,6 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return portWriter;
   }
 
-  /// Enables generic receive offload on the bound port; see
-  /// [org.vexor.packet.PacketEngine#enableGro]. Call it only on the event loop.
-  ///
-  /// @return false if the channel is not bound, or its backend does not support it
-  public boolean enableGro() {
-    return port.isPresent() && loop().engine().enableGro(port.get());
-  }
-
   /// The number of datagrams dropped because they were not from the connected peer. Thread-safe.
   public long droppedFromOthers() {
     return reader.droppedFromOthers();

@@ -56,7 +56,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   public void channelActive(ChannelHandlerContext context) {
     if (context.channel() instanceof PacketDatagramChannel packetChannel) {
       // Peers send runs of equal packets, which are cheaper to receive as one buffer.
-      boolean _ = packetChannel.enableGro();
+      boolean _ = packetChannel.config().enableGro();
     }
     context.fireChannelActive();
   }
