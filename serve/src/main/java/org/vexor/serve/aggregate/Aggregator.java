@@ -21,7 +21,9 @@ import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.serve.metrics.MetricsSite;
 
-/// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
+/// The server side of `vexor aggregate`. It receives reports from many nodes, and serves a
+/// dashboard and metrics for all of them. A report is the current value of one dashboard topic,
+/// which is a named JSON value. Thread-safe.
 public final class Aggregator {
 
   /// The maximum size of one report. It is large enough for the gossip table of a large cluster.
@@ -33,7 +35,8 @@ public final class Aggregator {
   private final Optional<TokenAuthenticator> authenticator;
   private final PageFeed overview;
 
-  /// Creates an aggregator and adds the topic `nodes`, the table of all nodes, to `overview`.
+  /// Creates an aggregator. It adds to `overview` the topic `nodes`, the table of all nodes, which
+  /// is polled once per second.
   ///
   /// @param authenticator checks the token of each request; empty to disable authentication
   /// @param overview the event feed of the page that lists all nodes; the caller closes it
@@ -57,7 +60,8 @@ public final class Aggregator {
     return authenticator.map(site::guard).orElse(site);
   }
 
-  /// The dashboard feed, metrics and readiness of the aggregator itself.
+  /// Returns the monitoring sources of the aggregator itself. They have only the metrics that every
+  /// program has, and always report that the aggregator is ready.
   public MonitoringSources self() {
     return new MonitoringSources(overview, () -> "", Optional::empty);
   }
@@ -90,8 +94,8 @@ public final class Aggregator {
     return values.stream().findFirst().filter(value -> !value.isEmpty());
   }
 
-  /// Subscribes each dashboard client to the events of the node that its query names, or otherwise
-  /// to the overview of all nodes.
+  /// Subscribes each dashboard client to the events of the node that the query parameter `node`
+  /// names. If there is no such node, the client is subscribed to the overview of all nodes.
   private final class DashboardEvents implements EventSource {
     private final Map<SocketClient, NodeView> nodeByViewer = new ConcurrentHashMap<>();
 
@@ -152,7 +156,8 @@ public final class Aggregator {
       return Optional.empty();
     }
 
-    /// Handles one report, which has the format of a server-sent event with JSON data.
+    /// Handles one report, which has the format of a server-sent event with JSON data. Closes the
+    /// connection if the report is malformed or exceeds the limits of [NodeView].
     @Override
     public void received(SocketClient client, String event) {
       NodeView node = nodeByConnection.get(client);
@@ -168,7 +173,7 @@ public final class Aggregator {
           client.close();
         }
       } catch (JacksonException e) {
-        client.close(); // a protocol violation
+        client.close(); // The data is not valid JSON.
       }
     }
 

@@ -26,6 +26,7 @@ final class MergedMetrics {
 
   private final Map<String, Metric> metrics = new LinkedHashMap<>();
 
+  /// The `HELP` and `TYPE` lines of one metric, and its sample lines from all nodes.
   private record Metric(StringBuilder metadata, StringBuilder samples) {}
 
   /// Adds the metrics in `text`, labelled with the name `node`. An existing `node` label is renamed
@@ -78,7 +79,7 @@ final class MergedMetrics {
     return metrics.computeIfAbsent(name, _ -> new Metric(new StringBuilder(), new StringBuilder()));
   }
 
-  /// The merged text.
+  /// Returns the merged metrics in the Prometheus text format.
   String text() {
     var text = new StringBuilder();
     metrics.values().forEach(metric -> text.append(metric.metadata()).append(metric.samples()));

@@ -24,18 +24,22 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 
-/// The nodes that an aggregator expects reports from. Thread-safe; one thread calls [#tick].
+/// The nodes that an aggregator knows, including those that have stopped reporting. Thread-safe,
+/// but only one thread may call [#tick].
 public final class NodeRegistry implements ComponentSource {
   static final int MAX_NODES = 1_000;
   static final Pattern NAME = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
   private static final String NAME_RULE =
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
-  /// A node that sends no report for this long is disconnected. The timeout spans more than two
-  /// report intervals of 5 s.
+  /// A node that sends no report for this long is disconnected. Nodes report at least every 5 s, so
+  /// one missed report is tolerated.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(12);
 
+  /// The known nodes, sorted by name. [Aggregator] reads this map directly, and removes the
+  /// disconnected nodes when it is full.
   final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();
+
   private final Optional<Path> file;
   private final NodeLog log;
   private final LongSupplier clockNs;
@@ -43,9 +47,11 @@ public final class NodeRegistry implements ComponentSource {
   private List<String> savedNames = List.of();
   private volatile String saveError = "";
 
-  /// Creates a registry with the node names that are stored in `file`, if that exists.
+  /// Creates a registry, and loads the node names from `file` if it exists.
   ///
-  /// @param file keeps the node names across restarts, one on each line
+  /// @param file the file that keeps the node names across restarts, one per line; empty to keep
+  ///   them only in memory
+  /// @throws ConfigException if the file cannot be read or is invalid
   public NodeRegistry(Optional<Path> file, NodeLog log, LongSupplier clockNs)
       throws ConfigException {
     this.file = file;
@@ -57,9 +63,9 @@ public final class NodeRegistry implements ComponentSource {
     }
   }
 
-  /// Checks that the aggregator accepts a node name.
+  /// Returns `name` if it is a valid node name.
   ///
-  /// @throws IllegalArgumentException if it does not
+  /// @throws IllegalArgumentException if the name is invalid
   public static String requireValidName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(NAME_RULE);

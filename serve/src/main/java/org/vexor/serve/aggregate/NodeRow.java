@@ -60,6 +60,8 @@ final class NodeRow {
     }
   }
 
+  /// Returns up to [#MAX_ALERTS] alerts from the topic `parts`, which lists the node's components.
+  /// A component is an alert if its field `now` is true.
   private static ArrayNode alerts(JsonNode parts) {
     ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
     for (JsonNode part : parts) {

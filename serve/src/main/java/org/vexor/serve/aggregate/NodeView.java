@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 import org.vexor.serve.dashboard.Broadcast;
 import org.vexor.serve.http.SocketClient;
 
-/// The aggregator's state for one node: its connection, its latest reports, and the dashboard
-/// clients that view it. Thread-safe.
+/// The aggregator's state for one node: its connection, the latest value of each topic that it has
+/// reported, and the dashboard clients (viewers) that have its page open. Thread-safe.
 final class NodeView {
   private static final int MAX_TOPICS = 32;
 
-  /// The limit for the combined length of a node's topics: twice what a node in a large cluster
-  /// reports.
+  /// The maximum combined length of the latest values of a node's topics. It is twice what a node
+  /// in a large cluster reports.
   private static final int MAX_CHARACTERS = 4 << 20;
 
   private final String name;
@@ -27,7 +27,7 @@ final class NodeView {
   private volatile Optional<SocketClient> client = Optional.empty();
   private volatile String currentRunId = "";
 
-  /// When the node last connected or disconnected, in Unix milliseconds.
+  /// When the node was registered, or last connected or disconnected, in Unix milliseconds.
   private volatile long sinceMs;
 
   private final LongSupplier clockNs;
@@ -61,6 +61,7 @@ final class NodeView {
     requestTopics();
   }
 
+  /// Marks the node as disconnected, unless `connection` has already been replaced.
   synchronized void disconnected(SocketClient connection) {
     if (client.filter(connection::equals).isPresent()) {
       client = Optional.empty();
@@ -85,10 +86,11 @@ final class NodeView {
     return isLive() && !currentRunId.equals(otherRunId);
   }
 
-  /// Stores the reported value of a topic and publishes it to the node's viewers.
+  /// Stores the reported value of a topic. The topic [Uplink#METRICS] is kept for [#metrics()]; all
+  /// others are published to the node's viewers.
   ///
   /// @return true if the report was rejected because the node exceeds [#MAX_TOPICS] or
-  ///   [#MAX_CHARACTERS]
+  ///   [#MAX_CHARACTERS]; false if it was stored
   synchronized boolean update(String topic, JsonNode state) {
     lastReportNs = clockNs.getAsLong();
     String text = state.toString();
@@ -117,7 +119,8 @@ final class NodeView {
     requestTopics();
   }
 
-  /// Asks the node for all topics while its page is open, and for the summary otherwise.
+  /// Asks the node to report all topics if its page has a viewer, and otherwise only the topics in
+  /// [Uplink#SUMMARY].
   private void requestTopics() {
     client.ifPresent(
         node -> node.send(broadcast.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
@@ -127,10 +130,12 @@ final class NodeView {
     return name;
   }
 
+  /// Whether the node is connected.
   boolean isLive() {
     return client.isPresent();
   }
 
+  /// The metrics that the node last reported, in the Prometheus text format.
   String metrics() {
     return metrics;
   }

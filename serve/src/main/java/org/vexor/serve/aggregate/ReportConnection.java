@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
 
-/// One WebSocket connection from a node to its aggregator. One thread calls its methods, and the
-/// HTTP client's threads call the listener methods.
+/// One WebSocket connection from a node to its aggregator. The [WebSocket.Listener] methods run on
+/// the HTTP client's threads; all other methods must be called from a single thread.
 final class ReportConnection implements WebSocket.Listener {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -27,7 +27,7 @@ final class ReportConnection implements WebSocket.Listener {
   private CompletableFuture<WebSocket> socket = new CompletableFuture<>();
   private CompletableFuture<?> lastSend = CompletableFuture.completedFuture(null);
 
-  /// This field and the following ones are written by the HTTP client's threads.
+  /// This field and the three after it are written by the HTTP client's threads.
   private volatile Optional<String> closeReason = Optional.empty();
 
   private volatile boolean isViewed;
@@ -36,7 +36,9 @@ final class ReportConnection implements WebSocket.Listener {
 
   private ReportConnection() {}
 
-  /// Starts connecting.
+  /// Starts connecting to the aggregator at `address`, and returns without waiting.
+  ///
+  /// @param token the bearer token, if the aggregator requires one
   static ReportConnection open(
       Connector connector, HttpClient http, URI address, Optional<String> token) {
     var connection = new ReportConnection();
@@ -52,17 +54,17 @@ final class ReportConnection implements WebSocket.Listener {
       return closeReason;
     }
     if (socket.isCompletedExceptionally()) {
-      return Optional.of(reason(socket.exceptionNow()));
+      return Optional.of(describeFailure(socket.exceptionNow()));
     }
     if (lastSend.isCompletedExceptionally()) {
-      return Optional.of(reason(lastSend.exceptionNow()));
+      return Optional.of(describeFailure(lastSend.exceptionNow()));
     }
     return System.nanoTime() - lastReceivedNs > IDLE_TIMEOUT_NS
         ? Optional.of("no response for 60 s")
         : Optional.empty();
   }
 
-  private static String reason(Throwable failure) {
+  private static String describeFailure(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
@@ -144,6 +146,6 @@ final class ReportConnection implements WebSocket.Listener {
 
   @Override
   public void onError(WebSocket webSocket, Throwable error) {
-    closeReason = closeReason.or(() -> Optional.of(reason(error)));
+    closeReason = closeReason.or(() -> Optional.of(describeFailure(error)));
   }
 }

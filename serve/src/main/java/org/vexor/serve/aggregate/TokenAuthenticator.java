@@ -9,12 +9,13 @@ import java.util.function.Function;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 
-/// Authenticates the aggregator's HTTP requests: it returns a 401 response, or empty if the request
-/// may proceed. The token is sent as a bearer token (RFC 6750) or, by browsers, as the Basic
-/// password with any user name (RFC 7617).
+/// Authenticates the aggregator's HTTP requests. [#apply] returns a 401 response, or empty if the
+/// request may proceed. Clients send the token as a bearer token (RFC 6750), or as the Basic
+/// password with any user name (RFC 7617), as browsers do. `/livez` requires no token, and
+/// [#toString] omits both tokens.
 ///
-/// @param reportToken the token that nodes need to send reports; never printed
-/// @param readToken the token for all other paths except `/livez`; never printed
+/// @param reportToken the token for [Uplink#PATH], on which nodes send their reports
+/// @param readToken the token for all other paths
 public record TokenAuthenticator(String reportToken, String readToken)
     implements Function<HttpCall, Optional<HttpAnswer>> {
   private static final HttpAnswer UNAUTHORIZED =
@@ -50,7 +51,7 @@ public record TokenAuthenticator(String reportToken, String readToken)
       String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
       return text.substring(text.indexOf(':') + 1);
     } catch (IllegalArgumentException e) {
-      return ""; // Matches nothing, because a token is never empty.
+      return ""; // Invalid Base64. No token is empty, so authentication fails.
     }
   }
 

@@ -23,9 +23,13 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.dashboard.MonitoringSources;
 
-/// Reports a program's dashboard data to an aggregator over one outbound WebSocket, and reconnects
-/// when the connection is lost. It never blocks the program. While no one views this node's page at
-/// the aggregator, it sends only the [#SUMMARY] topics, every five seconds, and the metrics.
+/// Reports a program's dashboard topics and metrics to an aggregator over one outbound WebSocket,
+/// and reconnects when the connection is lost. It runs on its own thread and never blocks the
+/// program.
+///
+/// While this node's page is open at the aggregator, all topics are sent as they change. Otherwise
+/// only the [#SUMMARY] topics are sent, every five seconds. The metrics are sent every ten seconds
+/// in both cases.
 public final class Uplink implements ComponentSource, AutoCloseable {
   /// The component name under which `vexor status` lists this connection.
   public static final String COMPONENT = "aggregator";
@@ -67,8 +71,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
-  /// Ticks since the last connect or disconnect. This field, `backoffTicks`, `connection`,
-  /// `isSubscribed` and `lastMessage` are confined to the reporting thread.
+  /// The number of [#TICK_MS] ticks since the connection was accepted or, while there is no
+  /// connection, since it was lost. Only the reporting thread uses this field, `backoffTicks`,
+  /// `connection`, `isSubscribed` and `lastLogMessage`.
   private long ticks;
 
   private int backoffTicks;
@@ -116,9 +121,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     http = connector.httpClient(address.getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
-  /// Starts reporting.
+  /// Starts reporting `sources` to `destination`.
   ///
-  /// @param log receives a line for each change of the connection
+  /// @param log receives a line whenever the connection is established, or fails for a new reason
   public static Uplink start(Destination destination, MonitoringSources program, NodeLog log) {
     var uplink = new Uplink(destination, program, log);
     program.feed().recordHistory();
@@ -180,13 +185,15 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     if (ticks % METRICS_TICKS == 0) {
       outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
     }
+    // The feed queues the summary topics asynchronously, so they are sent one tick after they were
+    // requested.
     if (current.isIdle() && (isSubscribed || ticks % SUMMARY_TICKS == 1)) {
       current.send(outbox.drain());
     }
     ticks++;
   }
 
-  /// Subscribes to all topics of the feed, or unsubscribes.
+  /// Subscribes the outbox to all topics of the dashboard feed, or unsubscribes it.
   private void setSubscribed(boolean subscribe) {
     if (subscribe && !isSubscribed) {
       program.feed().join(outbox);

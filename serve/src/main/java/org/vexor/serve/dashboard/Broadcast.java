@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import org.vexor.serve.http.SocketClient;
 
-/// Publishes the values of dashboard topics to subscribers as server-sent events. A new subscriber
-/// first receives the latest value of each topic. Thread-safe.
+/// Publishes the values of dashboard topics to subscribers as server-sent events. A topic is a
+/// named JSON value, such as `traffic`. A new subscriber first receives the latest value of each
+/// topic. Thread-safe.
 public final class Broadcast {
   private final Map<String, String> latestByTopic = new LinkedHashMap<>();
   private final Set<SocketClient> subscribers = new LinkedHashSet<>();

@@ -16,6 +16,8 @@ public final class ChainJson implements NodeListener {
   private final String cluster;
   private final AtomicLong transactions = new AtomicLong();
 
+  /// Creates a builder whose transaction count starts at zero.
+  ///
   /// @param cluster the cluster's name; may be empty
   public ChainJson(String cluster) {
     this.cluster = cluster;

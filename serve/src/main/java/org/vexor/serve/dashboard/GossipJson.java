@@ -7,8 +7,9 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.serve.json.ContactRow;
 import org.vexor.serve.json.ContactRow.Order;
 
-/// Builds the JSON of the dashboard topic `gossip`: the peers by descending stake. Each peer is an
-/// array of identity, version, client, stake in SOL and gossip address.
+/// Builds the JSON of the dashboard topic `gossip`: up to [#MAX_PEERS] peers, ordered by descending
+/// stake. Each peer is an array of identity, version, validator client, stake in SOL and gossip
+/// address.
 public final class GossipJson {
   private static final int MAX_PEERS = 8_000;
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;

@@ -19,15 +19,15 @@ final class History {
   private long lastSampleMs;
 
   /// Appends a point to each series, computed from the current values of the topics `traffic` and
-  /// `chain`. Either value may be a missing node.
+  /// `chain`. For a topic that is unavailable, pass Jackson's `MissingNode`.
   void sample(long nowMs, JsonNode traffic, JsonNode chain) {
     long elapsedMs = nowMs - lastSampleMs;
     lastSampleMs = nowMs;
     if (elapsedMs <= 0) {
       series.removeAll();
-      previousTotals.clear(); // the clock was set back
+      previousTotals.clear(); // The clock was set back.
     }
-    column("time").add(nowMs / 1_000);
+    seriesWithRoom("time").add(nowMs / 1_000);
     for (String name : List.of("in", "inBytes", "out")) {
       addRate(name, traffic.path(name), elapsedMs);
     }
@@ -38,26 +38,27 @@ final class History {
     for (String name : List.of("transactions", "repair")) {
       addRate(name, chain.path(name), elapsedMs);
     }
-    column("lag").add(chain.get("lag"));
+    seriesWithRoom("lag").add(chain.get("lag"));
   }
 
   private void addRate(String name, JsonNode total, long elapsedMs) {
     JsonNode previous = previousTotals.put(name, total);
     if (previous != null && previous.isNumber() && total.isNumber()) {
-      column(name)
+      seriesWithRoom(name)
           .add(Math.round(Math.max(0, total.asLong() - previous.asLong()) * 1e3 / elapsedMs));
     } else {
-      column(name).addNull();
+      seriesWithRoom(name).addNull();
     }
   }
 
-  /// Returns the array of a series, after removing its oldest point if it is full.
-  private ArrayNode column(String name) {
-    ArrayNode column = series.withArrayProperty(name);
-    if (column.size() == MAX_POINTS) {
-      column.remove(0);
+  /// Returns the array of the named series with room for one more point: if the array is full, its
+  /// oldest point is removed.
+  private ArrayNode seriesWithRoom(String name) {
+    ArrayNode points = series.withArrayProperty(name);
+    if (points.size() == MAX_POINTS) {
+      points.remove(0);
     }
-    return column;
+    return points;
   }
 
   JsonNode json() {

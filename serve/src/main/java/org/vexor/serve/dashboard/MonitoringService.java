@@ -16,7 +16,7 @@ import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Collects a node's state for the dashboard, the metrics and the health checks, and hands it to a
-/// [Publisher].
+/// [Publisher]. It also logs a summary of the node's progress once per minute.
 public final class MonitoringService implements Service {
   private static final int SUMMARY_INTERVAL_SECONDS = 60;
 
@@ -26,9 +26,11 @@ public final class MonitoringService implements Service {
   private final Publisher publisher;
   private long elapsedSeconds;
 
-  /// The program that serves a node's state. Its status rows become part of the node's status.
+  /// Makes a node's state available, for example over HTTP. The status of the publisher's own
+  /// components becomes part of the node's status.
   public interface Publisher extends ComponentSource {
-    /// Creates the dashboard feed, which the publisher then owns.
+    /// Creates the dashboard feed, which shows the status of `components`. The publisher is
+    /// responsible for closing the feed.
     PageFeed createFeed(Components components) throws ConfigException;
 
     /// Starts serving `sources`.
@@ -45,6 +47,7 @@ public final class MonitoringService implements Service {
   ///
   /// @param cluster the cluster name that the dashboard shows
   /// @param ledger the ledger directory, whose disk usage the dashboard shows
+  /// @param rpcProxy the JSON-RPC proxy, whose refused requests and sent transactions are monitored
   public MonitoringService(
       String cluster, Optional<Path> ledger, Optional<RpcProxyService> rpc, Publisher publisher) {
     chain = new ChainJson(cluster);
@@ -79,6 +82,7 @@ public final class MonitoringService implements Service {
     var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
     metrics.add(new ChainPosition(node));
+    // The second argument of each feed.add call is the polling interval, in ticks of 500 ms.
     PageFeed feed = publisher.createFeed(components);
     feed.add(
         "slots",

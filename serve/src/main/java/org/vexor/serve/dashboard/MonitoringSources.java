@@ -14,12 +14,13 @@ import org.vexor.serve.metrics.ProcessMetrics;
 /// @param notReadyReason supplies the reason why the program is not ready; empty if it is ready
 public record MonitoringSources(
     PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
-  /// The content of `/metrics`: program, component and process metrics.
+  /// Returns the program, component and process metrics in the Prometheus text exposition format.
   public String exposition() {
     return metrics.get() + feed.metrics(notReadyReason.get().isEmpty()) + ProcessMetrics.text();
   }
 
-  /// Creates the routes of the dashboard, metrics and health checks.
+  /// Creates the HTTP routes of the dashboard, metrics and health checks, and starts recording the
+  /// time series for the dashboard's charts.
   ///
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {

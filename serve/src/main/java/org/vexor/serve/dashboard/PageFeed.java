@@ -18,9 +18,10 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// The dashboard's event stream. A topic is a named JSON value, such as `traffic`. While the feed
-/// has subscribers, it polls the topics on its own thread and sends those that have changed. The
-/// time series of the topic `history` are sampled even without subscribers.
+/// The dashboard's event stream, which consists of topics. A topic is a named JSON value, such as
+/// `traffic`. While the feed has subscribers, it polls the topics on its own thread and sends those
+/// that have changed. After [#recordHistory], the time series of the topic `history` are sampled
+/// even without subscribers.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;
@@ -35,16 +36,17 @@ public final class PageFeed implements EventSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-page").factory());
 
-  /// Used only by the feed's thread.
+  /// The number of polling rounds so far. Only the feed's thread uses this field and `isPolling`.
   private long tick;
 
   private boolean isPolling;
 
-  private record Topic(String name, int intervalTicks, Supplier<JsonNode> state) {}
+  private record Topic(String name, int intervalTicks, Supplier<JsonNode> valueSupplier) {}
 
-  /// Creates a feed with the topics that every program has.
+  /// Creates a feed with the topics that every program has: `about`, `parts` (the status of the
+  /// components) and `process`.
   ///
-  /// @param program the name of the command
+  /// @param program the name of the `vexor` subcommand, such as `run`
   public PageFeed(String program, String version, Components components) {
     this.program = program;
     this.version = version;
@@ -66,7 +68,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
     return components;
   }
 
-  /// Adds components to those whose status the dashboard and the metrics show.
+  /// Adds a source of component statuses, which the dashboard and the metrics then include.
   public void addComponent(ComponentSource source) {
     components.add(source);
   }
@@ -102,14 +104,16 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   /// Adds a topic. Thread-safe.
   ///
-  /// @param halfSeconds the polling interval, in units of 500 ms
-  /// @param state supplies the topic's value; it is called on the feed's thread and must not block
-  public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> state) {
-    topics.add(new Topic(name, halfSeconds, state));
+  /// @param intervalTicks the polling interval, in ticks of 500 ms
+  /// @param valueSupplier supplies the topic's value; it is called on the feed's thread and must
+  ///   not block
+  public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> valueSupplier) {
+    topics.add(new Topic(name, halfSeconds, valueSupplier));
     return this;
   }
 
-  /// Polls the due topics and reschedules itself, until the last subscriber has left.
+  /// Polls the topics that are due, and schedules the next poll. Polling stops when there are no
+  /// subscribers.
   private void poll() {
     isPolling = broadcast.hasSubscribers();
     if (!isPolling) {
@@ -126,16 +130,16 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   private void publish(Topic topic) {
-    state(topic).ifPresent(text -> broadcast.publish(topic.name(), text));
+    readValueAsText(topic).ifPresent(text -> broadcast.publish(topic.name(), text));
   }
 
-  private static Optional<String> state(Topic topic) {
+  private static Optional<String> readValueAsText(Topic topic) {
     return json(topic).map(JsonNode::toString);
   }
 
   private static Optional<JsonNode> json(Topic topic) {
     try {
-      return Optional.of(topic.state().get());
+      return Optional.of(topic.valueSupplier().get());
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "the dashboard cannot show " + topic.name(), e);
       return Optional.empty();
@@ -150,7 +154,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
                 .filter(topic -> names.contains(topic.name()))
                 .forEach(
                     topic ->
-                        state(topic)
+                        readValueAsText(topic)
                             .ifPresent(text -> reader.send(Broadcast.event(topic.name(), text)))));
   }
 

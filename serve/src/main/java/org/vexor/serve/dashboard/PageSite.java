@@ -36,8 +36,8 @@ public final class PageSite {
           "uplot.css",
           "uplot-license.txt");
 
-  /// The Content-Security-Policy. It allows only this origin, because the page shows untrusted
-  /// text.
+  /// The Content-Security-Policy of the dashboard. It forbids resources from other origins and
+  /// inline scripts, because the page shows untrusted text.
   private static final String CSP =
       "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -67,8 +67,9 @@ public final class PageSite {
     return site.events("/events", feed);
   }
 
-  /// The page with inlined style sheets, which saves the round trips that would delay the first
-  /// paint.
+  /// Builds the response for `index.html` with its style sheets inlined, which saves the round
+  /// trips that would delay the first paint. The Content-Security-Policy allows each inlined style
+  /// sheet by its hash.
   private static HttpAnswer index() throws IOException {
     String page = new String(read("index.html"), StandardCharsets.UTF_8);
     var policy = new StringBuilder("style-src 'self'");

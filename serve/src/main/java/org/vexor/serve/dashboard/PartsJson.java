@@ -14,7 +14,8 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// status` does. Each component is one object, whose field `now` is true if the dashboard should
 /// show it as an alert.
 public final class PartsJson {
-  /// The components whose numeric values are included, for the dashboard's Tunnels panel.
+  /// The components whose metrics are included in the JSON, because the dashboard's Tunnels panel
+  /// shows them.
   private static final Set<String> WITH_METRICS = Set.of("MASQUE", "routes");
 
   private PartsJson() {}
@@ -40,8 +41,8 @@ public final class PartsJson {
     return json;
   }
 
-  /// Whether the row is a packet backend that is off. That raises no alert, because another backend
-  /// is used instead.
+  /// Whether the component is a packet backend that is off. Such a backend raises no alert, because
+  /// another one is used instead.
   private static boolean isUnusedBackend(ComponentStatus row) {
     return row.state() == State.OFF
         && Arrays.stream(Backend.values())

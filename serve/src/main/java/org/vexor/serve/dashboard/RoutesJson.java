@@ -6,7 +6,8 @@ import java.util.List;
 import org.vexor.runtime.route.RouteBook.Turn;
 
 /// Builds the JSON of the dashboard topic `routes`: the latest decisions on whether to reach a
-/// leader directly or through the proxy. Each is an array of its time and its description.
+/// leader directly or through the MASQUE proxy. Each decision is an array of its time in
+/// milliseconds and its description.
 public final class RoutesJson {
   private RoutesJson() {}
 

@@ -14,7 +14,8 @@ import org.vexor.turbine.block.SlotProgress.Slot;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Supplies the JSON of the dashboard topic `slots`: the progress of recent slots, the last
-/// finalized slot, and the leaders of the recent and the next few leader windows.
+/// finalized slot, and the leaders of the recent and the next few leader windows. A leader window
+/// is the run of consecutive slots that the schedule assigns to one leader.
 ///
 /// @param finalizedSlot supplies the last finalized slot, or a negative number if it is unknown
 public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotLeaders leaders)
@@ -40,12 +41,15 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
           .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()));
     }
     if (!recent.isEmpty()) {
-      leaders(json.putArray("leaders"), recent.getFirst().slot(), recent.getLast().slot());
+      addLeaders(json.putArray("leaders"), recent.getFirst().slot(), recent.getLast().slot());
     }
     return json;
   }
 
-  private void leaders(ArrayNode json, long first, long newest) {
+  /// Adds the first slot and the leader of each leader window, from the window of `oldestSlot` to
+  /// [#WINDOWS_AHEAD] windows after that of `newestSlot`. The list starts at most [#MAX_SLOTS]
+  /// windows back, even if the recent slots are far apart.
+  private void addLeaders(ArrayNode json, long first, long newest) {
     int windowSlots = Epochs.LEADER_WINDOW_SLOTS;
     byte[] key = new byte[Pubkey.LENGTH];
     long lastWindow = newest / windowSlots + WINDOWS_AHEAD;

@@ -9,14 +9,15 @@ import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
 
-/// Builds the JSON of the dashboard topic `traffic`: packet totals since start-up, by outcome and
-/// drop reason.
+/// Builds the JSON of the dashboard topic `traffic`: packet totals since start-up. The field
+/// `became` counts packets by outcome, `drops` counts them by drop reason, and `by` describes the
+/// packet backend.
 public final class TrafficJson {
   private static final String DROPPED_PREFIX = "dropped_";
 
   private TrafficJson() {}
 
-  /// The traffic of a TVU.
+  /// Builds the JSON for a node, from the counters of its TVU, which receives shreds.
   public static ObjectNode of(EngineStatus engine, IntakeCounters intake) {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -51,9 +52,9 @@ public final class TrafficJson {
     return json;
   }
 
-  /// The traffic of a proxy or tunnel.
+  /// Builds the JSON for `vexor proxy` or `vexor tunnel`.
   ///
-  /// @param counters its counters by name
+  /// @param counters the command's counters by name
   public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());

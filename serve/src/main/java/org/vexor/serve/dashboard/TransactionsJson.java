@@ -18,7 +18,8 @@ public final class TransactionsJson {
   private static final int MAX_LISTED = 24;
 
   /// The maximum number of listed transactions that were first sent in the same slot. Without this
-  /// limit, a busy sender's transactions would leave the list before they land.
+  /// limit, newer transactions would push a busy sender's transactions off the list before they
+  /// appear in a block.
   private static final int MAX_PER_SLOT = 2;
 
   /// The number of most recent transactions from which the listed ones are chosen.
@@ -44,7 +45,7 @@ public final class TransactionsJson {
     return json;
   }
 
-  /// The slot of the first attempt; negative if it is unknown.
+  /// Returns the lowest slot in which the transaction was sent, or -1 if no such slot is known.
   private static long firstAttemptSlot(TransactionStory story) {
     return story.attempts().stream()
         .mapToLong(Attempt::slot)

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Bounds the bytes that a server buffers, per connection and in total. When the total is exceeded,
-/// the connections that hold the most are closed, so that a client that does not read cannot make
-/// others lose messages. Thread-safe.
+/// Bounds the bytes that a server buffers, per connection and in total. When the total limit is
+/// exceeded, the connections that buffer the most are closed, so that a client that does not read
+/// cannot cause other clients to lose messages. Thread-safe.
 final class BufferBudget {
-  /// Added to the size of each message, so that the number of small messages is bounded too.
+  /// Added to the size of each written message, so that the number of small messages is bounded
+  /// too.
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
   private final HttpLimits limits;
@@ -39,6 +40,7 @@ final class BufferBudget {
     return account;
   }
 
+  /// Stops tracking `account`. Returns false if it had already been removed.
   private synchronized boolean remove(Account account) {
     totalBytes -= account.bytes;
     account.bytes = 0;
@@ -54,7 +56,9 @@ final class BufferBudget {
       this.channel = channel;
     }
 
-    /// Adds `size` bytes to this account, and disconnects the clients that exceed a limit.
+    /// Adds `size` bytes to this account. If the account was already above the per-client limit,
+    /// its connection is closed instead. Then, while the total limit is exceeded, the connection
+    /// that buffers the most is closed.
     ///
     /// @return false if this connection is closed, possibly by this call
     boolean charge(long size) {
@@ -90,6 +94,7 @@ final class BufferBudget {
       return isOpen;
     }
 
+    /// Subtracts `size` bytes that are no longer buffered.
     void release(long size) {
       synchronized (BufferBudget.this) {
         long released = Math.min(size, bytes);
@@ -98,7 +103,9 @@ final class BufferBudget {
       }
     }
 
-    /// Writes a message of about `size` bytes, which is created only if the budget admits it.
+    /// Charges a message of about `size` bytes to this account, writes it, and releases the bytes
+    /// when the write completes. If the connection is closed, `messageFactory` is not called and
+    /// the returned future has failed.
     ChannelFuture write(long size, Supplier<Object> message) {
       long charged = size + MESSAGE_OVERHEAD_BYTES;
       return charge(charged)

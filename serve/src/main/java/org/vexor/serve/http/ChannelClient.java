@@ -3,13 +3,18 @@ package org.vexor.serve.http;
 import io.netty.channel.Channel;
 import java.util.function.Function;
 
-/// Writes text messages to a connection, within its [BufferBudget].
+/// A [SocketClient] that writes text messages to a Netty channel. Unsent messages count against the
+/// server's [BufferBudget].
 final class ChannelClient implements SocketClient {
   private final Channel channel;
   private final BufferBudget.Account account;
   private final Function<String, Object> encoder;
 
-  /// @param encoder wraps a text for the connection's codec
+  /// Creates a client for `channel`.
+  ///
+  /// @param account tracks the bytes that this channel buffers
+  /// @param encoder converts a text to the object that the channel's codec expects, such as a
+  ///   WebSocket frame
   ChannelClient(Channel channel, BufferBudget.Account account, Function<String, Object> encoder) {
     this.channel = channel;
     this.account = account;

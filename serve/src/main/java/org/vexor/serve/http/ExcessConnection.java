@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 final class ExcessConnection extends ChannelInboundHandlerAdapter {
   private final int limit;
 
+  /// Creates the handler.
+  ///
   /// @param limit the server's connection limit, which the response states
   ExcessConnection(int limit) {
     this.limit = limit;
@@ -39,8 +41,8 @@ final class ExcessConnection extends ChannelInboundHandlerAdapter {
     ReferenceCountUtil.release(message);
   }
 
-  /// Closes the connection after a reset or a failed TLS handshake. The server has already counted
-  /// the refusal.
+  /// Closes the connection on any error, such as a reset or a failed TLS handshake. Nothing is
+  /// logged, because the connection has already been counted as refused.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var _ = context.close();

@@ -16,7 +16,8 @@ import org.vexor.quic.tls.TcpTlsContext;
 /// Binds the ports of an HTTP server and enforces its connection limit. Connections beyond the
 /// limit get status 503. Do not call its methods on the event loop.
 public final class HttpAcceptor {
-  /// Beyond this many excess connections, new ones are closed without a response.
+  /// The maximum number of connections beyond the limit that are kept open to receive status 503.
+  /// Further ones are closed without a response.
   private static final int MAX_EXCESS_CONNECTIONS = 64;
 
   private final EventLoopGroup loop;
@@ -29,7 +30,7 @@ public final class HttpAcceptor {
 
   /// Creates an acceptor with no bound port.
   ///
-  /// @param loop an event loop group with a single thread, which also runs the callbacks
+  /// @param eventLoop an event loop group with a single thread, which also runs the callbacks
   /// @param onRefused called for each connection beyond the limit
   /// @param onAccepted adds the HTTP handlers to a connection's pipeline, after the TLS handler
   public HttpAcceptor(
@@ -47,7 +48,8 @@ public final class HttpAcceptor {
     excess = new DefaultChannelGroup(loop.next());
   }
 
-  /// Binds an address, and returns the completed result. All addresses share the connection limit.
+  /// Binds an address and waits for the outcome, so the returned future is already complete. All
+  /// bound addresses share the connection limit.
   public ChannelFuture bind(InetSocketAddress address) {
     return new ServerBootstrap()
         .group(loop)

@@ -47,7 +47,8 @@ public final class HttpAnswer {
   }
 
   /// A 200 response with a body of unknown length. The server reads `body` as fast as the client
-  /// receives it, and then closes it. Only a [Responder] may return such a response, and only once.
+  /// receives it, and then closes it. Such a response can be sent only once, and only as the result
+  /// of a [Responder], not of the filter of [HttpSite#guard].
   public static HttpAnswer streamed(String contentType, InputStream body) {
     return new HttpAnswer(200, Map.of("Content-Type", contentType), new byte[0], Optional.of(body));
   }
@@ -57,7 +58,7 @@ public final class HttpAnswer {
     return new HttpAnswer(newStatus, headers, body, stream);
   }
 
-  /// A copy with an additional header.
+  /// A copy in which the header `name` is set to `value`.
   public HttpAnswer with(String name, String value) {
     var newHeaders = new LinkedHashMap<>(headers);
     newHeaders.put(name, value);

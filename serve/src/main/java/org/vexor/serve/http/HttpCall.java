@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
 
-/// A complete HTTP request.
+/// An HTTP request that the server has received, with its complete body.
 public final class HttpCall {
   private final String method;
   private final String path;
@@ -26,7 +26,7 @@ public final class HttpCall {
     return method;
   }
 
-  /// The path, without the query.
+  /// The path, without the query. It is not percent-decoded.
   public String path() {
     return path;
   }

@@ -101,7 +101,7 @@ final class HttpConnection extends SerialHandler {
   /// written, which bounds the buffering for pipelined requests.
   private void send(ChannelHandlerContext context, HttpAnswer answer, HttpCall call) {
     byte[] body = call.method().equals("HEAD") ? new byte[0] : answer.body();
-    Supplier<Object> response =
+    Supplier<Object> messageFactory =
         () -> {
           var full =
               new DefaultFullHttpResponse(
@@ -114,12 +114,14 @@ final class HttpConnection extends SerialHandler {
           }
           return full;
         };
-    var _ = account.write(body.length, response).addListener(_ -> done(context));
+    var _ = account.write(body.length, messageFactory).addListener(_ -> done(context));
   }
 
   /// Sends a streamed response. Only one chunk is in flight at a time, so a slow client applies
   /// backpressure to `body`. On a failure the connection is closed without the last chunk, so that
   /// the client can detect the truncation.
+  ///
+  /// @param canChunk whether the client supports chunked transfer coding, which HTTP/1.0 lacks
   private void stream(
       ChannelHandlerContext context, HttpAnswer answer, InputStream body, boolean canChunk) {
     var head =
@@ -152,6 +154,8 @@ final class HttpConnection extends SerialHandler {
     }
   }
 
+  /// Writes a message of `size` bytes and waits for the write to complete. Closes the connection if
+  /// the write times out. Returns whether the write succeeded.
   private boolean write(ChannelHandlerContext context, int size, Object message) {
     ChannelFuture written = account.write(size, () -> message);
     if (!written.awaitUninterruptibly(limits.writeTimeout().toMillis())) {

@@ -35,10 +35,12 @@ public record HttpLimits(
   /// The maximum size of all headers. Single sign-on cookies can exceed Netty's default of 8 KiB.
   public static final int MAX_HEADER_BYTES = 64 << 10;
 
-  /// The maximum size of a request body. It fits a full JSON-RPC batch of maximum-size
-  /// transactions.
+  /// The maximum size of a request body. It is large enough for a full JSON-RPC batch of
+  /// maximum-size transactions.
   public static final int MAX_BODY_BYTES = 1 << 20;
 
+  /// The default limits. The total buffer limit is an eighth of the maximum heap size, clamped to
+  /// between 48 MiB and 256 MiB.
   public static final HttpLimits DEFAULT =
       new HttpLimits(
           4_096,
@@ -47,7 +49,7 @@ public record HttpLimits(
           Duration.ofSeconds(30),
           Duration.ofSeconds(120));
 
-  /// A new codec with the limits on the request line and the headers.
+  /// Creates an HTTP codec that enforces [#MAX_REQUEST_LINE_BYTES] and [#MAX_HEADER_BYTES].
   public static HttpServerCodec codec() {
     return new HttpServerCodec(
         new HttpDecoderConfig()

@@ -44,15 +44,15 @@ public final class HttpPort implements AutoCloseable {
             this::accept);
   }
 
-  /// Starts the server.
+  /// Starts a server without TLS.
   ///
-  /// @param binds at least one address; port 0 selects a free port
-  /// @throws IOException if an address cannot be bound; none remains bound
+  /// @param addresses at least one address to listen on; port 0 selects a free port
+  /// @throws IOException if an address cannot be bound; the other addresses are then released
   public static HttpPort start(HttpSite site, InetSocketAddress... binds) throws IOException {
     return start(site, Optional.empty(), binds);
   }
 
-  /// Starts the server, over TLS if a context is given.
+  /// Starts a server, which uses TLS if `tls` is present.
   public static HttpPort start(
       HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
     return start(site, tls, HttpLimits.DEFAULT, binds);

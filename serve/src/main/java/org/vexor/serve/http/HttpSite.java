@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The routing table of an HTTP server, by path and method. One thread configures it before it is
-/// passed to [HttpPort].
+/// The routing table of an HTTP server, by path and method. Configure it completely, from one
+/// thread, before passing it to [HttpPort].
 public final class HttpSite {
   private final Map<String, Map<String, Responder>> responders = new HashMap<>();
   private final Map<String, SocketListener> sockets = new HashMap<>();
@@ -20,13 +20,14 @@ public final class HttpSite {
     return on("GET", path, responder);
   }
 
-  /// Adds a responder for a method.
+  /// Adds a responder for the HTTP method `method` on `path`.
   public HttpSite on(String method, String path, Responder responder) {
     responders.computeIfAbsent(path, _ -> new HashMap<>()).put(method, responder);
     return this;
   }
 
-  /// Accepts WebSockets on a path, which may also have responders.
+  /// Accepts WebSocket connections on `path`. Plain requests for the same path still go to its
+  /// responders.
   public HttpSite socket(String path, SocketListener listener) {
     sockets.put(path, listener);
     return this;
@@ -63,6 +64,8 @@ public final class HttpSite {
     return Optional.ofNullable(events.get(path));
   }
 
+  /// Returns the responder for a request. If none is registered, returns one that responds with
+  /// status 404 for an unknown path, or 405 for an unsupported method.
   Responder responder(String method, String path) {
     Map<String, Responder> methods = responders.get(path);
     if (methods == null) {

@@ -34,13 +34,15 @@ public final class Refusals {
     }
   }
 
-  /// Counts a refusal. The caller responds to the client or closes the connection.
+  /// Counts a refusal. It remains up to the caller to respond to the client or to close the
+  /// connection.
   public void add(Limit limit) {
     counts.incrementAndGet(limit.ordinal());
   }
 
   /// Closes a connection that has exceeded `limit` and cannot be sent an error response, and counts
-  /// the refusal. A warning is logged only when the count is a power of two.
+  /// the refusal. To avoid flooding the log, a warning is logged only when the count for this limit
+  /// is a power of two.
   void disconnect(Channel channel, Limit limit, String reason) {
     long count = counts.incrementAndGet(limit.ordinal());
     if (Long.bitCount(count) == 1) {

@@ -8,8 +8,9 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection if its first request does not arrive within the timeout, or if the body of
-/// any request is not complete within the timeout.
+/// Closes a connection if the headers of its first request do not arrive within [#TIMEOUT_SECONDS]
+/// after it opens, or if the body of any request is not complete within that time after its
+/// headers.
 final class RequestDeadline extends ChannelInboundHandlerAdapter {
   private static final int TIMEOUT_SECONDS = 30;
 

@@ -2,7 +2,8 @@ package org.vexor.serve.http;
 
 import java.io.IOException;
 
-/// Handles the requests of one path. Each runs on its own virtual thread, and may block.
+/// Handles the HTTP requests for one path and method. Each request is handled on its own virtual
+/// thread, so an implementation may block.
 @FunctionalInterface
 public interface Responder {
   /// Returns the response.

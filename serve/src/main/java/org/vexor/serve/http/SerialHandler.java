@@ -10,15 +10,18 @@ import java.util.Deque;
 /// The last handler of a Netty pipeline, which processes one message at a time. A subclass may
 /// finish a message on another thread; reading from the network is paused until it calls [#done].
 abstract class SerialHandler extends ChannelInboundHandlerAdapter {
-  /// Messages that were already decoded when reading was paused, and wait to be processed.
+  /// Decoded messages that wait to be processed. Messages can still arrive after reading is paused,
+  /// because one read can contain several.
   private final Deque<Object> pending = new ArrayDeque<>();
 
   private boolean isBusy;
 
-  /// Processes a message, which is released on return. [#done] must be called afterwards.
+  /// Processes a message. This class releases the message when the method returns. The subclass
+  /// must call [#done] when it has finished with the message.
   abstract void process(ChannelHandlerContext context, Object message);
 
-  /// Continues with the next message. Thread-safe.
+  /// Signals that the current message has been processed, and continues with the next one.
+  /// Thread-safe.
   final void done(ChannelHandlerContext context) {
     context.executor().execute(() -> processNext(context));
   }

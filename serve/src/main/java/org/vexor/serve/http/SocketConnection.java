@@ -11,8 +11,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.Han
 import io.netty.handler.timeout.IdleStateEvent;
 import org.jspecify.annotations.Nullable;
 
-/// A WebSocket connection. The next message is read when the listener has processed the previous
-/// one.
+/// The server side of a WebSocket connection. It passes text messages to a [SocketListener], and
+/// reads the next message only when the listener has processed the previous one.
 final class SocketConnection extends SerialHandler {
   /// The number of ping intervals without input after which the connection is closed.
   static final int PINGS_PER_TIMEOUT = 4;

@@ -1,6 +1,6 @@
 package org.vexor.serve.http;
 
-/// Handles the WebSockets of one path.
+/// Handles the WebSocket connections on one URL path.
 public interface SocketListener {
   /// The maximum message size in bytes; a client that exceeds it is disconnected.
   default int maxMessageBytes() {
@@ -12,9 +12,10 @@ public interface SocketListener {
   /// @param call the client's upgrade request
   void joined(HttpCall call, SocketClient client);
 
-  /// Called for each complete message, one at a time per client, on a virtual thread. May block.
+  /// Called for each complete text message, one at a time per client, on a virtual thread. May
+  /// block.
   void received(SocketClient client, String text);
 
-  /// Called once, when the connection has closed, possibly during [#received].
+  /// Called once, when the connection has closed. A call of [#received] may still be running.
   void left(SocketClient client);
 }

@@ -16,7 +16,9 @@ public final class UndecodableRequests extends ChannelInboundHandlerAdapter {
   private final Consumer<Refusals.Limit> onLimitExceeded;
   private boolean isRejected;
 
-  /// @param onLimitExceeded called with each exceeded limit
+  /// Creates the handler.
+  ///
+  /// @param onLimitExceeded called with the size limit that a rejected request has exceeded
   public UndecodableRequests(Consumer<Refusals.Limit> onLimitExceeded) {
     this.onLimitExceeded = onLimitExceeded;
   }

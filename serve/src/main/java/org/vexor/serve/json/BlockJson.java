@@ -13,9 +13,9 @@ import org.vexor.turbine.block.BatchSummary;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.SetSummary;
 
-/// The JSON of a block, shared by `shreds decode` and `run`. Hashes and keys are base58, digests
-/// are hex, and unknown values are null. The `live_` fields exclude entries that the leader
-/// discarded by changing the block's parent.
+/// Converts a block to JSON, for `vexor shreds decode` and `vexor run`. Hashes and keys are base58,
+/// SHA-256 digests of the content are hex, and unknown values are null. The `live_` fields exclude
+/// entries that the leader discarded by changing the block's parent.
 public final class BlockJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -23,7 +23,8 @@ public final class BlockJson {
 
   /// Converts a block.
   ///
-  /// @param leader the key that the signatures were checked against, if there was a single one
+  /// @param leader the public key against which the shred signatures were verified; empty unless it
+  ///   was a single key
   public static ObjectNode of(BlockSummary block, Optional<Pubkey> leader) {
     ObjectNode json = NODES.objectNode();
     json.put("slot", block.slot());
@@ -32,7 +33,7 @@ public final class BlockJson {
     json.put("shreds", block.shreds());
     putText(json, "leader", leader);
     ArrayNode sets = json.putArray("fec_sets");
-    block.fecSets().forEach(fecSetJson -> sets.add(fecSetJson(fecSetJson)));
+    block.fecSets().forEach(fecSet -> sets.add(fecSetJson(fecSet)));
     json.put("chained", block.chained());
     if (block.parentSlot().isPresent()) {
       json.put("parent_slot", block.parentSlot().getAsLong());
@@ -43,7 +44,7 @@ public final class BlockJson {
     putText(json, "parent_block_id", block.parentBlockId());
     json.put("last_in_slot", block.lastInSlot());
     ArrayNode batches = json.putArray("batches");
-    block.batches().forEach(batch -> batches.add(batch(batch)));
+    block.batches().forEach(batch -> batches.add(batchJson(batch)));
     json.set("components", ComponentJson.of(block.content().components()));
     putContent(json, block.content());
     json.put("recovered", block.recovered());
@@ -55,21 +56,21 @@ public final class BlockJson {
     return json;
   }
 
-  private static ObjectNode fecSetJson(SetSummary fecSetJson) {
+  private static ObjectNode fecSetJson(SetSummary fecSet) {
     ObjectNode json = NODES.objectNode();
-    json.put("fec_set_index", fecSetJson.fecSetIndex());
-    json.put("merkle_root", fecSetJson.merkleRoot().toString());
-    putText(json, "chained_root", fecSetJson.chainedRoot());
-    json.put("data", fecSetJson.data());
-    json.put("code", fecSetJson.code());
-    json.put("resigned", fecSetJson.resigned());
-    if (fecSetJson.discarded()) {
+    json.put("fec_set_index", fecSet.fecSetIndex());
+    json.put("merkle_root", fecSet.merkleRoot().toString());
+    putText(json, "chained_root", fecSet.chainedRoot());
+    json.put("data", fecSet.data());
+    json.put("code", fecSet.code());
+    json.put("resigned", fecSet.resigned());
+    if (fecSet.discarded()) {
       json.put("discarded", true);
     }
     return json;
   }
 
-  private static ObjectNode batch(BatchSummary batch) {
+  private static ObjectNode batchJson(BatchSummary batch) {
     ObjectNode json = NODES.objectNode();
     json.put("last_index", batch.lastIndex());
     json.put("bytes", batch.bytes());

@@ -10,10 +10,11 @@ import org.vexor.gossip.crds.ContactSocket;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 
-/// A gossip contact, prepared for display.
+/// A gossip peer's contact info, as one row of a table of peers.
 ///
-/// @param ageMs the time since its last update
-/// @param sockets addresses by socket name
+/// @param client the name of the peer's validator client
+/// @param ageMs the time since the contact info was last received
+/// @param sockets the peer's addresses by socket name
 public record ContactRow(
     String identity,
     int shredVersion,
@@ -23,7 +24,8 @@ public record ContactRow(
     long ageMs,
     Map<String, String> sockets) {
 
-  /// The sort order.
+  /// The column to sort by. `VERSION` and `STAKE` sort in descending order, the others in ascending
+  /// order. Versions are compared as strings.
   public enum Order {
     IDENTITY,
     VERSION,
@@ -42,7 +44,8 @@ public record ContactRow(
     }
   }
 
-  /// The sorted rows whose identity, version, client or addresses contain `filter`, ignoring case.
+  /// Returns the sorted rows whose identity, version, client, socket names or addresses contain
+  /// `filter`, ignoring case.
   public static List<ContactRow> of(
       List<KnownContact> contacts, String filter, Order order, long nowMs) {
     String needle = filter.toLowerCase(Locale.ROOT);

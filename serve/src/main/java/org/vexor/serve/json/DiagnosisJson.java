@@ -14,7 +14,8 @@ import org.vexor.packet.select.Prospect;
 public final class DiagnosisJson {
   private DiagnosisJson() {}
 
-  /// Converts the findings and the backend selection.
+  /// Converts a diagnosis: its findings, the packet backend that would be used, and the outcome for
+  /// each candidate backend.
   public static ObjectNode of(Diagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     AsRoot root = diagnosis.surroundings().root();
@@ -33,9 +34,9 @@ public final class DiagnosisJson {
     return json;
   }
 
-  /// Converts findings without a backend selection.
+  /// Converts findings alone, without the fields about packet backends.
   ///
-  /// @param root how this user runs a command as root, such as with `sudo`
+  /// @param asRoot how this user runs a command as root, such as with `sudo`
   public static ObjectNode of(List<Finding> results, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode findings = json.putArray("findings");

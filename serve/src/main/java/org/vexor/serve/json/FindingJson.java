@@ -7,7 +7,7 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.probe.AsRoot;
 
-/// The JSON of one finding of `vexor doctor`.
+/// Converts a finding, the result of one check of `vexor doctor`, to JSON.
 public final class FindingJson {
   private FindingJson() {}
 
@@ -15,7 +15,7 @@ public final class FindingJson {
   ///
   /// @param subjectField the name of the JSON field that holds the finding's subject, such as
   ///   `interface`
-  /// @param root how this user runs a command as root, such as with `sudo`
+  /// @param asRoot how this user runs a command as root, such as with `sudo`
   public static ObjectNode of(Finding finding, String subjectField, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());
@@ -26,11 +26,11 @@ public final class FindingJson {
     json.put("fact", finding.fact());
     json.put("meaning", finding.meaning());
     ArrayNode remedies = json.putArray("remedies");
-    finding.remedies().forEach(remedy -> remedies.add(remedy(remedy, root)));
+    finding.remedies().forEach(remedy -> remedies.add(remedyJson(remedy, root)));
     return json;
   }
 
-  private static ObjectNode remedy(Remedy remedy, AsRoot root) {
+  private static ObjectNode remedyJson(Remedy remedy, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("kind", remedy.kind().word());
     json.put("text", remedy.text());

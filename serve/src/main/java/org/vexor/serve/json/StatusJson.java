@@ -34,11 +34,11 @@ public final class StatusJson {
     status
         .lastSecond()
         .ifPresentOrElse(
-            rates -> json.set("last_second", rates(rates)), () -> json.putNull("last_second"));
+            rates -> json.set("last_second", ratesJson(rates)), () -> json.putNull("last_second"));
     status
         .lastMinute()
         .ifPresentOrElse(
-            rates -> json.set("last_minute", rates(rates)), () -> json.putNull("last_minute"));
+            rates -> json.set("last_minute", ratesJson(rates)), () -> json.putNull("last_minute"));
     return json;
   }
 
@@ -78,7 +78,7 @@ public final class StatusJson {
     return json;
   }
 
-  private static ObjectNode rates(Rates rates) {
+  private static ObjectNode ratesJson(Rates rates) {
     ObjectNode json = NODES.objectNode();
     json.put("seconds", rates.seconds());
     json.put("received_packets_per_second", rates.receivedPackets());

@@ -28,13 +28,14 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// A transaction sender that finds its targets through gossip, without an RPC node. With a leader
-/// schedule it sends to the next leaders; otherwise to all voting nodes, which include the leader.
+/// A transaction sender that finds its target nodes through gossip, without an RPC node. With a
+/// leader schedule it sends to the next leaders. Otherwise it broadcasts to the voters, the nodes
+/// whose votes arrive through gossip, because the leader is one of them. See [#targets].
 /// Thread-safe, except for [#close].
 public final class Broadcast implements AutoCloseable {
   /// Transactions go to the leaders of the slots from `SLOTS_BACK` before the newest known slot to
-  /// [#SLOTS_AHEAD] after it. The range extends ahead because votes reveal a slot only after it has
-  /// ended.
+  /// [#SLOTS_AHEAD] after it. Most of the range lies ahead, because the newest known slot can come
+  /// from votes, which are cast only after a slot has ended.
   private static final int SLOTS_BACK = 1;
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
@@ -43,12 +44,13 @@ public final class Broadcast implements AutoCloseable {
   /// because every voter votes in every slot.
   private static final long QUIET_PERIOD_NS = 1_500_000_000L;
 
-  /// Without votes, discovery ends when no new node with a TPU port has appeared for this long.
+  /// If gossip carries no votes, discovery ends when no new node with a TPU port has appeared for
+  /// this long.
   private static final long QUIET_PERIOD_WITHOUT_VOTES_NS = 4_000_000_000L;
 
   /// The minimum discovery time without a leader schedule. Every node pushes its contact info
-  /// within 7.5 s; until then this node may know only the entrypoint, and would mistake it for the
-  /// only leader.
+  /// within 7.5 s. Until then this node may know only the entrypoint, and would mistake the
+  /// entrypoint for the only leader.
   private static final long MIN_DISCOVERY_NS = 9_000_000_000L;
 
   private static final long POLL_INTERVAL_NS = 20_000_000;
@@ -62,13 +64,13 @@ public final class Broadcast implements AutoCloseable {
   private final QuicSender sender;
   private final boolean seesBlocks;
 
-  /// The dependencies of a broadcast.
+  /// The dependencies and settings of a [Broadcast].
   ///
-  /// @param link the connection to the cluster, not started yet; it is closed when the broadcast is
+  /// @param link the connection to the cluster, not started yet; it is closed when the sender is
   ///   closed or fails to start
   /// @param leaders the configured leader schedule, if any
   /// @param maxTargets the maximum number of targets per transaction
-  /// @param local the address to send from
+  /// @param local the local address to send from
   /// @param egress the route to the leaders: direct or through a proxy
   public record Wiring(
       ClusterLink link,
@@ -78,19 +80,19 @@ public final class Broadcast implements AutoCloseable {
       Egress egress,
       Keypair identity,
       HistoryListener listener) {
-    /// Copies the public key of the slot's leader into `target`. Without a leader schedule, a sole
-    /// voter is taken to be the leader.
+    /// Copies the public key of the slot's leader into `keyBuffer`. Without a leader schedule, the
+    /// leader is known only if the cluster has exactly one voter.
     ///
     /// @return false if the leader is unknown
     private boolean leader(long slot, byte[] target) {
       if (leaders.isPresent()) {
         return leaders.get().leader(slot, target);
       }
-      List<Pubkey> voters = link.voters().all();
-      if (voters.size() != 1) {
+      List<Pubkey> voterKeys = link.voters().all();
+      if (voterKeys.size() != 1) {
         return false;
       }
-      voters.getFirst().copyTo(target, 0);
+      voterKeys.getFirst().copyTo(target, 0);
       return true;
     }
 
@@ -99,8 +101,8 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Forwards complete blocks to the broadcast, and discards those that arrive before the broadcast
-  /// is constructed.
+  /// Forwards complete blocks to the sender, and discards those that arrive before the sender is
+  /// constructed.
   private static final class DeferredListener implements ClusterFeed.CompleteBlocks {
     private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
 
@@ -136,7 +138,8 @@ public final class Broadcast implements AutoCloseable {
             CacheObserver.NONE);
   }
 
-  /// Joins the cluster, and waits until gossip has revealed the voters.
+  /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters, and returns
+  /// a sender.
   ///
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
@@ -146,7 +149,7 @@ public final class Broadcast implements AutoCloseable {
       wiring.link().start(wiring::leader, blocks);
       awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
       var broadcast = new Broadcast(wiring);
-      blocks.listener = broadcast::complete;
+      blocks.listener = broadcast::onBlockComplete;
       return broadcast;
     } catch (RuntimeException e) {
       wiring.link().close();
@@ -154,8 +157,9 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Waits until the number of voters stops changing, which takes a few slots. If gossip carries no
-  /// votes, as under Alpenglow, the nodes with a TPU port are counted instead.
+  /// Waits until the number of voters is above zero and has stopped changing, but at least for
+  /// `minimumNs` and at most for `timeout`. If gossip carries no votes, as under Alpenglow
+  /// consensus, the nodes with a TPU port are counted instead.
   private static void awaitVoters(ClusterLink link, long minimumNs, Duration timeout) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
@@ -168,15 +172,15 @@ public final class Broadcast implements AutoCloseable {
                 < (hasVoters ? QUIET_PERIOD_NS : QUIET_PERIOD_WITHOUT_VOTES_NS))) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
       hasVoters = !link.voters().all().isEmpty();
-      int current = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
-      if (current != previousCount) {
-        previousCount = current;
+      int count = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
+      if (count != previousCount) {
+        previousCount = count;
         changedNs = System.nanoTime();
       }
     }
   }
 
-  private void complete(long slot, List<Signature> signatures) {
+  private void onBlockComplete(long slot, List<Signature> signatures) {
     long nowNs = System.nanoTime();
     for (Signature signature : signatures) {
       if (history.seen(
@@ -190,42 +194,44 @@ public final class Broadcast implements AutoCloseable {
     return Math.max(link.newestSlot(), link.voters().newestSlot());
   }
 
-  /// The nodes that a transaction is sent to now, at most `maxTargets`: the next leaders if any is
-  /// reachable, otherwise the voters, otherwise the nodes with a TPU port.
+  /// The nodes that a transaction is sent to now, at most `maxTargets`. They are the next leaders
+  /// if the TPU address of any of them is known. Otherwise they are the voters or, if there are no
+  /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
   public List<TpuTarget> targets() {
-    List<TpuTarget> next = reachable(nextLeaders());
-    if (!next.isEmpty()) {
-      return next;
+    List<TpuTarget> leaderTargets = reachable(nextLeaders());
+    if (!leaderTargets.isEmpty()) {
+      return leaderTargets;
     }
     if (!link.voters().all().isEmpty()) {
       return reachable(link.voters().all());
     }
     // With more than `maxTargets` nodes, a sample would rarely contain the leader.
-    List<Pubkey> tpuNodes = link.tpuNodes();
-    return tpuNodes.size() <= maxTargets ? reachable(tpuNodes) : List.of();
+    List<Pubkey> tpuNodeKeys = link.tpuNodes();
+    return tpuNodeKeys.size() <= maxTargets ? reachable(tpuNodeKeys) : List.of();
   }
 
-  /// The number of nodes with a TPU port.
+  /// The number of other nodes that advertise a TPU port.
   public int tpuNodes() {
     return link.tpuNodes().size();
   }
 
   private List<Pubkey> nextLeaders() {
     long newest = newestSlot();
-    List<Pubkey> next = new ArrayList<>();
+    List<Pubkey> leaderKeys = new ArrayList<>();
     if (leaders.isEmpty() || newest < 0) {
-      return next;
+      return leaderKeys;
     }
     byte[] key = new byte[Pubkey.LENGTH];
     long last = newest + SLOTS_AHEAD;
     for (long slot = Math.max(0, newest - SLOTS_BACK); slot <= last; slot++) {
-      if (leaders.get().leader(slot, key) && !next.contains(Pubkey.of(key))) {
-        next.add(Pubkey.of(key));
+      if (leaders.get().leader(slot, key) && !leaderKeys.contains(Pubkey.of(key))) {
+        leaderKeys.add(Pubkey.of(key));
       }
     }
-    return next;
+    return leaderKeys;
   }
 
+  /// Returns the first `maxTargets` of `nodes` whose TPU address is known.
   private List<TpuTarget> reachable(List<Pubkey> nodes) {
     List<TpuTarget> targets = new ArrayList<>();
     for (Pubkey node : nodes) {
@@ -240,27 +246,27 @@ public final class Broadcast implements AutoCloseable {
     return targets;
   }
 
-  /// The number of voting nodes, reachable or not.
+  /// The number of voters, whether or not their TPU address is known.
   public int voters() {
     return link.voters().all().size();
   }
 
-  /// Connects to the current targets.
+  /// Starts connecting to the current targets, without waiting.
   ///
-  /// @return whether there are targets, and all are connected
+  /// @return whether there are targets, and all are already connected
   public boolean connect() {
-    List<TpuTarget> current = targets();
-    sender.warm(current);
-    return !current.isEmpty() && current.stream().allMatch(sender::isConnected);
+    List<TpuTarget> currentTargets = targets();
+    sender.warm(currentTargets);
+    return !currentTargets.isEmpty() && currentTargets.stream().allMatch(sender::isConnected);
   }
 
-  /// Whether this sender receives blocks and so can tell when a transaction has landed. If it does,
-  /// transactions are retried until they land; otherwise each is sent once to each target.
+  /// Whether this sender receives blocks, and so can detect that a transaction has landed in one.
+  /// If so, transactions are retried until they land; otherwise each is sent once to each target.
   public boolean seesBlocks() {
     return seesBlocks;
   }
 
-  /// Whether a complete block has arrived.
+  /// Whether a complete block has arrived; always true if the link has no TVU address.
   public boolean hasReceivedBlock() {
     return link.hasReceivedBlock();
   }

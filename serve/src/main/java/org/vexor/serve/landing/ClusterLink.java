@@ -32,7 +32,8 @@ import org.vexor.tpu.vote.VoteGossip;
 /// other nodes and, if a TVU address is given, runs a [VexorNode] that receives blocks.
 /// Thread-safe, except for [#start] and [#close].
 public final class ClusterLink implements ClusterFeed {
-  /// The number of votes per identity in gossip (Agave's `MAX_VOTES`).
+  /// The number of votes that gossip keeps per identity, each under its own index (Agave's
+  /// `MAX_VOTES`).
   private static final int GOSSIP_VOTES = 12;
 
   private final JoinPlan plan;
@@ -46,10 +47,11 @@ public final class ClusterLink implements ClusterFeed {
 
   /// Creates the link without opening any port; see [#start].
   ///
-  /// @param plan how to join gossip. No other process may run with the same identity, because the
-  ///   older instance would stop.
-  /// @param tvu the address for shreds; empty to join gossip without advertising a TVU port
-  /// @param messages the writer to which this node's identity and addresses are printed
+  /// @param plan how to join gossip. Its identity must not be in use by another process, because
+  ///   that process would stop when it detects the duplicate.
+  /// @param tvuAddress the local address on which to receive shreds; empty to join gossip without
+  ///   advertising a TVU port
+  /// @param output the writer to which this node's identity, addresses and errors are printed
   public ClusterLink(JoinPlan plan, Optional<Endpoint> tvu, PrintWriter messages) {
     this.plan = plan;
     this.tvu = tvu;
@@ -96,7 +98,7 @@ public final class ClusterLink implements ClusterFeed {
   }
 
   private VexorNode startNode(Endpoint bind, SlotKeys leaders) {
-    var votes =
+    var voteSubscriber =
         new Service() {
           @Override
           public void prepare(NodeContext context) {
@@ -108,7 +110,7 @@ public final class ClusterLink implements ClusterFeed {
             .leaders(leaders::leader)
             .repair(ChainLimits.WITHOUT_REPAIR)
             .service(feed)
-            .service(votes),
+            .service(voteSubscriber),
         plan,
         bind);
   }
@@ -128,8 +130,8 @@ public final class ClusterLink implements ClusterFeed {
     return plan.shredVersion();
   }
 
-  /// The address that each node advertises in gossip for `key`, omitting addresses that must not be
-  /// contacted.
+  /// Returns the address that each node advertises in gossip for the socket type `key`. Addresses
+  /// that this node is not allowed to contact are omitted.
   public Map<Pubkey, InetSocketAddress> sockets(SocketKey key) {
     Map<Pubkey, InetSocketAddress> sockets = new HashMap<>();
     membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
@@ -147,7 +149,8 @@ public final class ClusterLink implements ClusterFeed {
     return voters;
   }
 
-  /// The other nodes that advertise a TPU QUIC port, voting or not. They include the leaders.
+  /// The other nodes that advertise a TPU QUIC port, whether or not they vote. The leaders are
+  /// among them.
   public List<Pubkey> tpuNodes() {
     return membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
         .map(KnownContact::info)

@@ -11,8 +11,8 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
 
-/// The nodes whose votes arrive through gossip, which include the leaders. One thread adds votes;
-/// reads are thread-safe.
+/// Tracks the nodes whose votes arrive through gossip. The leaders are among these nodes. Only one
+/// thread may call [#onVote]; the other methods are thread-safe.
 public final class GossipVoters {
   /// The maximum number of tracked voters, well above the number of validators of any cluster.
   private static final int MAX_VOTERS = 16_384;
@@ -21,7 +21,8 @@ public final class GossipVoters {
   private final TransactionView view = new TransactionView();
   private volatile long highestSlot = -1;
 
-  /// Records a vote from gossip. The caller has already verified the signature of the gossip value.
+  /// Records a vote from gossip, or ignores it if it is malformed. The caller must have verified
+  /// the signature of the gossip value.
   public void onVote(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE

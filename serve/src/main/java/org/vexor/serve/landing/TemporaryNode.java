@@ -16,11 +16,12 @@ import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.status.ConfigException;
 
-/// Starts the short-lived node that a command-line command uses to receive blocks. The node uses
-/// kernel sockets and no RPC node.
+/// Starts the short-lived node with which a CLI command, such as `vexor send`, receives blocks. The
+/// node does not use AF_XDP or an RPC node.
 public final class TemporaryNode {
-  /// Fails at once instead of waiting for unresponsive entrypoints, because the command has just
-  /// received a response from them.
+  /// An environment whose `sleep` throws, so that the node fails instead of waiting to retry
+  /// unresponsive entrypoints. Waiting is pointless, because the entrypoints responded to the
+  /// command just before the node was started.
   private static final NodeEnvironment ENVIRONMENT =
       new NodeEnvironment() {
         @Override

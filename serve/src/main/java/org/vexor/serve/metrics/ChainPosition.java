@@ -11,13 +11,14 @@ public record ChainPosition(NodeContext node) {
     return node.finality().figures().last().map(last -> last.block().slot());
   }
 
-  /// The number of slots by which the last finalized block is behind the newest received shred.
+  /// The number of slots by which the last finalized block is behind the newest received shred;
+  /// empty if no block has been finalized.
   public Optional<Long> finalityLag() {
     return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
   }
 
   /// The number of slots by which the newest received shred is behind the slot that the RPC node
-  /// last reported.
+  /// last reported; empty without an RPC node or before the first shred.
   Optional<Long> slotLag() {
     long newest = node.receiver().newestSlot();
     return node.epochs()

@@ -12,12 +12,14 @@ import org.vexor.serve.version.BuildInfo;
 /// Exports the status of a program's components as Prometheus metrics, with the names and types
 /// that [MetricCatalog] declares. A row is the status of one component, as `vexor status` lists it.
 public final class ComponentMetrics {
-  /// The kinds of component that can have several instances, named like `source NAME`. The
-  /// instances of a kind share their metrics, and a label such as `source="NAME"` tells them apart.
+  /// The kinds of component that can have several instances. An instance is named after its kind,
+  /// such as `source NAME`. The instances of a kind share their metric names, and a label such as
+  /// `source="NAME"` distinguishes them.
   private static final List<String> LABELLED_KINDS = List.of("source", "output", "token");
 
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
 
+  /// A metric and its samples, keyed by their labels.
   private record Family(Metric metric, Map<Map<String, String>, Double> samples) {}
 
   private ComponentMetrics() {}
@@ -69,8 +71,8 @@ public final class ComponentMetrics {
     }
     families.forEach(
         (name, family) -> {
-          // Counters are exported as untyped: collectors append _total to a counter, which would
-          // rename these released metrics.
+          // Counters are exported as untyped, because some collectors append _total to the name of
+          // a counter, which would rename these released metrics.
           if (family.metric().type() == Metric.Type.COUNTER) {
             out.untyped(name, family.metric().help());
           } else {

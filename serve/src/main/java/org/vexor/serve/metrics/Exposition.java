@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.vexor.tpu.history.LatencyCounts;
 
-/// Builds a response in the Prometheus text exposition format 0.0.4. A metric is begun with its
-/// `HELP` and `TYPE` lines, and its samples follow. Not thread-safe.
+/// Builds a response in the Prometheus text exposition format 0.0.4. To write a metric, first begin
+/// it, which writes its `HELP` and `TYPE` lines, and then write its samples. Not thread-safe.
 final class Exposition {
   private static final double NS_PER_SECOND = 1e9;
 
   private final StringBuilder text = new StringBuilder();
 
-  /// Begins a counter, whose name ends in `_total`.
+  /// Begins a counter. Its name should end in `_total`.
   Exposition counter(String name, String help) {
     return begin(name, help, "counter");
   }
@@ -21,7 +21,7 @@ final class Exposition {
     return begin(name, help, "gauge");
   }
 
-  /// Writes a gauge without labels.
+  /// Writes a complete gauge that has one sample and no labels.
   void gauge(String name, String help, long value) {
     gauge(name, help).sample(name, value, Map.of());
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.vexor.runtime.finality.FinalBlock.How;
 import org.vexor.runtime.finality.FinalityFigures;
 
-/// The metrics of the finalized chain.
+/// Writes the Prometheus metrics on finalized blocks: counts, gaps and the time to finality.
 final class FinalityMetrics implements MetricsSource {
   private static final double NS_PER_SECOND = 1e9;
 

@@ -3,7 +3,7 @@ package org.vexor.serve.metrics;
 import java.util.Map;
 import org.vexor.gossip.node.GossipNode;
 
-/// The gossip peer count and counters.
+/// Writes the number of gossip peers and the gossip counters as Prometheus metrics.
 final class GossipMetrics implements MetricsSource {
   private final GossipNode node;
 

@@ -4,8 +4,10 @@ import java.util.Arrays;
 
 /// The declaration of one numeric value in a component's status, which is exported as a metric.
 ///
-/// @param figure the value's field name in `vexor status --json`, which ends in its unit, if any.
-///   An upper-case last word, such as `REASON`, is a placeholder for any text.
+/// @param fieldName the value's field name in `vexor status --json`. If the value has a unit, the
+///   name ends in that unit. An upper-case last word, such as `REASON`, is a placeholder for any
+///   text.
+/// @param help the description for the Prometheus `HELP` line
 public record Metric(String figure, Type type, String help) {
 
   /// The Prometheus type: a counter only grows, and a gauge can also decrease.
@@ -55,7 +57,8 @@ public record Metric(String figure, Type type, String help) {
     return new Metric(name, type, help);
   }
 
-  /// The Prometheus name of this value when `component` reports it.
+  /// Returns the Prometheus name of this value when it is part of the status of `component`. The
+  /// name ends in the base unit.
   public String componentName(String component) {
     Unit unit = unit();
     return "vexor_component_"
@@ -65,7 +68,9 @@ public record Metric(String figure, Type type, String help) {
         + unit.baseSuffix;
   }
 
-  /// The Prometheus name of this value when the command `proxy` or `tunnel` reports it.
+  /// Returns the Prometheus name of this value when it is one of the counters of `command`, which
+  /// is `proxy` or `tunnel`. A counter gains the suffix `_total`, and a gauge loses the suffix
+  /// `_now`.
   public String commandName(String command) {
     return "vexor_"
         + command

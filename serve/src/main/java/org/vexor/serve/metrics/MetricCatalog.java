@@ -294,7 +294,7 @@ public final class MetricCatalog {
 
   private MetricCatalog() {}
 
-  /// The declarations by component.
+  /// Returns the declarations of all components, by component name.
   public static SortedMap<String, List<Metric>> components() {
     return new TreeMap<>(COMPONENTS);
   }
@@ -304,6 +304,7 @@ public final class MetricCatalog {
     return command.equals("proxy") ? MasqueCatalog.PROXY : MasqueCatalog.TUNNEL;
   }
 
+  /// The declarations of one component; empty if the component is unknown.
   static List<Metric> ofComponent(String component) {
     boolean isBackend =
         Arrays.stream(Backend.values())
@@ -311,8 +312,9 @@ public final class MetricCatalog {
     return COMPONENTS.getOrDefault(isBackend ? BACKEND : component, List.of());
   }
 
-  /// Finds the declaration for the field name `figure`. For an undeclared field it returns one with
-  /// [#UNDECLARED] as help text, so that the value is still exported.
+  /// Returns the first declaration that matches `fieldName`. For an undeclared field it returns a
+  /// new one with [#UNDECLARED] as help text, so that the value is still exported: a gauge if the
+  /// name ends in `_now`, and otherwise a counter.
   static Metric find(List<Metric> declared, String figure) {
     return declared.stream()
         .filter(metric -> metric.matches(figure))

@@ -25,6 +25,9 @@ public final class NodeMetrics implements Supplier<String> {
   private final TvuReceiver receiver;
   private final List<MetricsSource> sources = new CopyOnWriteArrayList<>();
 
+  /// Creates a supplier with the metrics of the packet engine and the TVU. The `add` methods add
+  /// others.
+  ///
   /// @param engine supplies the current status of the packet engine that `receiver` reads from
   public NodeMetrics(Supplier<EngineStatus> engine, TvuReceiver receiver) {
 
@@ -57,12 +60,12 @@ public final class NodeMetrics implements Supplier<String> {
     sources.add(new FinalityMetrics(finality));
   }
 
-  /// The current values. Thread-safe.
+  /// Returns the current metrics in the Prometheus text format. Thread-safe.
   @Override
   public String get() {
     var out = new Exposition();
 
-    engine(out, engine.get());
+    writeEngine(out, engine.get());
     writeTvu(out, receiver.counters());
     if (!receiver.standings().isEmpty()) {
       writeSourceStats(out, receiver.standings());
@@ -71,7 +74,7 @@ public final class NodeMetrics implements Supplier<String> {
     return out.text();
   }
 
-  private static void engine(Exposition out, EngineStatus status) {
+  private static void writeEngine(Exposition out, EngineStatus status) {
     BackendReport report = status.backend();
     out.gauge("vexor_backend_since_seconds", "Unix time since which the backend is in use")
         .sample(
@@ -159,6 +162,7 @@ public final class NodeMetrics implements Supplier<String> {
     }
   }
 
+  /// Writes a counter without labels, and appends `_total` to its name.
   private static void writeCounter(Exposition out, String name, String help, long value) {
     String total = name + "_total";
     out.counter(total, help).sample(total, value, Map.of());

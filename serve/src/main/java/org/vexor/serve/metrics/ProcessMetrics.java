@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// CPU, memory and JVM metrics, with the names that the standard Prometheus client libraries use.
+/// CPU, memory and JVM metrics, named as in the standard Prometheus client libraries where those
+/// have an equivalent.
 public final class ProcessMetrics implements MetricsSource {
   private static final Path PROC_SELF = Path.of("/proc/self");
   private static final int KIB = 1_024;
 
-  /// The current values. Thread-safe.
+  /// Returns the current metrics in the Prometheus text format. Thread-safe.
   public static String text() {
     var out = new Exposition();
     new ProcessMetrics().write(out);
@@ -36,9 +37,9 @@ public final class ProcessMetrics implements MetricsSource {
     String resident = "process_resident_memory_bytes";
     out.gauge(resident, "Resident memory, heap and native");
     residentBytes().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
-    String files = "process_open_fds";
-    out.gauge(files, "Open file descriptors");
-    openDescriptorCount().ifPresent(count -> out.sample(files, count, Map.of()));
+    String descriptorsMetric = "process_open_fds";
+    out.gauge(descriptorsMetric, "Open file descriptors");
+    openDescriptorCount().ifPresent(count -> out.sample(descriptorsMetric, count, Map.of()));
     String heap = "jvm_memory_used_bytes";
     Runtime jvm = Runtime.getRuntime();
     out.gauge(heap, "JVM memory in use, including garbage")
@@ -54,10 +55,10 @@ public final class ProcessMetrics implements MetricsSource {
 
   private static void writeGarbageCollections(Exposition out) {
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-    String count = "jvm_gc_collections_total";
-    out.counter(count, "Garbage collections or pauses, by collector");
+    String countMetric = "jvm_gc_collections_total";
+    out.counter(countMetric, "Garbage collections or pauses, by collector");
     collectors.forEach(
-        gc -> out.sample(count, gc.getCollectionCount(), Map.of("gc", gc.getName())));
+        gc -> out.sample(countMetric, gc.getCollectionCount(), Map.of("gc", gc.getName())));
     String time = "jvm_gc_collection_seconds_total";
     out.counter(time, "Time spent in garbage collections or pauses, by collector");
     collectors.forEach(

@@ -3,7 +3,8 @@ package org.vexor.serve.metrics;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The counters of `vexor proxy` or `vexor tunnel` in the Prometheus text format. Thread-safe.
+/// Supplies the counters of `vexor proxy` or `vexor tunnel` in the Prometheus text format.
+/// Thread-safe.
 public final class ProxyMetrics implements Supplier<String> {
   private final String command;
   private final Supplier<Map<String, Number>> counters;

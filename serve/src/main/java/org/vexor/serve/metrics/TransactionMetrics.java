@@ -10,7 +10,8 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.TransactionHistory;
 
-/// The metrics of sent transactions, in total and by leader.
+/// Writes the Prometheus metrics of sent transactions, in total and by leader. A transaction has
+/// landed when it is seen in a block.
 public final class TransactionMetrics implements MetricsSource, Supplier<String> {
   private final TransactionHistory history;
 
@@ -18,7 +19,7 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
     this.history = history;
   }
 
-  /// The current values. Thread-safe.
+  /// Returns the current metrics in the Prometheus text format. Thread-safe.
   @Override
   public String get() {
     var out = new Exposition();
@@ -39,14 +40,14 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
     String evicted = "vexor_transactions_forgotten_total";
     out.counter(evicted, "Transactions evicted from the status history")
         .sample(evicted, counts.forgotten(), Map.of());
-    leaders(out, history.leaders());
+    writeLeaderMetrics(out, history.leaders());
   }
 
   private static void gauge(Exposition out, String name, String help, long value) {
     out.gauge(name, help).sample(name, value, Map.of());
   }
 
-  private static void leaders(Exposition out, List<LeaderStatistics> leaders) {
+  private static void writeLeaderMetrics(Exposition out, List<LeaderStatistics> leaders) {
     String name = "vexor_leader_transactions_total";
     out.counter(name, "Transactions by leader: sent, acknowledged and landed");
     for (LeaderStatistics each : leaders) {

@@ -94,7 +94,8 @@ final class CaptureFeed implements Feed, DatagramSink {
     return condition;
   }
 
-  /// Interrupts the replay thread, which also closes the file.
+  /// Interrupts the replay thread and waits for it to exit. The file is closed when the replay
+  /// ends.
   @Override
   public void close() {
     thread.interrupt();

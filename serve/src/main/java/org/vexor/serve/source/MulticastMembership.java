@@ -20,8 +20,8 @@ import org.vexor.runtime.status.ComponentStatus;
 ///
 /// The kernel drops a membership without notice when its interface disappears. Therefore, while no
 /// packets arrive, this class joins with a new socket every second and then closes the old one. If
-/// the old membership was still valid, that causes no IGMP traffic. Not thread-safe, except for
-/// [#condition].
+/// the old membership was still valid, replacing the socket causes no IGMP traffic. Not
+/// thread-safe, except for [#condition()].
 final class MulticastMembership {
   private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -38,10 +38,11 @@ final class MulticastMembership {
   private int idleChecks;
   private long lastCheckNs;
 
-  /// Joins the group. Any failure except that of binding is reported by [#condition] and retried.
+  /// Joins the group. If that fails for any reason other than binding the port, [#condition()]
+  /// reports the failure and [#tick] retries.
   ///
-  /// @param interfaceName the interface to join on; empty for the one that the route to the group
-  ///   uses
+  /// @param interfaceName the interface to join on; empty to use the interface of the route to the
+  ///   group
   /// @throws PortException if the port cannot be bound
   MulticastMembership(
       PacketEngine engine,
@@ -64,6 +65,8 @@ final class MulticastMembership {
     }
   }
 
+  /// Checks the membership at most once per second, and joins again if the last join failed or no
+  /// packet has arrived since the previous check. Call it regularly.
   void tick(long nowNs) {
     if (nowNs - lastCheckNs < CHECK_INTERVAL_NS) {
       return;
@@ -84,8 +87,9 @@ final class MulticastMembership {
     Optional<PacketPort> old = port;
     port = Optional.empty();
     try {
-      // Binding to the group address joins on the interface of the group's route. A named interface
-      // may have no such route, so bind the wildcard address and join explicitly.
+      // A port that is bound to the group address joins the group on the interface of the route to
+      // the group. A named interface may have no such route, so in that case bind the wildcard
+      // address and join explicitly.
       Endpoint bind = interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
       port = Optional.of(engine.open(PortOptions.bind(bind).withReuseAddress(), this::onDatagram));
       if (interfaceName.isPresent()) {
@@ -143,8 +147,9 @@ final class MulticastMembership {
             "bring up the feed's interface and route; the join is retried every second");
   }
 
-  /// Filters by group and interface: a wildcard socket also receives unicast, and the traffic of
-  /// groups that other sockets joined.
+  /// Passes a datagram to the handler. With a named interface the socket is bound to the wildcard
+  /// address, and also receives unicast and the traffic of groups that other sockets joined. Such
+  /// datagrams are dropped, unless their destination address is unknown.
   private void onDatagram(PacketPort from, Datagram datagram) {
     boolean isTargetUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
     boolean isGroup = datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();

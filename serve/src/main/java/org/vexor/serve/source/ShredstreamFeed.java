@@ -26,9 +26,9 @@ final class ShredstreamFeed implements Feed {
   private final Thread thread;
   private volatile Condition condition;
 
-  /// Starts the subscription.
+  /// Starts the subscription on a new virtual thread.
   ///
-  /// @param port receives the shreds; closed with this feed
+  /// @param udpFeed the feed that receives the shreds; it is closed with this feed
   ShredstreamFeed(
       SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
     this.address = address;
@@ -63,7 +63,9 @@ final class ShredstreamFeed implements Feed {
     }
   }
 
-  /// Sends heartbeats, and returns when shreds have stopped arriving.
+  /// Sends heartbeats, three per validity period that the engine returns, but with an interval
+  /// between [#MIN_HEARTBEAT_INTERVAL] and [#MAX_HEARTBEAT_INTERVAL]. Returns when no shred has
+  /// arrived for [#IDLE_TIMEOUT].
   private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
     Endpoint destination =
         publicAddress.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());

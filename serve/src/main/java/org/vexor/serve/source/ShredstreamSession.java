@@ -23,14 +23,15 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.crypto.Ed25519Signer;
 
-/// An authenticated connection to a Jito block engine. Not thread-safe.
+/// A gRPC connection to a Jito block engine, which authenticates when a heartbeat needs an access
+/// token. Not thread-safe.
 final class ShredstreamSession implements AutoCloseable {
   /// The role with which this client authenticates: a value of `Role` in Jito's auth.proto.
   private static final int SHREDSTREAM_SUBSCRIBER = 3;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// The token is renewed this long before it expires.
+  /// The access token is renewed this long before it expires.
   private static final long RENEWAL_SECONDS = 60;
 
   private final Target server;
@@ -55,17 +56,17 @@ final class ShredstreamSession implements AutoCloseable {
 
   /// The local address from which this host reaches the engine.
   InetSocketAddress localAddress() throws IOException {
-    InetAddress engine = Connector.SYSTEM.router().resolve(server);
+    InetAddress engineAddress = Connector.SYSTEM.router().resolve(server);
     try (var probe = DatagramChannel.open()) {
       return (InetSocketAddress)
-          probe.connect(new InetSocketAddress(engine, server.port())).getLocalAddress();
+          probe.connect(new InetSocketAddress(engineAddress, server.port())).getLocalAddress();
     }
   }
 
   /// Sends a heartbeat, which requests shreds, and returns how long the request is valid.
   ///
-  /// @param destination the destination for the shreds; the engine accepts only the source IP
-  ///   address of this connection
+  /// @param destination where the engine should send the shreds; the engine requires its IP address
+  ///   to be the source address of this connection
   Duration heartbeat(Endpoint destination, List<String> regions) throws IOException {
     var request = ShredstreamProto.Heartbeat.newBuilder().addAllRegions(regions);
     request
@@ -76,11 +77,11 @@ final class ShredstreamSession implements AutoCloseable {
       if (Instant.now().getEpochSecond() + RENEWAL_SECONDS > token.getExpiresAtUtc().getSeconds()) {
         authenticate();
       }
-      var engine =
+      var stub =
           ShredstreamGrpc.newBlockingStub(client.channel())
               .withDeadlineAfter(TIMEOUT)
               .withInterceptors(GrpcClient.header("authorization", "Bearer " + token.getValue()));
-      return Duration.ofMillis(engine.sendHeartbeat(request.build()).getTtlMs());
+      return Duration.ofMillis(stub.sendHeartbeat(request.build()).getTtlMs());
     } catch (StatusRuntimeException e) {
       throw new IOException(GrpcClient.describe(e.getStatus()), e);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
-/// A parsed `--source` value.
+/// The address of an additional source of shreds, parsed from a value of the option `--source`.
 public sealed interface SourceAddress {
   /// The prefix of a source whose shreds must not be passed to other nodes.
   String PRIVATE = "private+";
@@ -23,7 +23,7 @@ public sealed interface SourceAddress {
 
   /// A Jito block engine, which sends shreds to authenticated subscribers.
   ///
-  /// @param server its unresolved gRPC address
+  /// @param server the engine's gRPC address, with the host name unresolved
   /// @param regions the regions to receive shreds from
   record Shredstream(InetSocketAddress server, List<String> regions) implements SourceAddress {
     public Shredstream {
@@ -44,7 +44,7 @@ public sealed interface SourceAddress {
     String rest = address.substring(colon + 1);
     return switch (scheme) {
       case "udp" -> udp(text, authority(text, rest));
-      case "file" -> file(text, rest);
+      case "file" -> parseFile(text, rest);
       case "shredstream" -> shredstream(text, authority(text, rest));
       default ->
           throw new IllegalArgumentException(
@@ -54,7 +54,8 @@ public sealed interface SourceAddress {
     };
   }
 
-  /// Whether the source's shreds must not be passed to other nodes.
+  /// Whether `text` has the [#PRIVATE] prefix, so that the source's shreds must not be passed to
+  /// other nodes.
   static boolean isPrivate(String text) {
     return text.startsWith(PRIVATE);
   }
@@ -100,8 +101,8 @@ public sealed interface SourceAddress {
         regions);
   }
 
-  private static SourceAddress file(String text, String rest) {
-    String path = rest.startsWith("///") ? rest.substring(2) : rest; // the URL form, file:///PATH
+  private static SourceAddress parseFile(String text, String rest) {
+    String path = rest.startsWith("///") ? rest.substring(2) : rest; // Accept file:///PATH too.
     if (path.isEmpty()) {
       throw new IllegalArgumentException("'%s' has no file path".formatted(text));
     }

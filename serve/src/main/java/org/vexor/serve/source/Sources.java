@@ -36,19 +36,20 @@ public final class Sources implements Service {
   private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
 
-  /// The settings of a block engine subscription.
+  /// The settings of a subscription to the shreds of a Jito block engine.
   ///
   /// @param key the key to authenticate with
   /// @param bind the local address that receives the shreds
-  /// @param publicAddress this host's public address, if known
+  /// @param publicAddress this host's public address, if known; [Sources#start] replaces it with
+  ///   that of the node
   public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> publicAddress) {}
 
   /// Creates the service.
   ///
   /// @param urls the sources, each in a form that [SourceAddress#parse] accepts
-  /// @param idle the idle mode of the receive threads
-  /// @param defaultInterface the interface for multicast sources that name none; empty to use the
-  ///   route to the group
+  /// @param idleMode how the receive threads wait when no packets arrive
+  /// @param defaultInterface the interface for multicast sources that do not name one; empty to use
+  ///   the interface of the route to the group
   /// @param subscription the settings for `shredstream://` sources
   public Sources(
       List<String> urls,
@@ -82,17 +83,17 @@ public final class Sources implements Service {
         feeds.add(
             switch (SourceAddress.parse(urls.get(i))) {
               case SourceAddress.Udp udp ->
-                  udp(
+                  startUdpFeed(
                       node,
                       new SourceAddress.Udp(
                           udp.endpoint(), udp.interfaceName().or(() -> defaultInterface)),
                       source);
-              case SourceAddress.Shredstream engine ->
+              case SourceAddress.Shredstream blockEngine ->
                   new ShredstreamFeed(
-                      engine,
+                      blockEngine,
                       new Subscription(
                           subscription.key(), subscription.bind(), node.publicAddress()),
-                      udp(node, new SourceAddress.Udp(subscription.bind()), source));
+                      startUdpFeed(node, new SourceAddress.Udp(subscription.bind()), source));
               case SourceAddress.CaptureFile capture ->
                   new CaptureFeed(capture.file(), source, node.receiver()::wakeup);
             });
@@ -103,7 +104,7 @@ public final class Sources implements Service {
     statistics = node.receiver()::standings;
   }
 
-  private UdpFeed udp(NodeContext node, SourceAddress.Udp address, ShredSource source) {
+  private UdpFeed startUdpFeed(NodeContext node, SourceAddress.Udp address, ShredSource source) {
     PacketEngine engine =
         PacketEngines.local(
             EngineOptions.DEFAULT.withFrames(EngineOptions.DEFAULT.receiveFrames(), 1));
@@ -125,6 +126,7 @@ public final class Sources implements Service {
   @Override
   public List<ComponentStatus> status() {
     List<Standing> sourceStats = statistics.get();
+    // The built-in sources, turbine and repair, come first and have no feed.
     int builtInCount = sourceStats.size() - feeds.size();
     List<ComponentStatus> rows = new ArrayList<>();
     for (int i = 0; i < sourceStats.size(); i++) {

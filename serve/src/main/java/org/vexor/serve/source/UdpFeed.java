@@ -10,7 +10,8 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.turbine.source.ShredSource;
 
-/// Receives shreds on a UDP port or from a multicast group, without allocating.
+/// Receives shreds on a UDP port or from a multicast group, without allocating per datagram. It
+/// runs as an [Agent], so its owner must call [#doWork] repeatedly.
 final class UdpFeed implements Feed, Agent {
   private final PacketEngine engine;
   private final Endpoint bound;
@@ -81,7 +82,7 @@ final class UdpFeed implements Feed, Agent {
     engine.close();
   }
 
-  /// The local address.
+  /// The bound local address, or the address of the multicast group.
   Endpoint bound() {
     return bound;
   }

@@ -62,7 +62,7 @@ final class AggregatorTest {
   private Uplink report(String name, String token, Optional<HttpProxy> proxy) {
     var feed =
         new PageFeed("test", "1.2.3", new Components())
-            .add("told", 1, () -> TextNode.valueOf("by " + name));
+            .add("greeting", 1, () -> TextNode.valueOf("by " + name));
     var program =
         new MonitoringSources(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
@@ -83,14 +83,15 @@ final class AggregatorTest {
         bodyHandler);
   }
 
-  /// Returns the first line of the event stream at `path` that satisfies `matches`.
+  /// Returns the first line of the event stream at `path` that satisfies `filter`, or an empty
+  /// string if the stream ends first.
   private String awaitEvent(String path, Predicate<String> matches) throws Exception {
     try (Stream<String> events = get(path, "Bearer " + READ_TOKEN, BodyHandlers.ofLines()).body()) {
       return events.filter(matches).findFirst().orElse("");
     }
   }
 
-  private String line(String text) throws InterruptedException {
+  private String awaitLogLine(String text) throws InterruptedException {
     String line = "";
     while (line != null && !line.contains(text)) {
       line = logLines.poll(2, TimeUnit.MINUTES);
@@ -130,15 +131,15 @@ final class AggregatorTest {
   @Test
   void requiresTheRightToken() throws Exception {
     try (var _ = report("one", READ_TOKEN, Optional.empty())) {
-      line("--report-token");
+      awaitLogLine("--report-token");
     }
-    String name = Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
+    String basicCredentials = Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
     for (String path : new String[] {"/", "/metrics", "/events", "/nodes"}) {
       HttpResponse<String> refused = get(path, "Bearer guess", BodyHandlers.ofString());
       assertEquals(401, refused.statusCode(), path);
       assertTrue(refused.headers().firstValue("WWW-Authenticate").isPresent());
     }
-    assertEquals(200, get("/", "Basic " + name, BodyHandlers.ofString()).statusCode());
+    assertEquals(200, get("/", "Basic " + basicCredentials, BodyHandlers.ofString()).statusCode());
     assertEquals(
         401, get("/metrics", "Bearer " + REPORT_TOKEN, BodyHandlers.ofString()).statusCode());
     assertEquals(401, get("/", "Basic ?", BodyHandlers.ofString()).statusCode());
@@ -148,9 +149,9 @@ final class AggregatorTest {
   @Test
   void aDuplicateNameDoesNotEvictTheFirstNode() throws Exception {
     try (var _ = report("one")) {
-      line("reporting to");
+      awaitLogLine("reporting to");
       try (var _ = report("one")) {
-        line("another node reports as one; set a unique --report-as NAME");
+        awaitLogLine("another node reports as one; set a unique --report-as NAME");
       }
       assertTrue(logLines.isEmpty(), logLines.toString());
     }
@@ -159,12 +160,12 @@ final class AggregatorTest {
   @Test
   void reconnectsWhenTheAggregatorRestarts() throws Exception {
     try (var _ = report("one")) {
-      line("reporting to");
+      awaitLogLine("reporting to");
       port.close();
-      line("retrying");
+      awaitLogLine("retrying");
       HttpPort restarted = start(port.address().getPort());
       try {
-        line("reporting to");
+        awaitLogLine("reporting to");
       } finally {
         restarted.close();
       }
@@ -179,7 +180,7 @@ final class AggregatorTest {
                 "one",
                 REPORT_TOKEN,
                 Optional.of(HttpProxy.parse("127.0.0.1:" + proxy.address().getPort())))) {
-      line("reporting to");
+      awaitLogLine("reporting to");
       assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
     }
   }

@@ -31,6 +31,7 @@ final class NodeRegistryTest {
               public void close() {}
             },
             "run");
+    // The idle timeout is 12 s.
     nowNs = TimeUnit.SECONDS.toNanos(11);
     registry.tick();
     assertEquals(State.READY, registry.status().getFirst().state());

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests that [NodeRegistry] can still read the first format of its file of node names.
 final class StateFileFormatTest {
   @Test
   void loadsVersion1(@TempDir Path directory) throws Exception {

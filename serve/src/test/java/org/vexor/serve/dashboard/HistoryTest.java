@@ -16,7 +16,8 @@ final class HistoryTest {
           JsonNodeFactory.instance.objectNode().put("in", 7 * second),
           JsonNodeFactory.instance.missingNode());
     }
-    // The last 300 samples, 2 s apart, are those of the seconds 402 to 1,000.
+    // Ten minutes are 300 samples, 2 s apart: those taken from second 402 to second 1,000. The
+    // total `in` grows by 7 per second, and `repair` was never supplied.
     assertEquals(402, history.json().at("/time/0").asLong());
     assertEquals(7, history.json().at("/in/299").asLong());
     assertTrue(history.json().at("/repair/299").isNull());

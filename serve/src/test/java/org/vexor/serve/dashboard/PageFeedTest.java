@@ -80,7 +80,7 @@ final class PageFeedTest {
         "broken",
         1,
         () -> {
-          throw new IllegalStateException("as planned");
+          throw new IllegalStateException("simulated failure");
         });
     feed.add("value", 1, () -> IntNode.valueOf(value.get()));
     var reader = new Reader();
@@ -96,7 +96,8 @@ final class PageFeedTest {
                 new ComponentStatus("AF_XDP", State.OFF, "no rights", "", "setcap"),
                 new ComponentStatus("TVU", State.DEGRADED, "drops", "", "more memory")));
     var json = PartsJson.of(components.status());
-    assertFalse(json.at("/0/now").asBoolean(), "not urgent, because a fallback backend is in use");
+    // The field `now` is true for a component that the dashboard shows as an alert.
+    assertFalse(json.at("/0/now").asBoolean(), "a packet backend that is off must not raise an alert");
     assertTrue(json.at("/1/now").asBoolean());
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.READY));
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.DEGRADED));

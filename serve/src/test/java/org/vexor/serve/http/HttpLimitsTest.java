@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 final class HttpLimitsTest {
   private static final int MIB = 1 << 20;
 
-  /// The rest of a request after its path.
+  /// The rest of a request after its path. It asks the server to close the connection after the
+  /// response.
   private static final String REQUEST_SUFFIX = " HTTP/1.1\r\nConnection: close\r\n\r\n";
 
   private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
@@ -64,7 +65,7 @@ final class HttpLimitsTest {
       public int read() throws IOException {
         boolean isAtEnd = bodyBytes.incrementAndGet() > MIB && !kind.equals("endless");
         if (isAtEnd && kind.equals("broken")) {
-          throw new IOException("as planned");
+          throw new IOException("simulated failure");
         }
         return isAtEnd ? -1 : 'x';
       }
@@ -88,6 +89,8 @@ final class HttpLimitsTest {
     port = started.address().getPort();
   }
 
+  /// Returns limits that allow two connections, with `timeout` as both the write timeout and the
+  /// idle timeout.
   private static HttpLimits limits(long clientBytes, long totalBytes, Duration timeouts) {
     return new HttpLimits(2, clientBytes, totalBytes, timeouts, timeouts);
   }
@@ -240,6 +243,7 @@ final class HttpLimitsTest {
       socket.getOutputStream().write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
     }
     assertEquals(List.of(), List.copyOf(disconnected));
+    // The client now ignores the pings, so the server disconnects it.
     assertEquals(next(clients), next(disconnected));
     assertEquals(1, site.refusals().count(Refusals.Limit.PING_TIMEOUT));
   }

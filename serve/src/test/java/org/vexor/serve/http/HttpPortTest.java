@@ -33,7 +33,7 @@ final class HttpPortTest {
                 .get(
                     "/broken",
                     _ -> {
-                      throw new IOException("as planned");
+                      throw new IOException("simulated failure");
                     })
                 .socket("/socket", new Echo())
                 .events("/events", new RecordingEventSource()),
@@ -138,7 +138,7 @@ final class HttpPortTest {
   void streamsEventsUntilTheClientDisconnects() throws Exception {
     try (Socket socket = connect("GET /events HTTP/1.1\r\n\r\n")) {
       SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
-      assertTrue(reader != null, "no client connected");
+      assertTrue(reader != null, "a client must connect to the event stream");
       reader.send("data: 1\n\n");
       var received = new StringBuilder();
       while (received.indexOf("data: 1\n\n") < 0) {

@@ -28,6 +28,7 @@ final class MulticastMembershipTest {
     try (var hosts = VirtualHosts.create("multicast");
         var _ = NetworkNamespace.enter(hosts.left().path());
         PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT)) {
+      // cut() deletes the veth interface v0 on both hosts, and join() recreates it.
       hosts.cut();
       var membership =
           new MulticastMembership(
@@ -54,7 +55,7 @@ final class MulticastMembershipTest {
       assertEquals(
           ComponentStatus.State.DEGRADED,
           stateAfterSeconds(membership, 30),
-          "the group is joined, but no packets arrive");
+          "a joined group without packets must be degraded");
       assertEquals(1, engine.ports().size());
     }
   }
