@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The responses to the calls of one JSON-RPC request as one JSON stream, in the order of the
-/// request. Up to [#MAX_AHEAD] calls are in progress before the reader reaches their responses, so
-/// that their round trips to the upstream RPC node overlap. Not thread-safe.
+/// The response to one JSON-RPC request, which is a single call or a batch, as a stream of JSON.
+/// Reading the stream executes the calls, and yields their responses in request order. Later calls
+/// are started early, up to [#MAX_AHEAD] calls at a time, so that their round trips to the upstream
+/// RPC node overlap. Not thread-safe.
 final class BatchResponse extends InputStream {
   private static final System.Logger LOG = System.getLogger(BatchResponse.class.getName());
   private static final int MAX_AHEAD = 16;
@@ -24,8 +25,8 @@ final class BatchResponse extends InputStream {
   private final List<Call> calls;
   private final boolean isArray;
 
-  /// The calls that were started ahead of the reader, by index; null for a call that has not
-  /// started or is already read.
+  /// The calls that were started early, by their index in the request. An element is null if its
+  /// call has not been started early, or if the reader has already reached its response.
   private final List<@Nullable CompletableFuture<RpcAnswer>> started;
 
   private InputStream current = InputStream.nullInputStream();
@@ -40,6 +41,9 @@ final class BatchResponse extends InputStream {
   /// @param body executes the call
   record Call(JsonNode id, boolean isConcurrent, Supplier<RpcAnswer> body) {}
 
+  /// Creates the response without executing any call.
+  ///
+  /// @param isArray true if the request was a batch, whose responses form a JSON array
   BatchResponse(List<Call> calls, boolean isArray) {
     this.calls = calls;
     this.isArray = isArray;
@@ -74,6 +78,8 @@ final class BatchResponse extends InputStream {
     return read;
   }
 
+  /// Executes or awaits the next call, and returns its response with the preceding array
+  /// punctuation. After the last call, returns the closing bracket of a batch.
   private InputStream nextPart() {
     if (nextIndex == calls.size()) {
       isEnded = true;
@@ -93,7 +99,7 @@ final class BatchResponse extends InputStream {
       answer =
           startedCall == null
               ? call.body().get()
-              : startedCall.join(); // each call has its own timeout
+              : startedCall.join(); // every call has a timeout
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
       answer = RpcAnswer.refused(RpcAnswer.INTERNAL, "Internal error");
@@ -113,7 +119,7 @@ final class BatchResponse extends InputStream {
     return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Discards the unread responses, and does not start further calls.
+  /// Discards the unread responses. No further calls are started.
   @Override
   public void close() {
     isEnded = true;

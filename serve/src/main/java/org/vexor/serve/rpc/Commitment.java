@@ -13,12 +13,12 @@ public enum Commitment {
   /// The block is rooted.
   FINALIZED;
 
-  /// The name in JSON.
+  /// Returns the name of this level in JSON-RPC, such as `finalized`.
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Parses the name in JSON.
+  /// Returns the level with this JSON-RPC name; empty if there is no such level.
   public static Optional<Commitment> of(String text) {
     for (Commitment commitment : values()) {
       if (commitment.text().equals(text)) {

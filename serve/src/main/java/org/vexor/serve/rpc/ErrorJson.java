@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
-/// Copies a transaction error into a response, in the form in which the executing node reported it.
+/// Parses errors that another node reported as JSON text, and copies them into responses.
 final class ErrorJson {
   private static final JsonMapper MAPPER = new JsonMapper();
 
   private ErrorJson() {}
 
-  /// Parses JSON; empty if it is invalid.
+  /// Parses JSON text; returns empty if the text is not valid JSON.
   static Optional<JsonNode> read(String json) {
     try {
       return Optional.of(MAPPER.readTree(json));
@@ -21,8 +21,8 @@ final class ErrorJson {
     }
   }
 
-  /// Sets the field `err` to the parsed error, to the error as a string if it is not valid JSON, or
-  /// to null if there is no error.
+  /// Sets the `err` member of `target` to the transaction error. An error that is not valid JSON is
+  /// stored as a string, and an empty `error` as JSON null.
   static void put(ObjectNode target, Optional<String> error) {
     if (error.isEmpty()) {
       target.putNull("err");

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/// Formats an entry of `getClusterNodes`.
+/// Converts an [RpcNode] to its JSON object in the result of `getClusterNodes`.
 final class NodeJson {
   private NodeJson() {}
 
@@ -14,7 +14,7 @@ final class NodeJson {
     json.put("pubkey", node.identity().toString());
     put(json, "gossip", node.gossip());
     put(json, "tvu", node.tvu());
-    // The UDP TPU ports are obsolete, but client SDKs require their keys.
+    // The UDP TPU ports are obsolete, but client SDKs require these two members to be present.
     json.putNull("tpu").putNull("tpuForwards");
     put(json, "tpuForwardsQuic", node.tpuForwardsQuic());
     put(json, "tpuQuic", node.tpuQuic());

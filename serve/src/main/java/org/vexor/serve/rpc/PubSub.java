@@ -27,8 +27,8 @@ final class PubSub implements SocketListener, Subscribers {
   /// The maximum number of subscriptions of all clients together.
   static final int MAX_SUBSCRIPTIONS = 20_000;
 
-  /// The maximum number of signatures whose status one poll fetches. If there are more
-  /// subscriptions, successive polls take them in round-robin order.
+  /// The maximum number of signatures whose status one call of [#pollSignatures] fetches. If there
+  /// are more subscriptions, successive polls take them in round-robin order.
   private static final int MAX_POLLED = 8 * RpcMethods.MAX_SIGNATURES;
 
   private final RpcSource source;
@@ -41,10 +41,12 @@ final class PubSub implements SocketListener, Subscribers {
   private final Map<SocketClient, PubSubClient> clients = new ConcurrentHashMap<>();
   private final Map<Long, PubSubClient> slotSubscriptions = new ConcurrentHashMap<>();
 
-  /// The subscriptions that still wait for their `receivedSignature` notification.
+  /// The signature subscriptions that still wait for their `receivedSignature` notification, by
+  /// subscription ID.
   private final Map<Long, SignatureSubscription> awaitingReceipt = new ConcurrentHashMap<>();
 
-  /// The signature subscriptions, in the order of their last poll. Guarded by itself.
+  /// The signature subscriptions by subscription ID, with the next one to poll first. Guarded by
+  /// the map's own monitor.
   private final SequencedMap<Long, SignatureSubscription> signatures = new LinkedHashMap<>();
 
   private record SignatureSubscription(
@@ -110,6 +112,10 @@ final class PubSub implements SocketListener, Subscribers {
     };
   }
 
+  /// Counts a subscription and adds it to the client. Returns the subscription ID as the result of
+  /// the call.
+  ///
+  /// @param cancel releases the subscription's resources when it ends
   private RpcAnswer register(PubSubClient client, long id, Runnable cancel) {
     subscriptionCount.incrementAndGet();
     client.add(
@@ -121,8 +127,8 @@ final class PubSub implements SocketListener, Subscribers {
     return RpcAnswer.of(id);
   }
 
-  /// Registers a `signatureSubscribe`. It makes no upstream request, because the next poll covers
-  /// all new subscriptions at once.
+  /// Handles `signatureSubscribe`. It makes no upstream request, because [#pollSignatures] later
+  /// fetches the statuses of many subscriptions together.
   private RpcAnswer subscribeSignature(PubSubClient client, long id, RpcParams params)
       throws RpcParams.Invalid, IOException {
     var subscription =
@@ -153,11 +159,12 @@ final class PubSub implements SocketListener, Subscribers {
     return answer;
   }
 
-  /// Has the source relay a subscription to the upstream RPC node, and registers it on success.
+  /// Relays a subscription to the upstream RPC node through the [RpcSource], and registers the
+  /// subscription if that succeeds.
   private RpcAnswer relay(PubSubClient client, long id, String method, RpcParams params)
       throws IOException {
     client.throttle();
-    // Assume a refusal until the subscription succeeds, since `subscribe` may throw.
+    // Record a refusal in advance, because `subscribe` may throw. It is cleared on success.
     client.setRefused(true);
     Optional<Runnable> cancel =
         source.subscribe(
@@ -220,6 +227,7 @@ final class PubSub implements SocketListener, Subscribers {
     }
   }
 
+  /// Notifies and removes the subscription if the transaction has reached its commitment.
   private static void onStatus(SignatureSubscription subscription, TransactionStatus status) {
     if (status.commitment().compareTo(subscription.commitment()) >= 0
         && subscription.client().remove(subscription.id())) {

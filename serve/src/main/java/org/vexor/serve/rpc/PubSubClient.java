@@ -19,13 +19,15 @@ final class PubSubClient {
   private static final long THROTTLE_NS = 1_000_000_000L;
 
   private final SocketClient socket;
+
+  /// Counts the clients that are disconnected for exceeding a limit.
   private final Refusals refusals;
 
   /// The task that cancels each subscription, by subscription ID.
   private final Map<Long, Runnable> subscriptions = new HashMap<>();
 
-  /// The subscriptions whose ID the client has not received yet. Their notifications wait in
-  /// `heldNotifications`.
+  /// The IDs of new subscriptions that have not been sent to the client yet. The notifications of
+  /// these subscriptions wait in `heldNotifications`.
   private final Set<Long> unannounced = new HashSet<>();
 
   private final List<String> heldNotifications = new ArrayList<>();
@@ -42,7 +44,8 @@ final class PubSubClient {
     return subscriptions.size() >= MAX_SUBSCRIPTIONS;
   }
 
-  /// Adds a subscription, or cancels it if the client has disconnected.
+  /// Adds a subscription with the task that cancels it. If the client has already disconnected,
+  /// runs that task instead.
   void add(long id, Runnable cancel) {
     synchronized (this) {
       if (!isClosed) {
@@ -65,7 +68,7 @@ final class PubSubClient {
     return cancel != null;
   }
 
-  /// Cancels all subscriptions.
+  /// Cancels all subscriptions, including any that are added later.
   void close() {
     List<Long> ids;
     synchronized (this) {
@@ -80,6 +83,8 @@ final class PubSubClient {
     unannounced.add(id);
   }
 
+  /// Sends a notification of the subscription `id`, or holds it if that ID has not been sent yet.
+  /// Disconnects the client if the held notifications exceed the buffer limit.
   synchronized void send(long id, String notification) {
     if (!unannounced.contains(id)) {
       socket.send(notification);
@@ -92,7 +97,7 @@ final class PubSubClient {
     }
   }
 
-  /// Sends a response, if there is one, and then the notifications that were held for it.
+  /// Sends the response to a request, if there is a response, and then all held notifications.
   synchronized void respond(Optional<String> response) {
     response.ifPresent(socket::send);
     heldNotifications.forEach(socket::send);
@@ -107,8 +112,8 @@ final class PubSubClient {
     wasRefused = isRefused;
   }
 
-  /// Blocks for a second if the previous subscription was refused, because client SDKs retry a
-  /// refused subscription at once.
+  /// Blocks for one second if the client's previous upstream subscription was refused. This limits
+  /// the request rate of client SDKs, which retry a refused subscription immediately.
   void throttle() {
     if (wasRefused) {
       LockSupport.parkNanos(THROTTLE_NS);

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.rpc.RpcException;
 
-/// The outcome of one JSON-RPC call: a result or an error. The error codes are those of JSON-RPC
-/// 2.0 §5.1 and of Agave (rpc-client-api/src/custom_error.rs).
+/// The outcome of one JSON-RPC call: a result, an error, or an already serialized response. The
+/// error codes are those of JSON-RPC 2.0 §5.1 and of Agave (rpc-client-api/src/custom_error.rs).
 sealed interface RpcAnswer {
   int PARSE_ERROR = -32700;
   int INVALID_REQUEST = -32600;
@@ -22,18 +22,18 @@ sealed interface RpcAnswer {
   int NO_HISTORY = -32011;
   int MIN_CONTEXT_SLOT = -32016;
 
-  /// The error code for a rate limit. It is the HTTP status, which RPC providers also use as a
-  /// JSON-RPC error code.
+  /// The error code for a rate limit. It equals the HTTP status code, which RPC providers also use
+  /// as a JSON-RPC error code.
   int TOO_MANY_REQUESTS = 429;
 
   /// A successful result.
   record Result(JsonNode value) implements RpcAnswer {}
 
-  /// A complete JSON-RPC response object that is too long to parse, and is copied to the client as
-  /// it is.
+  /// A complete, serialized JSON-RPC response object, which is copied to the client without
+  /// parsing. It is used for large responses.
   record Streamed(InputStream body) implements RpcAnswer {}
 
-  /// An error.
+  /// A JSON-RPC error, with the members of the `error` object.
   record Refused(int code, String message, Optional<JsonNode> data) implements RpcAnswer {}
 
   static RpcAnswer of(long value) {
@@ -59,8 +59,8 @@ sealed interface RpcAnswer {
             : Optional.empty());
   }
 
-  /// Converts a failed upstream call to an error: the upstream node's own error, or the reason why
-  /// it did not respond.
+  /// Converts a failed upstream call to an error. The error reports an upstream rate limit, the
+  /// reason why the upstream node did not respond, or the upstream node's own error.
   static RpcAnswer upstreamError(RpcException failure) {
     if (failure.retryAfter().isPresent()) {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
@@ -74,7 +74,8 @@ sealed interface RpcAnswer {
         : new Refused(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
   }
 
-  /// The seconds to wait after a rate limit; empty for other results.
+  /// Returns how many seconds the client should wait if this is a [#TOO_MANY_REQUESTS] error, and
+  /// empty otherwise.
   default OptionalLong retryAfter() {
     return this instanceof Refused(int code, _, Optional<JsonNode> data)
             && code == TOO_MANY_REQUESTS
@@ -82,14 +83,16 @@ sealed interface RpcAnswer {
         : OptionalLong.empty();
   }
 
-  /// The error for a value that this node does not know yet.
+  /// Creates the error for a value that this node does not know yet.
   ///
-  /// @param what describes the value, such as "the slot"
+  /// @param what names the value, such as "the slot"
   static RpcAnswer unknown(String what) {
     return refused(NODE_UNHEALTHY, what + " is not known to this node yet");
   }
 
-  /// The JSON-RPC response object.
+  /// Builds the JSON-RPC response object for the request with this ID.
+  ///
+  /// @throws IllegalStateException if this outcome is [Streamed]
   default ObjectNode response(JsonNode id) {
     ObjectNode response = JsonNodeFactory.instance.objectNode().put("jsonrpc", "2.0");
     switch (this) {

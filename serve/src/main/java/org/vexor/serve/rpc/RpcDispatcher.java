@@ -28,20 +28,22 @@ import org.vexor.solana.rpc.RpcException;
 final class RpcDispatcher {
   static final int MAX_BATCH_SIZE = 100;
 
-  /// The maximum number of concurrent calls of all clients together. Each call may hold an upstream
-  /// connection and the start of a response.
+  /// The maximum number of concurrent calls of all clients together, not counting [#LARGE_METHODS]
+  /// and methods with side effects. Each call may hold an upstream connection and the first bytes
+  /// of a response.
   static final int MAX_CONCURRENT_CALLS = 512;
 
-  /// The maximum size of an HTTP response that is buffered whole. A longer one is streamed.
+  /// The size from which a response is streamed. A shorter response is buffered completely.
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
 
-  /// The maximum size of a WebSocket response, which cannot be streamed.
+  /// The maximum size of a response over WebSocket, where responses cannot be streamed.
   private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
   private static final int MAX_DEPTH = 32;
 
-  /// The methods that build responses of several megabytes in memory. At most [#MAX_LARGE_CALLS] of
-  /// them run at a time.
+  /// The methods that build responses of several megabytes in memory. At most [#MAX_LARGE_CALLS]
+  /// calls of these methods run at a time, and a further call waits up to
+  /// [#LARGE_CALL_WAIT_SECONDS] for its turn.
   private static final Set<String> LARGE_METHODS = Set.of("getLeaderSchedule", "getClusterNodes");
 
   private static final int MAX_LARGE_CALLS = 4;
@@ -76,7 +78,7 @@ final class RpcDispatcher {
   ///   if the request needs no response
   /// @param rest the remaining bytes; the caller must close the stream
   /// @param retryAfter the seconds to wait, present if a rate limit refused every call
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Reply(byte[] start, Optional<InputStream> rest, OptionalLong retryAfter) {}
 
   RpcDispatcher(Refusals refusals) {
@@ -107,7 +109,8 @@ final class RpcDispatcher {
     return Optional.of(text.toString(StandardCharsets.UTF_8)).filter(all -> !all.isEmpty());
   }
 
-  /// Responds to every call of a request with the same error.
+  /// Returns a response in which every call of the request fails with an internal error that has
+  /// this message.
   private Optional<String> error(byte[] request, String message) {
     return answer(request, (_, _) -> RpcAnswer.refused(RpcAnswer.INTERNAL, message));
   }
@@ -161,8 +164,8 @@ final class RpcDispatcher {
     return new Reply(text.getBytes(StandardCharsets.UTF_8), Optional.empty(), OptionalLong.empty());
   }
 
-  /// Parses one call. Returns empty for a notification (JSON-RPC 2.0 §4.1), which gets no response
-  /// and is not run.
+  /// Parses one call. Returns empty for a notification (JSON-RPC 2.0 §4.1), which is a call without
+  /// an ID; it is not executed and gets no response.
   private Optional<BatchResponse.Call> parse(JsonNode call, Methods methods) {
     JsonNode id = call.path("id");
     boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
@@ -182,16 +185,16 @@ final class RpcDispatcher {
         : Optional.empty();
   }
 
-  /// Whether a method changes state. Such calls run in the order of their batch, and are exempt
-  /// from the concurrency limits.
+  /// Whether a method changes state. Calls of such methods run in the order of their batch, and are
+  /// exempt from the concurrency limits.
   private static boolean hasSideEffects(String method) {
     return method.equals("sendTransaction")
         || method.endsWith("Subscribe")
         || method.endsWith("Unsubscribe");
   }
 
-  /// Runs a call within the concurrency limits. A streamed response keeps its permit until the
-  /// stream is closed.
+  /// Runs a call, or refuses it if its concurrency limit is reached. A streamed response keeps its
+  /// permit until the stream is closed.
   private RpcAnswer admit(String method, RpcParams params, Methods methods) {
     if (hasSideEffects(method)) {
       return call(method, params, methods);
@@ -207,16 +210,16 @@ final class RpcDispatcher {
     }
     boolean keepsPermit = false;
     try {
-      RpcAnswer answer = call(method, params, methods);
-      if (isLarge && answer instanceof RpcAnswer.Result) {
-        byte[] text = answer.response(params.id()).toString().getBytes(StandardCharsets.UTF_8);
-        answer = new RpcAnswer.Streamed(new ByteArrayInputStream(text));
+      RpcAnswer outcome = call(method, params, methods);
+      if (isLarge && outcome instanceof RpcAnswer.Result) {
+        byte[] text = outcome.response(params.id()).toString().getBytes(StandardCharsets.UTF_8);
+        outcome = new RpcAnswer.Streamed(new ByteArrayInputStream(text));
       }
-      if (answer instanceof RpcAnswer.Streamed(InputStream body)) {
+      if (outcome instanceof RpcAnswer.Streamed(InputStream body)) {
         keepsPermit = true;
         return new RpcAnswer.Streamed(new PermitStream(body, permits));
       }
-      return answer;
+      return outcome;
     } finally {
       if (!keepsPermit) {
         permits.release();

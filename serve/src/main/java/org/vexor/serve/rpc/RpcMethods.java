@@ -22,10 +22,11 @@ import org.vexor.solana.rpc.RpcResponse;
 
 /// Implements the JSON-RPC methods other than subscriptions. Thread-safe.
 final class RpcMethods implements RpcDispatcher.Methods {
-  /// The maximum number of signatures in `getSignatureStatuses`. This limit and [#MAX_LEADERS], for
-  /// `getSlotLeaders`, are Agave's (rpc-client-api/src/request.rs).
+  /// The maximum number of signatures in a `getSignatureStatuses` call, as in Agave
+  /// (rpc-client-api/src/request.rs).
   static final int MAX_SIGNATURES = 256;
 
+  /// The maximum number of slots in a `getSlotLeaders` call, also as in Agave.
   private static final int MAX_LEADERS = 5_000;
 
   /// The commitment of a request that specifies none (solana.com/docs/rpc).
@@ -74,6 +75,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     };
   }
 
+  /// Forwards a call to the source, or returns "method not found" if the source cannot serve it.
   private RpcAnswer forwardOrRefuse(String method, RpcParams params) throws IOException {
     if (method.endsWith("Subscribe") || method.endsWith("Unsubscribe")) {
       return RpcAnswer.refused(
@@ -104,8 +106,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
                 });
   }
 
-  /// Returns the commitment in the options object at `index`, after checking that its
-  /// `minContextSlot` has been reached.
+  /// Returns the commitment in the options object at `index`. Throws if the options have a
+  /// `minContextSlot` that the source has not reached at that commitment.
   private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
     Commitment commitment = params.commitment(index, DEFAULT_COMMITMENT);
     params.checkMinContextSlot(index, commitment, source);
@@ -131,6 +133,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return withContext(reported.slot(), statuses);
   }
 
+  /// Parses a base58 signature from the parameters of a call.
   static Signature signature(String text) throws RpcParams.Invalid {
     try {
       return Signature.fromBase58(text);
@@ -221,12 +224,12 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return new RpcAnswer.Result(leaders);
   }
 
-  /// Implements `getLeaderSchedule`: the slot indexes of each leader in the epoch of the given
-  /// slot, or JSON `null` if that schedule is unknown. A request may omit the slot and pass the
-  /// options first.
+  /// Implements `getLeaderSchedule`. The result has the slot indexes of each leader in the epoch of
+  /// the requested slot, or is JSON `null` if that schedule is unknown. A request may omit the
+  /// slot, which selects the current epoch, and pass the options first.
   private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
-    // This form needs the vote accounts, which only a full RPC node has.
+    // Keying by vote account needs account state, which only a full RPC node has.
     if (options.path("keyByVoteAccount").asBoolean()) {
       return forwardOrRefuse("getLeaderSchedule", params);
     }
@@ -300,8 +303,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
             .put("firstNormalSlot", epochs.firstNormalSlot()));
   }
 
-  /// Implements `getVersion`. It prefers the upstream node's version, because client SDKs use the
-  /// version to decide which features they may use.
+  /// Implements `getVersion`. It returns the upstream node's version if available, because client
+  /// SDKs use the version to decide which features they may use. Otherwise it returns this
+  /// program's version.
   private JsonNode version(RpcParams params) {
     ObjectNode localVersion = object().put("solana-core", version).put("feature-set", 0);
     try {

@@ -23,8 +23,8 @@ public record RpcNode(
     Optional<InetSocketAddress> pubsub,
     Optional<String> clientId,
     OptionalLong featureSet) {
-  /// Creates an entry without `tpuForwardsQuic`, `serveRepair`, `pubsub`, `clientId` and
-  /// `featureSet`.
+  /// Creates an entry in which `tpuForwardsQuic`, `serveRepair`, `pubsub`, `clientId` and
+  /// `featureSet` are empty.
   public RpcNode(
       Pubkey identity,
       Optional<InetSocketAddress> gossip,

@@ -11,7 +11,8 @@ import java.util.OptionalLong;
 /// @param list the request's `params` member; anything but an array counts as empty
 /// @param id the request's `id` member
 record RpcParams(JsonNode list, JsonNode id) {
-  /// The parameters are invalid or cannot be satisfied.
+  /// Thrown if the parameters of a call are invalid or cannot be satisfied. It carries the error
+  /// for the client.
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -37,6 +38,9 @@ record RpcParams(JsonNode list, JsonNode id) {
     return list.path(index);
   }
 
+  /// Returns the string parameter at `index`.
+  ///
+  /// @param name the parameter's name, for the error message
   String text(int index, String name) throws Invalid {
     JsonNode node = at(index);
     if (!node.isTextual()) {
@@ -45,6 +49,7 @@ record RpcParams(JsonNode list, JsonNode id) {
     return node.textValue();
   }
 
+  /// Returns the integer parameter at `index`; empty if it is absent or is not a 64-bit integer.
   OptionalLong number(int index) {
     JsonNode node = at(index);
     return node.isIntegralNumber() && node.canConvertToLong()
@@ -52,15 +57,16 @@ record RpcParams(JsonNode list, JsonNode id) {
         : OptionalLong.empty();
   }
 
-  /// The options at this position; a missing node if there are none.
+  /// Returns the parameter at `index`, for use as an options object; a missing node if there is no
+  /// such parameter.
   JsonNode options(int index) {
     return at(index);
   }
 
-  /// Checks that the source has reached the `minContextSlot` of the options at `index`, if there is
-  /// one.
+  /// Checks that the source has reached the `minContextSlot` in the options at `index`. Does
+  /// nothing if that option is absent.
   ///
-  /// @throws Invalid if the source's slot at `commitment` is lower
+  /// @throws Invalid if the source's slot at `commitment` is below `minContextSlot`
   void checkMinContextSlot(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
     JsonNode minimum = at(index).path("minContextSlot");
@@ -77,7 +83,8 @@ record RpcParams(JsonNode list, JsonNode id) {
     }
   }
 
-  /// The commitment in the options at `index`, or `defaultCommitment` if it is omitted.
+  /// Returns the commitment in the options at `index`, or `defaultCommitment` if the options
+  /// specify none.
   Commitment commitment(int index, Commitment defaultCommitment) throws Invalid {
     JsonNode commitmentNode = at(index).path("commitment");
     if (commitmentNode.isMissingNode() || commitmentNode.isNull()) {

@@ -12,8 +12,8 @@ import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
 
-/// Serves JSON-RPC over HTTP and WebSocket. It listens on the given port and on that port plus one,
-/// where SDKs expect the WebSocket.
+/// Serves JSON-RPC over HTTP and WebSocket. It listens on the configured port and, unless that is
+/// 0, also on the next higher port, where client SDKs expect the WebSocket.
 public final class RpcServer implements AutoCloseable {
   private static final String CORS_MAX_AGE_SECONDS = "86400";
 
@@ -28,7 +28,7 @@ public final class RpcServer implements AutoCloseable {
     refusals = site.refusals();
     dispatcher = new RpcDispatcher(refusals);
     var pubSub = new PubSub(source, methods, dispatcher, refusals);
-    site.on("POST", "/", this::answer)
+    site.on("POST", "/", this::handlePost)
         .on("OPTIONS", "/", RpcServer::corsPreflight)
         .get("/health", _ -> withCors(HttpAnswer.of("text/plain", health())))
         .socket("/", pubSub);
@@ -52,10 +52,11 @@ public final class RpcServer implements AutoCloseable {
     return start(source, bind, version, new HttpSite());
   }
 
-  /// Starts the server on a site that has other routes too.
+  /// Starts the server with additional HTTP routes. See [#start(RpcSource, InetSocketAddress,
+  /// String)] for the other parameters.
   ///
-  /// @param site the site to which this server adds `/health`, and POST, OPTIONS and WebSocket on
-  ///   `/`
+  /// @param site the caller's routes, to which this server adds GET on `/health`, and POST, OPTIONS
+  ///   and WebSocket on `/`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
       RpcSource source, InetSocketAddress bind, String version, HttpSite site) throws IOException {
@@ -66,7 +67,7 @@ public final class RpcServer implements AutoCloseable {
     }
   }
 
-  private HttpAnswer answer(HttpCall call) {
+  private HttpAnswer handlePost(HttpCall call) {
     RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
@@ -106,17 +107,17 @@ public final class RpcServer implements AutoCloseable {
     return refusals;
   }
 
-  /// The bound address.
+  /// The bound address with the configured port, or with the selected port if that was 0.
   public InetSocketAddress address() {
     return port.address();
   }
 
-  /// The event loop, for monitoring.
+  /// The server's event loop, so that a watchdog can check that it is responsive.
   public Executor executor() {
     return port.executor();
   }
 
-  /// Closes all connections.
+  /// Stops listening and closes all connections.
   @Override
   public void close() {
     port.close();

@@ -15,14 +15,15 @@ import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcResponse;
 
 /// Supplies the data for the JSON-RPC methods, from this node or from an upstream RPC node.
-/// Thread-safe. A method may block for one upstream request, and throws [IOException] if that
-/// fails. An empty result means that the value is unknown.
+/// Thread-safe. A method may block while it queries the upstream node, and throws [IOException] if
+/// the query fails. Unless a method says otherwise, an empty result means that the value is
+/// unknown.
 public interface RpcSource {
   /// The highest slot with a block of this commitment.
   OptionalLong slot(Commitment commitment) throws IOException;
 
-  /// Like [#slot(Commitment)], but a source whose own slot is below `minSlot` queries the upstream
-  /// node.
+  /// Like [#slot(Commitment)], but a source that has an upstream node queries it if the locally
+  /// known slot is below `minSlot`.
   default OptionalLong slot(Commitment commitment, long minSlot) throws IOException {
     return slot(commitment);
   }
@@ -36,10 +37,11 @@ public interface RpcSource {
   /// Whether transactions with this blockhash can still land.
   Optional<Boolean> isBlockhashValid(Hash blockhash) throws IOException;
 
-  /// Submits a transaction that has been sanitized.
+  /// Submits a transaction for sending. The caller has already sanitized the transaction.
   Submitted submit(Signature signature, byte[] transaction) throws IOException;
 
-  /// Submits a transaction with the retry limit from the client's `maxRetries` option.
+  /// Submits a transaction with the retry limit from the client's `maxRetries` option. The default
+  /// implementation ignores the limit.
   ///
   /// @param retries the maximum number of retries; empty to retry until the transaction expires
   default Submitted submit(Signature signature, byte[] transaction, OptionalInt retries)
@@ -47,19 +49,20 @@ public interface RpcSource {
     return submit(signature, transaction);
   }
 
-  /// The status of a transaction as far as it is known without an upstream request.
+  /// Returns the last known status of a transaction, without making an upstream request.
   Optional<TransactionStatus> cachedStatus(Signature signature);
 
-  /// The statuses of transactions.
+  /// The statuses of several transactions.
   ///
-  /// @param slot the processed slot of the node that reported them
+  /// @param slot the processed slot of the node that reported the statuses
   /// @param each one status per signature, in the order of the request; empty for an unknown
   ///   transaction
   record Statuses(long slot, List<Optional<TransactionStatus>> each) {}
 
-  /// The current statuses of at most 256 transactions.
+  /// Returns the current statuses of the transactions. Pass at most 256 signatures.
   ///
-  /// @param searchHistory whether to look beyond the recent status cache
+  /// @param searchHistory whether to search the transaction history too, and not only the cache of
+  ///   recent statuses
   default Statuses statuses(List<Signature> signatures, boolean searchHistory) throws IOException {
     long slot = slot(Commitment.PROCESSED).orElse(0);
     return new Statuses(slot, signatures.stream().map(this::cachedStatus).toList());
@@ -76,15 +79,15 @@ public interface RpcSource {
     return Optional.empty();
   }
 
-  /// Calls a method that the server does not implement itself.
+  /// Calls a JSON-RPC method of the upstream node or of the source itself.
   ///
-  /// @param params the parameters as the client sent them
-  /// @return the method's result; empty if the source does not have the method either
+  /// @param params the method's positional parameters
+  /// @return the method's result; empty if the source cannot call this method
   default Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.empty();
   }
 
-  /// Like [#call], for a response that is passed on unchanged and may be of any size.
+  /// Like [#call], for a response that is passed on to the client unchanged and may be of any size.
   ///
   /// @param id the ID of the client's request, which a streamed response must carry
   default Optional<RpcResponse> forward(String method, JsonNode params, JsonNode id)
@@ -92,7 +95,8 @@ public interface RpcSource {
     return call(method, params).map(RpcResponse.Result::new);
   }
 
-  /// The leaders of consecutive slots; fewer than `count` where the known schedule ends.
+  /// The leaders of `count` consecutive slots from `firstSlot` on. The list is shorter if the known
+  /// leader schedule ends earlier.
   List<Pubkey> leaders(long firstSlot, int count) throws IOException;
 
   /// The cluster's nodes, this one included.
@@ -110,6 +114,6 @@ public interface RpcSource {
   /// The cluster's epoch schedule.
   Epochs epochs() throws IOException;
 
-  /// Gives the source the subscribers to notify, which it does from its own threads. Called once.
+  /// Registers the subscribers, which the source then notifies from its own threads. Called once.
   void attach(Subscribers subscribers);
 }

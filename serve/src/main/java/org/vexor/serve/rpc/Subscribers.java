@@ -13,12 +13,14 @@ public interface Subscribers {
   /// Whether any client has subscribed to slots.
   boolean hasSlotSubscriptions();
 
-  /// Reports the transactions of a block that has been received, but not executed. Each matching
-  /// signature subscription with `enableReceivedNotification` is sent `receivedSignature`. Does not
-  /// block.
+  /// Reports the transactions of a block that has been received, but not executed. Each
+  /// subscription to one of these signatures that has set `enableReceivedNotification` is sent a
+  /// `receivedSignature` notification. Does not block.
   void onReceived(long slot, List<Signature> signatures);
 
-  /// Fetches the statuses of the subscribed signatures with [RpcSource#statuses], in batches, and
-  /// notifies each subscription whose transaction has reached the requested commitment.
+  /// Fetches the statuses of subscribed signatures with [RpcSource#statuses], and notifies each
+  /// subscription whose transaction has reached the requested commitment. If there are very many
+  /// subscriptions, one call covers only some of them, and the next call continues with the others.
+  /// Blocks during the fetch.
   void pollSignatures() throws IOException;
 }

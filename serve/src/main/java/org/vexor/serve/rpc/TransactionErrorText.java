@@ -40,9 +40,10 @@ public final class TransactionErrorText {
 
   private TransactionErrorText() {}
 
-  /// The message for an error.
+  /// Returns the message for a transaction error. An error without a known message is returned as
+  /// its name or its JSON.
   ///
-  /// @param error the `err` member of a status
+  /// @param error the `err` member of a transaction status or of a simulation result
   public static String of(JsonNode error) {
     JsonNode instruction = error.path("InstructionError");
     if (instruction.isArray()) {

@@ -18,17 +18,18 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. The preflight check
-/// verifies the signatures locally, and has an upstream node with account state simulate the
+/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. Unless the client
+/// skips it, a preflight check verifies the signatures and asks the [RpcSource] to simulate the
 /// transaction. Thread-safe.
 final class TransactionIntake {
   /// The maximum size of a version 1 transaction (SIMD-0385).
   private static final int MAX_BYTES = 4_096;
 
+  /// The maximum size of a legacy or version 0 transaction.
   private static final int MAX_BYTES_BEFORE_V1 = 1_232;
 
-  /// The maximum length of an encoded transaction: [#MAX_BYTES] in base58, which needs 1.366
-  /// characters per byte.
+  /// The maximum length of an encoded transaction. It is the length of [#MAX_BYTES] in base58, at
+  /// 1.366 characters per byte, rounded up.
   private static final int MAX_CHARACTERS = 5_600;
 
   private final RpcSource source;
@@ -99,6 +100,8 @@ final class TransactionIntake {
     return bytes;
   }
 
+  /// Runs the preflight check, and returns its error; empty if the check passes. If no simulation
+  /// is available, only the signatures and the blockhash are checked.
   private Optional<RpcAnswer> preflight(TransactionView view, JsonNode options) throws IOException {
     Ed25519Verifier verifier = new Ed25519Verifier();
     boolean isSigned =
@@ -118,8 +121,10 @@ final class TransactionIntake {
         : Optional.of(failure("BlockhashNotFound"));
   }
 
-  /// Simulates the transaction and returns the result. Returns empty if no node can simulate it,
-  /// which does not prevent it from being sent.
+  /// Simulates the transaction and returns the simulation result. Returns empty if the source
+  /// cannot simulate, or if its upstream node does not respond or lacks the method.
+  ///
+  /// @throws RpcException if the upstream node responds with any other error, or with a rate limit
   private Optional<JsonNode> simulate(TransactionView view, JsonNode options) throws IOException {
     byte[] transaction =
         Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
@@ -143,7 +148,9 @@ final class TransactionIntake {
     }
   }
 
-  /// A preflight failure that was found without a simulation.
+  /// Creates the preflight error for a failure that was found without a simulation.
+  ///
+  /// @param error the name of the transaction error, such as `BlockhashNotFound`
   private static RpcAnswer failure(String error) {
     ObjectNode outcome = JsonNodeFactory.instance.objectNode().put("err", error);
     outcome.putArray("logs");
@@ -151,7 +158,7 @@ final class TransactionIntake {
     return failure(outcome);
   }
 
-  /// The preflight error for a simulation result that has an `err` member.
+  /// Creates the preflight error for a simulation result that has an `err` member.
   private static RpcAnswer failure(JsonNode outcome) {
     return new RpcAnswer.Refused(
         RpcAnswer.PREFLIGHT_FAILURE,

@@ -17,8 +17,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 
-/// An [RpcSource] for a cluster at slot 40, whose transaction statuses and other results the test
-/// sets.
+/// An [RpcSource] for a cluster whose current slot is 40 and whose finalized slot is 8. Tests set
+/// its transaction statuses and other results through its fields.
 final class FakeSource implements RpcSource {
   static final Hash BLOCKHASH = Hash.of(new byte[Hash.LENGTH]);
   static final Pubkey IDENTITY = Pubkey.fromBase58("9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ");
@@ -31,9 +31,12 @@ final class FakeSource implements RpcSource {
   final AtomicInteger cancelledSubscriptions = new AtomicInteger();
   volatile Submitted result = new Submitted.Accepted();
   volatile Optional<String> unhealthyReason = Optional.empty();
+
+  /// The result of every [#call]; a missing node to simulate a source without an upstream node.
   volatile JsonNode upstreamResult = MissingNode.getInstance();
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
+  /// Reports a new slot to the subscribers, and makes them poll the signature statuses.
   void notifySubscribers(long slot) throws IOException {
     subscribers.orElseThrow().onSlot(new SlotNotification(slot, slot - 1, slot - 32));
     subscribers.orElseThrow().pollSignatures();
@@ -80,7 +83,7 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<JsonNode> call(String method, JsonNode params) {
-    return Optional.of(upstreamResult).filter(result -> !result.isMissingNode());
+    return Optional.of(upstreamResult).filter(json -> !json.isMissingNode());
   }
 
   @Override

@@ -23,6 +23,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
+/// Tests the JSON-RPC methods and request dispatching against a [FakeSource], without a network.
 final class RpcMethodsTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -49,6 +50,9 @@ final class RpcMethodsTest {
         List.of(payer));
   }
 
+  /// Calls `sendTransaction` with base64 encoding.
+  ///
+  /// @param options additional JSON members of the options object, each with a leading comma
   private JsonNode send(byte[] transaction, String options) throws IOException {
     return call(
         "sendTransaction",
@@ -73,15 +77,15 @@ final class RpcMethodsTest {
     byte[] forged = transfer(FakeSource.BLOCKHASH).toByteArray();
     forged[10] ^= 1;
     assertEquals("SignatureFailure", send(forged, "").at("/error/data/err").asText());
-    byte[] other = new byte[Hash.LENGTH];
-    other[0] = 1;
-    byte[] expired = transfer(Hash.of(other)).toByteArray();
+    byte[] unknownBlockhash = new byte[Hash.LENGTH];
+    unknownBlockhash[0] = 1;
+    byte[] expired = transfer(Hash.of(unknownBlockhash)).toByteArray();
     JsonNode answer = send(expired, "");
     assertEquals(RpcAnswer.PREFLIGHT_FAILURE, answer.at("/error/code").asInt());
     assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
     assertTrue(
-        send(expired, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
+        send(expired, ",\"skipPreflight\":true").has("result"), "skipPreflight must bypass the check");
   }
 
   @Test
@@ -98,7 +102,7 @@ final class RpcMethodsTest {
         error.path("message").asText());
     assertEquals(1, error.at("/data/logs").size());
     assertTrue(
-        send(transaction, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
+        send(transaction, ",\"skipPreflight\":true").has("result"), "skipPreflight must bypass the check");
   }
 
   @Test
@@ -138,7 +142,7 @@ final class RpcMethodsTest {
 
   @Test
   void servesClusterQueries() throws IOException {
-    assertEquals(8, call("getSlot", "[]").path("result").asInt(), "finalized by default");
+    assertEquals(8, call("getSlot", "[]").path("result").asInt(), "the default must be finalized");
     assertEquals(40, call("getSlot", "[{\"commitment\":\"confirmed\"}]").path("result").asInt());
     assertEquals(
         189, call("getLatestBlockhash", "[]").at("/result/value/lastValidBlockHeight").asInt());
@@ -199,10 +203,11 @@ final class RpcMethodsTest {
 
   @Test
   void filtersLeaderSchedules() throws IOException {
-    String other = Keypair.generate().publicKey().toString();
+    String nonLeader = Keypair.generate().publicKey().toString();
     assertEquals(
-        0, call("getLeaderSchedule", "[{\"identity\":\"" + other + "\"}]").path("result").size());
+        0, call("getLeaderSchedule", "[{\"identity\":\"" + nonLeader + "\"}]").path("result").size());
     assertEquals(1, call("getLeaderSchedule", "[5]").path("result").size());
+    // Slot 863,999 is the last slot of the known schedule, so the second slot has no leader.
     JsonNode error = call("getSlotLeaders", "[863999,2]").path("error");
     assertTrue(error.path("message").asText().contains("epoch 2 is unavailable"), error::toString);
   }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.solana.Signature;
 
+/// Tests [RpcServer] over HTTP and WebSocket on the loopback interface, with a [FakeSource].
 final class RpcServerTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -76,7 +77,7 @@ final class RpcServerTest {
 
   private JsonNode next() throws IOException, InterruptedException {
     String text = messages.poll(2, TimeUnit.MINUTES);
-    return JSON.readTree(text == null ? "\"nothing came\"" : text);
+    return JSON.readTree(text == null ? "\"timed out\"" : text);
   }
 
   @Test
@@ -123,7 +124,7 @@ final class RpcServerTest {
                 .formatted(id),
             true)
         .join();
-    assertTrue(next().has("error"), "the subscription is removed after its notification");
+    assertTrue(next().has("error"), "unsubscribing must fail after the notification");
     socket.abort();
   }
 

@@ -13,9 +13,12 @@ interface Client {
 
   void disconnect();
 
-  /// Reads what has arrived, unless `isStalled` is true.
+  /// Runs this client for one simulation step.
+  ///
+  /// @param isStalled whether the client applies backpressure, so that the node stops sending to it
   void step(boolean isStalled);
 
-  /// Asserts that this client has received every block before `slot`, or a gap in its place.
+  /// Asserts that this client has received every block before `slot` that its subscription covers,
+  /// except for blocks that were reported as a gap.
   void checkCaughtUp(long slot);
 }

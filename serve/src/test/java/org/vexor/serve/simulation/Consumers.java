@@ -9,8 +9,8 @@ import org.vexor.runtime.Service;
 import org.vexor.serve.stream.SimulatedStreams;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The simulated consumers, one for each stream output. This class also injects the faults that
-/// affect them, such as disconnects, stalls and NATS outages.
+/// The simulated consumers of the node's gRPC, server-sent events and NATS streams. This class also
+/// injects the faults that affect them, such as disconnects, stalls and NATS outages.
 final class Consumers {
   private final ScriptedChain chain;
   private final FaultSchedule faults;
@@ -21,6 +21,9 @@ final class Consumers {
   private SimulatedStreams streams = new SimulatedStreams(broker);
   private long lastSlot;
 
+  /// Creates the consumers, all disconnected.
+  ///
+  /// @param checkUnavoidable fails the test for a gap that the node could have avoided
   Consumers(
       ScriptedChain chain,
       FaultSchedule faults,
@@ -36,7 +39,7 @@ final class Consumers {
     clients.add(new SseReader(chain, checkUnavoidable));
   }
 
-  /// Disconnects all consumers, and returns new outputs for a restarted node.
+  /// Disconnects all consumers, and returns a new stream service for the node that starts next.
   Service restart() {
     clients.forEach(Client::disconnect);
     broker.disconnect();
@@ -44,6 +47,8 @@ final class Consumers {
     return streams;
   }
 
+  /// Runs one simulation step: applies the faults of `slot`, and then runs the clients and the
+  /// node's streams, unless the stream thread is stalled.
   void step(long slot, long nowNs) throws IOException, InterruptedException {
     boolean isNewSlot = slot != lastSlot;
     lastSlot = slot;
@@ -71,7 +76,8 @@ final class Consumers {
     streams.step(nowNs);
   }
 
-  /// Asserts that every consumer has received each block before `slot`, or a gap in its place.
+  /// Asserts that every consumer has received each block before `slot` that its subscription
+  /// covers, except for blocks that were reported as a gap.
   void checkCaughtUp(long slot) throws IOException {
     clients.forEach(client -> client.checkCaughtUp(slot));
     broker.consume(natsConsumer);

@@ -43,8 +43,9 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.ShredOutput;
 
-/// A simulated chain whose leaders execute the transactions that reach them, with skipped slots and
-/// dead forks. It also responds to requests as an RPC node would at any given slot.
+/// A simulated chain whose leaders execute the transactions that reach them. It has skipped slots,
+/// and dead blocks, on which no later block builds. It also responds to requests as an RPC node
+/// would at any given slot.
 final class ExecutingChain {
   /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
   static final long FIRST_SLOT = 8_192 - 30;
@@ -55,14 +56,20 @@ final class ExecutingChain {
   static final Epochs EPOCHS = new Epochs(128, false);
   static final List<Keypair> LEADERS =
       List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
+
+  /// The durable nonce that the nonce account holds. It never advances.
   static final Hash NONCE = Hash.of(ScriptedChain.key(4).publicKey().bytes());
 
   private static final JsonMapper JSON = new JsonMapper();
+
+  /// The BLS key of the only voting validator.
   private static final BlsSecretKey VOTER = BlsSecretKey.generate(new byte[32]);
 
-  /// A block of the chain or of a dead fork.
+  /// A block of the chain, or a dead block.
   ///
+  /// @param lastRoot the Merkle root of the block's last FEC set
   /// @param errors the execution error of each transaction; an empty string for success
+  /// @param shreds the block's data shreds
   record Block(
       BlockRef ref,
       @Nullable Block parent,
@@ -80,6 +87,7 @@ final class ExecutingChain {
       return Stream.iterate(this, Objects::nonNull, Block::parent);
     }
 
+    /// Returns the block that contains the transaction, among this block and its ancestors.
     Optional<Block> find(Signature signature) {
       return ancestry().filter(block -> block.errors.containsKey(signature)).findFirst();
     }
@@ -113,7 +121,7 @@ final class ExecutingChain {
     blocks.put(tip.slot(), tip);
   }
 
-  /// The newest block that will be finalized.
+  /// The newest block that is not dead.
   Block tip() {
     return tip;
   }
@@ -122,9 +130,9 @@ final class ExecutingChain {
     return LEADERS.get((int) (slot / 4 % LEADERS.size()));
   }
 
-  /// Produces a block from the candidates that have a valid blockhash and are not in the chain yet.
-  /// Each fails at random, so that the same transaction can have different results on different
-  /// forks.
+  /// Produces a block from the candidates that have a valid blockhash or use [#NONCE], and are not
+  /// in the chain yet. Each transaction fails with a probability of one third, so that it can have
+  /// different results on different forks.
   Block produce(long slot, boolean isDead, Collection<Transaction> candidates) {
     List<Transaction> included = new ArrayList<>();
     Map<Signature, String> errors = new HashMap<>();
@@ -139,9 +147,9 @@ final class ExecutingChain {
     }
     List<byte[]> shreds = new ArrayList<>();
     ShredOutput output =
-        (bytes, withContext, length) -> {
+        (bytes, offset, length) -> {
           if (length == ShredLayout.DATA_SHRED_BYTES) {
-            shreds.add(Arrays.copyOfRange(bytes, withContext, withContext + length));
+            shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
           }
         };
     var shredder =
@@ -201,7 +209,8 @@ final class ExecutingChain {
         .orElse(blocks.firstEntry().getValue());
   }
 
-  /// Responds as an RPC node that has replayed the blocks up to the slot `replayedSlot`.
+  /// Responds to a JSON-RPC call as an RPC node that has replayed the blocks up to `replayedSlot`.
+  /// A block is confirmed after two slots, and finalized after four.
   JsonNode call(String method, JsonNode params, long replayedSlot) throws RpcException {
     Block processed = newest(replayedSlot, true);
     Block confirmed = newest(replayedSlot - 2, false);
@@ -270,6 +279,8 @@ final class ExecutingChain {
         .put("stake", 1);
   }
 
+  /// The data of an initialized nonce account in base64: 80 bytes, with the state at offset 4 and
+  /// [#NONCE] at offset 40.
   private static String nonceAccount() {
     return Base64.getEncoder()
         .encodeToString(ByteBuffer.allocate(80).put(4, (byte) 1).put(40, NONCE.bytes()).array());

@@ -9,12 +9,15 @@ import java.util.random.RandomGenerator;
 /// The faults that one simulation run injects, each over a range of slots. They all end well before
 /// the chain does, so that the node can catch up.
 record FaultSchedule(List<Fault> faults) {
+  /// The kinds of faults. The argument of each constant is the fault's maximum duration in slots.
   enum Kind {
-    /// The network loses a tenth of all packets, and turbine another third of its shreds.
+    /// The network loses 10% of all packets, and turbine additionally drops 37% of its shreds.
     LOSS(40),
     /// Turbine loses two thirds of its shreds.
     HEAVY_LOSS(20),
     TURBINE_OUTAGE(30),
+
+    /// The node is cut off from the cluster and from its RPC node.
     PARTITION(45),
     RPC_OUTAGE(45),
     /// The node is killed, and is restarted when the fault ends.
@@ -27,14 +30,20 @@ record FaultSchedule(List<Fault> faults) {
     PREMATURE_BLOCK(1),
     /// Neither turbine nor repair can supply the blocks.
     WITHHELD(6),
-    /// The RPC node's account data is 25 slots behind. This kind and all that follow it affect only
-    /// the stream consumers.
+    /// The RPC node's account data is 25 slots behind. This kind and all later kinds in this enum
+    /// affect only the stream consumers.
     RPC_LAG(45),
-    /// The thread that produces the streams stalls. The longest stall overflows that thread's queue
-    /// of shreds.
+    /// The thread that produces the streams stalls. A stall near the maximum duration overflows
+    /// that thread's queue of shreds.
     STREAM_THREAD_STALL(48),
+
+    /// The clients read nothing.
     STALLED_CLIENTS(45),
+
+    /// The clients read in only one of 30 steps, on average.
     SLOW_CLIENTS(45),
+
+    /// The clients disconnect at random.
     DISCONNECTS(45),
     NATS_OUTAGE(45),
     /// The NATS server loses acknowledged messages.
@@ -49,6 +58,7 @@ record FaultSchedule(List<Fault> faults) {
     }
   }
 
+  /// A fault that is active in a range of slots, including both ends.
   record Fault(Kind kind, long first, long last) {}
 
   /// Picks random faults: two to six that affect the node, and two to six that affect its
@@ -65,6 +75,7 @@ record FaultSchedule(List<Fault> faults) {
       Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
       int minSlots = kind == Kind.STREAM_THREAD_STALL ? kind.maxSlots / 2 : 1;
       int slots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
+      // Every fault lies between the 8th and the 58th slot after the start of the chain.
       long first = ScriptedChain.FIRST_SLOT + random.nextInt(8, 58 - slots);
       faults.add(new Fault(kind, first, first + slots - 1));
     }

@@ -42,7 +42,11 @@ final class GrpcSubscriber implements Client {
     RESUMING,
     /// `Subscribe` at commitment `PROCESSED`; receives only what arrives while it is connected.
     LIVE,
+
+    /// `SubscribeDeshred`, which delivers transactions before they are executed.
     DESHRED,
+
+    /// ShredStream's `SubscribeEntries`, which delivers unfiltered entries and no slot statuses.
     ENTRIES
   }
 
@@ -67,7 +71,7 @@ final class GrpcSubscriber implements Client {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // StreamingCalls binds every streaming method with these types
+  @SuppressWarnings("unchecked") // the stream service registers every handler with these types
   public void connect(SimulatedStreams streams, long slot) {
     receivedData.restart(resumes() ? receivedData.nextSlot() : slot + 1);
     var newCall = new Call();
@@ -144,14 +148,14 @@ final class GrpcSubscriber implements Client {
     boolean isExpected =
         gap.find()
             || (status.getCode() == Status.Code.FAILED_PRECONDITION && kind == Kind.FINALIZED);
-    assertTrue(isExpected, () -> kind + " ended with " + status);
+    assertTrue(isExpected, () -> kind + " ended with the unexpected status " + status);
     if (status.getCode() == Status.Code.OUT_OF_RANGE) {
-      gap(gap);
+      recordGap(gap);
       receivedData.skipTo(Long.parseLong(gap.group(2)) + 1);
     }
   }
 
-  private void gap(Matcher range) {
+  private void recordGap(Matcher range) {
     receivedData.gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
   }
 
@@ -166,13 +170,13 @@ final class GrpcSubscriber implements Client {
         var update = SubscribeUpdateDeshred.parseFrom(message);
         var transaction = update.getDeshredTransaction();
         add(transaction.getSlot(), transaction.getTransaction().getSignature());
-        status(update.getSlot());
+        onSlotUpdate(update.getSlot());
       }
       default -> {
         var update = SubscribeUpdate.parseFrom(message);
         var transaction = update.getTransaction();
         add(transaction.getSlot(), transaction.getTransaction().getSignature());
-        status(update.getSlot());
+        onSlotUpdate(update.getSlot());
       }
     }
   }
@@ -183,10 +187,10 @@ final class GrpcSubscriber implements Client {
     }
   }
 
-  private void status(SubscribeUpdateSlot update) {
+  private void onSlotUpdate(SubscribeUpdateSlot update) {
     Matcher gap = GAP.matcher(update.getDeadError());
     if (gap.find()) {
-      gap(gap);
+      recordGap(gap);
     } else if (update.getStatus() == SlotStatus.SLOT_DEAD) {
       receivedData.discard(update.getSlot());
     } else if (update.getStatus() == SlotStatus.SLOT_FINALIZED) {

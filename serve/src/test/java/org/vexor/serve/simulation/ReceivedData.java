@@ -17,9 +17,9 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The data that one consumer has received. It checks that at each finalized slot the consumer has
-/// exactly those transactions of the block that match its filter, and that every missing slot was
-/// reported as a gap.
+/// The data that one consumer has received. When a slot is finalized, this class checks that the
+/// consumer has exactly those transactions of the block that match its filter, and that every
+/// earlier block that it missed was reported as a gap.
 final class ReceivedData {
   private final String name;
   private final ScriptedChain chain;
@@ -31,7 +31,7 @@ final class ReceivedData {
   /// The first slot that the consumer has neither received as finalized nor skipped.
   private long nextSlot = ScriptedChain.FIRST_SLOT;
 
-  /// Creates the record of one consumer.
+  /// Creates an empty record for one consumer.
   ///
   /// @param isFiltered whether the consumer receives only the transactions that use
   ///   [ScriptedChain#WATCHED]
@@ -47,7 +47,7 @@ final class ReceivedData {
     this.checkUnavoidable = checkUnavoidable;
   }
 
-  /// Starts a new connection, which must deliver the slots from `slot` on.
+  /// Resets this record for a new connection, which must deliver the slots from `slot` on.
   void restart(long slot) {
     pending.clear();
     nextSlot = slot;
@@ -61,6 +61,7 @@ final class ReceivedData {
     pending.computeIfAbsent(slot, _ -> new ArrayList<>()).add(transaction);
   }
 
+  /// Discards the transactions received for a slot, because the node has retracted its block.
   void discard(long slot) {
     pending.remove(slot);
   }
@@ -82,11 +83,11 @@ final class ReceivedData {
       return;
     }
     ScriptedChain.Block block = chain.blocks.get(slot);
-    assertTrue(block != null && block.isReadable(), () -> name + " was told to trust slot " + slot);
+    assertTrue(block != null && block.isReadable(), () -> name + ": finalized slot " + slot + " has no readable block");
     assertEquals(
         sorted(isFiltered ? block.watched() : block.transactions()),
         sorted(received),
-        () -> name + ", slot " + slot);
+        () -> name + ": wrong transactions in slot " + slot);
     checkNoUnreportedGapBefore(slot);
     nextSlot = slot + 1;
   }
@@ -97,20 +98,21 @@ final class ReceivedData {
 
   void checkNoUnreportedGapBefore(long slot) {
     for (long missed : chain.blocks.subMap(Math.min(nextSlot, slot), slot).keySet()) {
-      assertTrue(gaps.contains(missed), () -> name + " silently missed slot " + missed);
+      assertTrue(gaps.contains(missed), () -> name + ": no block and no gap for slot " + missed);
     }
   }
 
-  /// Checks that every transaction of the chain before `slot` was received. For protocols without
-  /// slot statuses.
+  /// Checks that every transaction from [#nextSlot] up to, but excluding, `slot` was received. This
+  /// check is for protocols that have no slot statuses.
   void checkContainsChainBefore(long slot) {
     for (var block : chain.blocks.subMap(Math.min(nextSlot, slot), slot).values()) {
       assertTrue(
           pending.getOrDefault(block.ref().slot(), List.of()).containsAll(block.transactions()),
-          () -> name + " silently missed slot " + block.ref().slot());
+          () -> name + ": missing transactions in slot " + block.ref().slot());
     }
   }
 
+  /// Returns the first signature of each transaction in a serialized entry batch.
   static List<Signature> signatures(byte[] batch) {
     List<Signature> signatures = new ArrayList<>();
     var reader = new EntryBatchReader();

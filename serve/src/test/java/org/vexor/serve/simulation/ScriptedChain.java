@@ -96,6 +96,10 @@ final class ScriptedChain {
   private final long unreadableSlot;
   private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
 
+  /// Builds the chain.
+  ///
+  /// @param variant the random seed; it also selects the epoch length, and whether one block is
+  ///   unreadable
   ScriptedChain(int variant) {
     var random = new SplittableRandom(variant);
     epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
@@ -112,6 +116,7 @@ final class ScriptedChain {
             new byte[0],
             true);
     for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
+      // Skipped slots, equivocation and missing certificates occur only away from both ends.
       boolean isIrregular = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
       if (isIrregular && random.nextInt(6) == 0) {
         losingBlocks.put(slot, block(slot, parent, false, 1));
@@ -124,6 +129,7 @@ final class ScriptedChain {
     prematureBlock = block(LAST_SLOT + 2_000, parent, false, 1);
   }
 
+  /// Returns a deterministic keypair for this number.
   static Keypair key(int number) {
     return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array());
   }
@@ -147,6 +153,9 @@ final class ScriptedChain {
     return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
   }
 
+  /// Builds and shreds a block with three transactions.
+  ///
+  /// @param blockVariant 0 for a finalized block, 1 for any other; it makes their signatures differ
   private Block block(long slot, Block parent, boolean hasParentCertificate, int blockVariant) {
     List<byte[]> shreds = new ArrayList<>();
     ShredOutput output =
@@ -163,8 +172,8 @@ final class ScriptedChain {
             transaction(signature(slot, blockVariant, 1), 1, List.of(payer), List.of(lookup)),
             transaction(
                 signature(slot, blockVariant, 2),
-                // The signature count is the message's first byte, where a value of 0x82 reads as
-                // the unknown version 2.
+                // This count is the first byte of the message, where 0x82 reads as the prefix of
+                // the unknown message version 2.
                 slot == unreadableSlot ? 0x82 : 1,
                 List.of(payer, WATCHED),
                 List.of()));
@@ -217,13 +226,13 @@ final class ScriptedChain {
             TransactionConfig.NONE));
   }
 
-  /// The address of the lookup table with this number. The table comes into existence one slot
-  /// before the [#SLOTS_PER_TABLE] slots that use it.
+  /// The address of the lookup table with this number. Each table is used by [#SLOTS_PER_TABLE]
+  /// consecutive slots, and is created one slot before the first of them.
   private static Pubkey table(long number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
   }
 
-  /// Responds to `getMultipleAccounts` as an RPC node at the slot `currentSlot` would.
+  /// Responds to `getMultipleAccounts` for lookup tables, as an RPC node at `currentSlot` would.
   JsonNode tables(JsonNode parameters, long currentSlot) {
     // A lookup table account: 56 bytes of metadata, followed by the addresses.
     byte[] data =
@@ -263,7 +272,7 @@ final class ScriptedChain {
     return leaders;
   }
 
-  /// Responds to an RPC request as Agave 4.5 does when the cluster is at the slot `currentSlot`.
+  /// Responds to an RPC request as Agave 4.5 does when the cluster is at `currentSlot`.
   JsonNode call(String method, JsonNode parameters, long currentSlot) throws RpcException {
     long slot = parameters.path(0).asLong();
     if (epochs.epoch(slot) > epochs.epoch(currentSlot) + 1) {

@@ -62,9 +62,9 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
 /// One run of the sending simulation, determined by a seed. A node's [SendingService] sends
-/// transactions to an [ExecutingChain] with forks and skipped leaders, while its RPC node lags or
-/// is down, or turbine fails. The retry logic is the real one, but there is no QUIC transport: each
-/// attempt reaches its leader, or is lost, at the moment it is queued.
+/// transactions to an [ExecutingChain] with forks and skipped leaders, while at times the RPC node
+/// lags or is down, or turbine fails. The retry logic is the real one, but there is no QUIC
+/// transport: each attempt reaches its leader, or is lost, at the moment it is queued.
 final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener {
   private static final long STEP_NS = 100_000_000;
   private static final int STEPS_PER_SLOT = 4;
@@ -82,6 +82,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private final Queue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::atNs).thenComparingLong(Task::order));
   private final Map<Signature, Submitted> submitted = new LinkedHashMap<>();
+
+  /// The transactions that have reached each leader, by the leader's identity in base58.
   private final Map<String, Map<Signature, Transaction>> inboxes = new HashMap<>();
   private final List<ExecutingChain.Block> received = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
@@ -92,8 +94,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private long steps;
   private long scheduledTaskCount;
 
-  /// The fault that is active during a period of [#EPISODE_SLOTS] slots. The last ten slots of each
-  /// period are always healthy.
+  /// The fault that is active during an episode, which is a period of [#EPISODE_SLOTS] slots. The
+  /// last ten slots of each episode are always healthy.
   private enum Episode {
     HEALTHY,
     RPC_LAG,
@@ -105,6 +107,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   /// A submitted transaction.
   ///
+  /// @param step the simulation step in which it was submitted
   /// @param isIgnored whether all leaders ignore the transaction, as if its fee were too low
   private record Submitted(
       Transaction transaction, long step, long lastValidHeight, boolean isIgnored) {}
@@ -153,7 +156,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           beginSlot();
         }
         for (int cycles = 0; node.doWork() > 0; cycles++) {
-          assertTrue(cycles < 1_000, "the node never becomes idle");
+          assertTrue(cycles < 1_000, "the node must become idle within 1,000 cycles");
         }
         while (tasks.element().atNs() <= nanoTime()) {
           tasks.remove().action().run();
@@ -162,8 +165,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           submit();
         }
       }
+      // Throws if the node has terminated with a failure.
       node.termination().getNow(null);
-      assertTrue(sending.finalizedSlot().orElse(0) > slot() - 100, "the node follows the chain");
+      assertTrue(sending.finalizedSlot().orElse(0) > slot() - 100, "finality must keep up");
       checkOutcomes();
     }
   }
@@ -193,9 +197,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           .errors()
           .keySet()
           .forEach(
-              each ->
+              signature ->
                   assertTrue(
-                      isDead || !expired.contains(each), "landed after its reported expiry"));
+                      isDead || !expired.contains(signature), "an expired transaction landed"));
       if (episode != Episode.TURBINE_OUTAGE) {
         received.add(block);
         block
@@ -216,13 +220,14 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     return inboxes.computeIfAbsent(leader, _ -> new LinkedHashMap<>());
   }
 
-  /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash,
-  /// which may belong to a dead fork.
+  /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash.
+  /// Either blockhash may belong to a dead block.
   private void submit() {
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
-    int age = random.nextBoolean() ? 0 : random.nextInt(Math.min(received.size(), 170));
-    ExecutingChain.Block block = received.get(received.size() - 1 - age);
+    int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(received.size(), 170));
+    ExecutingChain.Block block = received.get(received.size() - 1 - blockAge);
+    // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
     if (usesNonce) {
       message.add(
           new Instruction(
@@ -249,6 +254,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .submit(SendRequest.of(Signature.of(bytes), transaction.toByteArray(), slot() + 165)));
   }
 
+  /// Checks each state change, and delivers most send attempts to the leader named in `detail`.
   @Override
   public void step(Signature signature, Step step, String detail) {
     trace.add(slot() + " " + signature + " " + step);
@@ -257,7 +263,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       case QUEUED -> {
         assertTrue(
             request.step() == steps || chain.tip().height() <= request.lastValidHeight(),
-            "resent after its expiry");
+            "an expired transaction must not be resent");
         if (!request.isIgnored() && random.nextInt(3) != 0) {
           inbox(detail.substring(0, detail.indexOf('@'))).put(signature, request.transaction());
         }
@@ -267,7 +273,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
         assertEquals(
             Optional.empty(),
             chain.tip().find(signature).map(ExecutingChain.Block::slot),
-            "expired, but landed");
+            "a transaction reported as expired must not be in the chain");
         expired.add(signature);
       }
       default -> {}
@@ -280,7 +286,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private static Optional<String> error(ExecutingChain.Block block, Signature signature) {
     String error = block.errors().get(signature);
-    assertNotNull(error, "reported in a block that does not contain the transaction");
+    assertNotNull(error, "the reported block must contain the transaction");
     return error.isEmpty() ? Optional.empty() : Optional.of('"' + error + '"');
   }
 
@@ -299,7 +305,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private void checkResult(Signature signature) {
     ExecutingChain.Block block =
-        chain.tip().find(signature).orElseGet(() -> fail("confirmed, but not in the chain"));
+        chain.tip().find(signature).orElseGet(() -> fail("confirmed but not in the chain"));
     Sighting reported = story(signature).seen().orElseThrow();
     assertEquals(block.slot(), reported.slot());
     assertEquals(error(block, signature), reported.error());

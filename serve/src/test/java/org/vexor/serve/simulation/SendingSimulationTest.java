@@ -21,7 +21,7 @@ final class SendingSimulationTest {
   void everyTransactionEndsWithItsTrueResultAndIsNotResentAfterExpiry(long seed) throws Exception {
     List<String> trace = SendingSimulation.run(seed);
     for (String step : List.of("FINALIZED", "DROPPED", "EXPIRED")) {
-      assertTrue(trace.stream().anyMatch(line -> line.endsWith(step)), "no transaction " + step);
+      assertTrue(trace.stream().anyMatch(line -> line.endsWith(step)), "no transaction reached the step " + step);
     }
   }
 }

@@ -25,13 +25,14 @@ final class SimulatedBroker implements Broker {
     isConnected &= !down;
   }
 
-  /// Simulates a power failure that loses up to `messages` of the newest messages. Everything up to
-  /// the first `final` status counts as already on disk, and is kept.
-  void rollBack(int messages) {
+  /// Simulates a power failure that loses up to `maxLostMessages` of the newest messages. All
+  /// messages up to and including the first `final` status count as already on disk, and are kept.
+  /// If there is no such status, nothing is lost.
+  void rollBack(int maxLostMessages) {
     isConnected = false;
     int synced = 0;
     while (synced < stream.size() && !stream.get(synced++).id().contains("final")) {}
-    stream.subList(Math.max(synced, stream.size() - messages), stream.size()).clear();
+    stream.subList(Math.max(synced, stream.size() - maxLostMessages), stream.size()).clear();
   }
 
   /// Simulates another node that publishes a batch of a block which will not be finalized.

@@ -54,6 +54,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   private final FaultSchedule faults;
   private final SplittableRandom random;
   private final MemoryNetwork network;
+
+  /// The data shreds from which the validators serve repair requests.
   private final ShredStore store;
   private final PacketPort turbine;
   private final List<GossipService> gossip = new ArrayList<>();
@@ -118,8 +120,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     return faults.has(kind, slot());
   }
 
-  /// Produces a block if a slot begins, lets the validators work, and advances the clock by one
-  /// step.
+  /// Produces a block if a slot begins, runs the validators' gossip and repair servers once, and
+  /// advances the clock by one step.
   void step() {
     if (steps % STEPS_PER_SLOT == 0) {
       double loss = hasFault(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
@@ -139,6 +141,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     steps++;
   }
 
+  /// Broadcasts the current slot's blocks as the active faults allow, and stores the block that
+  /// will be finalized for repair, unless it is withheld.
   private void produce() {
     ScriptedChain.Block block = chain.blocks.get(slot());
     ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot());
@@ -175,7 +179,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
             ? 0.67
             : hasFault(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
     for (byte[] shred : block.shreds()) {
-      // Send coding shreds only when there is loss, because FEC recovery dominates the run time.
+      // Send coding shreds only when there is loss, because FEC recovery would dominate the run
+      // time.
       boolean isNeeded = loss > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES;
       if (isNeeded && !hasFault(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
         turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);

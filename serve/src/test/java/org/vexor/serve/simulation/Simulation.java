@@ -57,7 +57,11 @@ final class Simulation implements NodeListener {
   private final ArrayDeque<Signature> expectedTransactions = new ArrayDeque<>();
   private int restarts;
   private boolean isKilled;
+
+  /// True from a restart until the node reports its first finalized block or gap.
   private boolean isResuming;
+
+  /// The slot after the last finalized block or gap that the node has reported.
   private long nextSlot = ScriptedChain.FIRST_SLOT;
   private long lastDeliveryNs;
 
@@ -153,21 +157,22 @@ final class Simulation implements NodeListener {
   private void step(VexorNode node) throws IOException, InterruptedException {
     cluster.step();
     for (int cycles = 0; node.doWork() > 0; cycles++) {
-      assertTrue(cycles < 1_000, "the node never becomes idle");
+      assertTrue(cycles < 1_000, "the node must become idle within 1,000 cycles");
     }
     consumers.step(cluster.slot(), cluster.nanoTime());
     if (node.notReadyReason().isEmpty()) {
       assertTrue(
           cluster.nanoTime() - lastDeliveryNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
-          "the node reports ready while it lags the cluster");
+          "the node must not report ready while it lags the cluster");
     }
   }
 
   private void checkCaughtUp(VexorNode node) throws IOException {
+    // Throws if the node has terminated with a failure.
     node.termination().getNow(null);
-    assertEquals(ScriptedChain.LAST_SLOT, nextSlot, "did not catch up");
+    assertEquals(ScriptedChain.LAST_SLOT, nextSlot, "the node must reach the end of the chain");
     assertEquals(Optional.empty(), node.notReadyReason());
-    assertEquals(List.of(), List.copyOf(expectedTransactions), "transactions not delivered");
+    assertEquals(List.of(), List.copyOf(expectedTransactions), "all finalized transactions must be delivered");
     assertEquals(
         List.of(),
         node.context().receiver().progress().slots().stream()
@@ -176,7 +181,7 @@ final class Simulation implements NodeListener {
                     slot.state() == SlotProgress.State.FILLING
                         && slot.slot() <= ScriptedChain.LAST_SLOT)
             .toList(),
-        "slots still held in memory");
+        "no incomplete slot may remain in memory");
     FinalityLog stored = StoreContent.open(ledger(restarts)).finality();
     for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST_SLOT).values()) {
       ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
@@ -190,8 +195,8 @@ final class Simulation implements NodeListener {
     addTrace("requests " + cluster.repairRequestCount());
   }
 
-  /// Checks that a gap was unavoidable. Each of its blocks must be unreadable, or withheld by the
-  /// cluster, or have its finality certificate in a withheld block.
+  /// Checks that a gap was unavoidable. Each of its blocks must be unreadable, or the cluster must
+  /// have withheld it or one of the next two blocks, which may carry its finality certificate.
   private void checkUnavoidable(ChainEntry.Gap gap) {
     for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
       assertTrue(
@@ -203,11 +208,12 @@ final class Simulation implements NodeListener {
     }
   }
 
+  /// Checks that a finalized block or gap continues the chain reported so far, and records it.
   private void advance(ChainEntry entry) {
     addTrace(entry.toString());
-    // After a crash the node may repeat its last entries, but it must never skip one.
+    // After a crash the node may repeat its last chain entries, but it must never skip one.
     if (!isResuming || entry.firstSlot() > nextSlot) {
-      assertEquals(nextSlot, entry.firstSlot(), "out of order");
+      assertEquals(nextSlot, entry.firstSlot(), "finalized blocks and gaps must be consecutive");
     }
     isResuming = false;
     nextSlot = entry.lastSlot() + 1;
@@ -231,7 +237,7 @@ final class Simulation implements NodeListener {
     }
     ScriptedChain.Block expectedBlock = chain.blocks.get(block.block().slot());
     assertEquals(expectedBlock.ref(), block.block());
-    assertTrue(completedBlocks.contains(expectedBlock.ref()), "finalized before its contents");
+    assertTrue(completedBlocks.contains(expectedBlock.ref()), "a block must be complete before it is finalized");
     expectedTransactions.addAll(
         expectedBlock.isReadable() ? expectedBlock.transactions() : List.of());
     advance(new ChainEntry.Block(block.block(), block.parentSlot()));

@@ -63,7 +63,8 @@ final class SseReader implements Client {
     if (current == null) {
       return;
     }
-    assertTrue(current.isActive(), "the SSE connection was closed");
+    assertTrue(current.isActive(), "the SSE connection must stay open");
+    // Simulate a client that does not read by making the channel unwritable.
     current.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
     current.runPendingTasks();
     for (Object next = current.readOutbound(); next != null; next = current.readOutbound()) {

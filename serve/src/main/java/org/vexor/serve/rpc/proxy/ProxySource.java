@@ -40,10 +40,11 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// The [RpcSource] of the JSON-RPC proxy, backed by a running node and its upstream RPC node.
-/// Execution results come only from upstream. The blocks that the node receives itself let it
-/// report new slots sooner than upstream, and send `receivedSignature` notifications. Thread-safe.
+/// Execution results come only from the upstream node. The blocks that the local node receives are
+/// used to report new slots sooner than the upstream node does, and to send `receivedSignature`
+/// notifications. Thread-safe.
 final class ProxySource implements RpcSource, AutoCloseable {
-  /// The lifetime of a blockhash in slots: 150 blocks, plus a tenth for skipped slots.
+  /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
   private static final long BLOCKHASH_LIFE_SLOTS = 165;
 
   /// If the node completes no new block for this many slot durations, the current slot is fetched
@@ -62,7 +63,9 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private final RankMapRpc rankMaps;
   private final UpstreamFeed feed;
 
-  /// The highest processed slot returned to a client, which may send it back as `minContextSlot`.
+  /// The latest slot that the upstream node has reported, as its processed slot or as the context
+  /// slot of a blockhash. A client may send this slot back as `minContextSlot`, so a processed slot
+  /// that is served without an upstream request is never below it.
   private final AtomicLong processedSlot = new AtomicLong(-1);
 
   private volatile Optional<Subscribers> subscribers = Optional.empty();
@@ -79,7 +82,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
     this.sending = sending;
     this.nodes = nodes;
     transactions = sending.transactions();
-    // An upstream rate limit is passed on to the client, instead of holding its request here.
+    // Do not wait when the upstream node limits the request rate; pass its error on to the client.
     rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
     rankMaps = new RankMapRpc(rpc.client());
     feed = new UpstreamFeed(rpc.client().address());
@@ -93,7 +96,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   private void onBlock(long slot, long parentSlot, List<Signature> signatures) {
-    // A leader can send a block long before its slot, which must not become the current slot.
+    // A leader can send a block long before its slot. Such a block must not set the current slot.
     boolean isPremature = slot > node.receiver().newestSlot();
     if (!isPremature && (slot > newestBlock.slot() || !hasRecentBlock())) {
       newestBlock = new ReceivedBlock(slot, nowNs());
@@ -107,7 +110,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
         });
   }
 
-  /// Whether the node has completed a block within the last [#BLOCK_TIMEOUT_SLOTS] slots.
+  /// Whether the node has completed a block within the last [#BLOCK_TIMEOUT_SLOTS] slot durations.
   private boolean hasRecentBlock() {
     ReceivedBlock newest = newestBlock;
     long nowNs = nowNs();
@@ -115,11 +118,13 @@ final class ProxySource implements RpcSource, AutoCloseable {
         && nowNs - newest.receivedNs() < BLOCK_TIMEOUT_SLOTS * sending.clock().slotNs(nowNs);
   }
 
+  /// The highest known finalized slot, capped at `slot`.
   private long root(long slot) {
     return Math.min(slot, Math.max(upstreamRoot, sending.finalizedSlot().orElse(0)));
   }
 
-  /// The worker that polls upstream for the subscriptions, once per slot.
+  /// Creates the worker that polls the upstream node once per slot, for the signature and slot
+  /// subscriptions.
   Worker worker() {
     return Worker.parking(
             Worker.agent("rpc-subscriptions", this::poll),
@@ -140,13 +145,15 @@ final class ProxySource implements RpcSource, AutoCloseable {
         pollSlots(attached.get(), nowNs);
       }
     } catch (IOException e) {
-      // The poll is repeated in the next slot. getHealth and the node's status already report an
-      // upstream outage.
+      // The poll is repeated in the next slot. Log at debug level only, because getHealth and the
+      // node's status already report an upstream outage.
       LOG.log(System.Logger.Level.DEBUG, "cannot poll for subscriptions: {0}", e.getMessage());
     }
     return 0;
   }
 
+  /// Notifies the slot subscriptions of the upstream node's slot while the local node receives no
+  /// blocks, and refreshes the upstream root at most once per second.
   private void pollSlots(Subscribers attached, long nowNs) throws RpcException {
     if (!hasRecentBlock()) {
       long previous = Math.max(upstreamSlot, newestBlock.slot());
@@ -245,7 +252,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
     ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
     return new Statuses(
         statuses.slot(),
-        statuses.each().stream().map(each -> each.map(ProxySource::toTransactionStatus)).toList());
+        statuses.each().stream().map(status -> status.map(ProxySource::toTransactionStatus)).toList());
   }
 
   private static TransactionStatus toTransactionStatus(SignatureStatus status) {
@@ -283,9 +290,9 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   private static Object[] array(JsonNode params) {
-    List<JsonNode> each = new ArrayList<>();
-    params.forEach(each::add);
-    return each.toArray();
+    List<JsonNode> arguments = new ArrayList<>();
+    params.forEach(arguments::add);
+    return arguments.toArray();
   }
 
   @Override

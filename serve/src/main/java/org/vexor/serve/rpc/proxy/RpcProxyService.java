@@ -15,8 +15,8 @@ import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.tpu.history.TransactionHistory;
 
-/// Serves JSON-RPC from a running node: transactions go to its [SendingService], and what the node
-/// cannot answer is forwarded to the upstream RPC node.
+/// Serves JSON-RPC from a running node. Transactions are sent through a [SendingService], and
+/// requests that the node cannot serve itself are forwarded to the upstream RPC node.
 public final class RpcProxyService implements Service {
   private final InetSocketAddress address;
   private final String version;
@@ -24,11 +24,16 @@ public final class RpcProxyService implements Service {
   private Optional<ProxySource> source = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
 
+  /// Creates a service that sends transactions over QUIC.
+  ///
+  /// @param address the address to listen on
+  /// @param version this program's version
+  /// @param routes supplies the network routes to the leaders
   public RpcProxyService(InetSocketAddress address, String version, SendingService.Routes routes) {
     this(address, version, SendingService.overQuic(routes));
   }
 
-  /// Creates the service.
+  /// Creates the service with a given transaction sender.
   ///
   /// @param sending the transaction sender, which this service prepares, starts and closes
   RpcProxyService(InetSocketAddress address, String version, SendingService sending) {

@@ -27,9 +27,10 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.rpc.WebSockets;
 
-/// Relays subscriptions over one WebSocket to the upstream RPC node, and merges identical ones.
-/// After a disconnection it reconnects and resubscribes; clients miss the notifications in between.
-/// Thread-safe; listeners run on the WebSocket's thread.
+/// Relays client subscriptions to the upstream RPC node over one WebSocket. Subscriptions with the
+/// same method and parameters share one upstream subscription. After a disconnection the feed
+/// reconnects and resubscribes; clients miss the notifications in between. Thread-safe; listeners
+/// run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long SUBSCRIBE_TIMEOUT_SECONDS = 10;
@@ -39,8 +40,8 @@ final class UpstreamFeed implements AutoCloseable {
   /// The ping interval. Pings are needed because RPC nodes close idle connections.
   private static final long PING_SECONDS = 20;
 
-  /// The maximum length of a message. It must fit an account, which has up to 10 MiB of data and
-  /// grows by a third in base64.
+  /// The maximum length of a received message. A message must be able to hold an account, which has
+  /// up to 10 MiB of data and grows by a third in base64.
   private static final int MAX_MESSAGE_CHARS = 32 << 20;
 
   private final RpcUrl url;
@@ -67,6 +68,7 @@ final class UpstreamFeed implements AutoCloseable {
 
   /// Subscribes, and waits for the upstream node's confirmation.
   ///
+  /// @param listener receives the `method` and `result` of each notification
   /// @return a task that cancels the subscription
   /// @throws RpcException if the node refuses the subscription or does not respond
   Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener)
@@ -101,6 +103,7 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
+  /// Removes a listener, and cancels the upstream subscription if that was its last listener.
   private synchronized void removeListener(
       UpstreamSubscription subscription, BiConsumer<String, JsonNode> listener) {
     subscription.listeners.remove(listener);
@@ -110,18 +113,19 @@ final class UpstreamFeed implements AutoCloseable {
     unsubscribe(subscription);
   }
 
-  /// Cancels a subscription at the upstream node, if that has confirmed it.
+  /// Cancels a subscription at the upstream node. Does nothing if the node has not confirmed the
+  /// subscription.
   private void unsubscribe(UpstreamSubscription subscription) {
     if (subscription.upstreamId >= 0) {
       byUpstreamId.remove(subscription.upstreamId);
-      String unsubscribe = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
-      ObjectNode request = request(unsubscribe);
+      String method = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
+      ObjectNode request = newRequest(method);
       request.putArray("params").add(subscription.upstreamId);
       send(request);
     }
   }
 
-  private ObjectNode request(String method) {
+  private ObjectNode newRequest(String method) {
     lastRequestId++;
     return JsonNodeFactory.instance
         .objectNode()
@@ -131,12 +135,12 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private void requestSubscription(UpstreamSubscription subscription) {
-    // Without a connection, all subscriptions are requested once it is established.
+    // If there is no connection, open one. All subscriptions are requested when it is established.
     if (connection == null) {
       connect();
       return;
     }
-    ObjectNode request = request(subscription.topic.method());
+    ObjectNode request = newRequest(subscription.topic.method());
     try {
       request.set("params", mapper.readTree(subscription.topic.parameters()));
     } catch (JacksonException e) {
@@ -150,7 +154,8 @@ final class UpstreamFeed implements AutoCloseable {
     WebSocket socket = connection;
     if (socket != null) {
       String text = request.toString();
-      // A failed send closes the connection, which the listener handles.
+      // A failed send needs no handling here: it closes the connection, and Listener then
+      // reconnects.
       lastSend = lastSend.exceptionally(_ -> socket).thenCompose(_ -> socket.sendText(text, true));
     }
   }
@@ -220,7 +225,7 @@ final class UpstreamFeed implements AutoCloseable {
     CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
   }
 
-  private void message(String text) throws JacksonException {
+  private void onMessage(String text) throws JacksonException {
     JsonNode message = mapper.readTree(text);
     if (message.has("method")) {
       JsonNode parameters = message.path("params");
@@ -243,7 +248,7 @@ final class UpstreamFeed implements AutoCloseable {
   private synchronized void onResponse(JsonNode message) {
     UpstreamSubscription subscription = pendingByRequestId.remove(message.path("id").asLong(-1));
     if (subscription == null) {
-      return; // the response to an unsubscribe
+      return; // for example the response to an unsubscribe request
     }
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
@@ -254,7 +259,7 @@ final class UpstreamFeed implements AutoCloseable {
     subscription.upstreamId = message.path("result").longValue();
     byUpstreamId.put(subscription.upstreamId, subscription);
     subscription.confirmed.complete(null);
-    // The last listener may have left, or timed out, before this confirmation.
+    // The last listener may have been removed, or may have timed out, before this confirmation.
     if (subscription.listeners.isEmpty()) {
       unsubscribe(subscription);
     }
@@ -284,9 +289,9 @@ final class UpstreamFeed implements AutoCloseable {
         String text = fragments.toString();
         fragments.setLength(0);
         try {
-          message(text);
+          onMessage(text);
         } catch (JacksonException e) {
-          onDisconnect(socket); // not JSON-RPC
+          onDisconnect(socket); // the message is not valid JSON
           return null;
         }
       }

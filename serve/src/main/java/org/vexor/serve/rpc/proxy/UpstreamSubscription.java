@@ -8,13 +8,17 @@ import java.util.function.BiConsumer;
 
 /// One upstream subscription, shared by all clients with the same method and parameters.
 final class UpstreamSubscription {
-  /// The key of a subscription.
+  /// The key under which identical subscriptions are merged.
   ///
-  /// @param parameters as JSON
+  /// @param parameters the subscription's parameters as JSON text
   record Topic(String method, String parameters) {}
 
   final Topic topic;
+
+  /// Completes when the upstream node confirms the subscription, or exceptionally if it refuses.
   final CompletableFuture<Void> confirmed = new CompletableFuture<>();
+
+  /// The clients' listeners, which receive the `method` and `result` of each notification.
   final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
 
   /// The subscription's ID at the upstream node; negative while not subscribed. Guarded by the lock

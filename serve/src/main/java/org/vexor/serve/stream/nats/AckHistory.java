@@ -6,21 +6,24 @@ import java.util.Optional;
 
 /// Records recent JetStream acknowledgements, to detect which messages a NATS server has lost.
 /// JetStream acknowledges a message before it is on disk, so a power failure can lose the last
-/// minutes of messages. Not thread-safe.
+/// minutes of messages. To save memory, consecutive acknowledgements are merged into a [Mark]. Not
+/// thread-safe.
+///
+/// A checkpoint is the slot up to which all finalized blocks have been published.
 final class AckHistory {
   /// The range of slots whose messages were lost.
   ///
-  /// @param checkpoint the slot up to which the finalized chain is still in the stream
+  /// @param checkpoint the latest checkpoint that is not affected by the loss
   record Loss(long firstSlot, long lastSlot, long checkpoint) {}
 
-  /// Summarizes a run of consecutive acknowledgements.
+  /// Summarizes a group of consecutive acknowledgements.
   ///
-  /// @param sequence the highest sequence number acknowledged so far
+  /// @param sequence the highest sequence number that was acknowledged in this group or an earlier
+  ///   one
   /// @param id the ID of the message with that sequence number
-  /// @param firstSlot the lowest slot of the run's messages
-  /// @param lastSlot the highest slot of the run's messages
-  /// @param checkpointBefore the slot up to which the finalized chain was in the stream before the
-  ///   run
+  /// @param firstSlot the lowest slot of the group's messages
+  /// @param lastSlot the highest slot of the group's messages
+  /// @param checkpointBefore the checkpoint before the group's first message
   private record Mark(
       long sequence, String id, long firstSlot, long lastSlot, long checkpointBefore) {}
 
@@ -32,10 +35,9 @@ final class AckHistory {
   /// Whether the next acknowledgement is merged into the latest mark.
   private boolean isOpen;
 
-  /// Records an acknowledgement.
+  /// Records the acknowledgement of the message with this sequence number, ID and slot.
   ///
-  /// @param checkpoint the slot up to which the finalized chain was in the stream before this
-  ///   message
+  /// @param checkpoint the checkpoint before this message
   void add(long sequence, String id, long slot, long checkpoint) {
     Mark last = marks.peekLast();
     boolean isHighest = last == null || sequence > last.sequence();
@@ -63,7 +65,9 @@ final class AckHistory {
     return marks.isEmpty() ? 0 : marks.getLast().sequence();
   }
 
-  /// Compares the marks with the stream, and removes the marks whose messages the server has lost.
+  /// Compares the marks with the stream, newest first, and removes the marks whose messages the
+  /// server has lost. A mark is lost if the stream ends before its sequence number, or has a
+  /// different message there.
   ///
   /// @return the loss; empty if nothing was lost
   Optional<Loss> verify(Broker broker) throws IOException {

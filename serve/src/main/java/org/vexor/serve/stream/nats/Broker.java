@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The operations on a JetStream stream that the publisher needs. They block, and after an
-/// exception the caller disconnects. Not thread-safe.
+/// The operations that the NATS publisher performs on a JetStream stream. The methods block. After
+/// an exception the caller must call [#disconnect] before it connects again. Not thread-safe.
 public interface Broker {
   /// A message to publish.
   ///
-  /// @param id the `Nats-Msg-Id`, by which the server drops duplicates
+  /// @param id the value of the `Nats-Msg-Id` header, by which the server detects duplicates
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Message(String subject, String id, Map<String, String> headers, byte[] data) {}
 
@@ -21,7 +21,7 @@ public interface Broker {
     /// @param sequence the message's sequence number; for a duplicate, that of the earlier copy
     record Stored(long sequence, boolean isDuplicate) implements Ack {}
 
-    /// The message can never be stored.
+    /// The message was rejected permanently, so sending it again would not help.
     record Refused(String reason) implements Ack {}
   }
 
@@ -31,14 +31,15 @@ public interface Broker {
   /// Publishes messages in order, and returns the server's response to each.
   List<Ack> publish(List<Message> messages) throws IOException, InterruptedException;
 
-  /// The sequence number of the stream's latest message; 0 if there has been none.
+  /// The sequence number of the stream's latest message; 0 if the stream has never had a message.
   long lastSequence() throws IOException;
 
   /// The ID of the message with this sequence number; empty if the message was removed or cannot be
   /// read.
   Optional<String> idAt(long sequence) throws IOException;
 
-  /// The value of the header `name` in the last message of a subject; empty if there is none.
+  /// The value of the header `name` in the last message of a subject; empty if there is no such
+  /// message or header, or if the message cannot be read.
   Optional<String> lastHeader(String subject, String name) throws IOException;
 
   void disconnect() throws InterruptedException;

@@ -12,8 +12,9 @@ import org.vexor.base.DurableFile;
 import org.vexor.runtime.io.FileFailure;
 
 /// Stores the NATS checkpoint, the last finalized slot that was published, in a file in the ledger
-/// directory. Status messages carry the checkpoint too; the file is used when those have expired
-/// from the stream. It has one line, `1 STREAM SLOT`, where 1 is the format version.
+/// directory. The slot status messages in the NATS stream carry the checkpoint too; the file is the
+/// fallback for when those messages have expired. The file has one line, `1 STREAM SLOT`: the
+/// format version, the stream's name, and the checkpoint or -1 if there is none.
 final class CheckpointFile {
   private static final System.Logger LOG = System.getLogger(CheckpointFile.class.getName());
 
@@ -26,7 +27,8 @@ final class CheckpointFile {
     prefix = "1 " + stream + " ";
   }
 
-  /// Reads the checkpoint; empty if the file is absent, damaged, or belongs to another stream.
+  /// Reads the checkpoint; empty if the file is absent, unreadable or damaged, or belongs to
+  /// another stream.
   OptionalLong load() {
     try {
       String line = Files.readString(path).strip();
@@ -35,14 +37,15 @@ final class CheckpointFile {
       }
       LOG.log(Level.WARNING, "NATS: ignoring " + path + ", which is damaged or of another stream");
     } catch (NoSuchFileException _) {
-      return OptionalLong.empty(); // the first start with this output
+      return OptionalLong.empty(); // normal on the first start with NATS
     } catch (IOException e) {
       LOG.log(Level.WARNING, "NATS: cannot read " + path + ": " + FileFailure.why(e));
     }
     return OptionalLong.empty();
   }
 
-  /// Writes the slot if it has changed. Thread-safe.
+  /// Writes the checkpoint, unless this instance has already written the same slot last.
+  /// Thread-safe.
   synchronized void save(long slot) throws IOException {
     if (slot != savedSlot) {
       DurableFile.replace(path, (prefix + slot + "\n").getBytes(StandardCharsets.US_ASCII));

@@ -30,7 +30,7 @@ public record NatsConfig(
     servers = List.copyOf(servers);
   }
 
-  /// The hosts, without secrets.
+  /// Returns only the host names of the servers, so that no password or token is printed.
   @Override
   public String toString() {
     return servers.stream().map(URI::getHost).distinct().collect(Collectors.joining(", "));

@@ -31,17 +31,18 @@ import org.vexor.base.net.Target;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.io.FileFailure;
 
-/// Opens NATS connections with TLS host name verification, through the HTTP proxy that
-/// [Connector#SYSTEM] selects, if any. The NATS client library does not verify host names, so this
-/// class gives it a custom transport. The library cannot take a connected socket either, so a
-/// proxied connection goes through a loopback relay. Thread-safe.
+/// Opens NATS connections, with TLS host name verification and HTTP proxy support. The NATS client
+/// library does not verify host names, so this class gives it a custom transport, [VerifyingPort].
+/// If [Connector#SYSTEM] selects a proxy, the connection goes through a relay on the loopback
+/// interface, because the library cannot use an already connected socket. Thread-safe.
 final class NatsConnector {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final List<NatsUri> servers = new ArrayList<>();
   private final Optional<NatsConfig.Certificate> certificate;
 
-  /// Creates the client options for one connection attempt. The connector adds the server.
+  /// Creates the client options for one connection attempt, without a server URL, which the
+  /// connector adds.
   interface OptionsFactory {
     Options.Builder create() throws IOException;
   }
@@ -76,8 +77,8 @@ final class NatsConnector {
       try {
         return connect(server, pool, options.create());
       } catch (IOException e) {
-        // The library's message contains the URL with its password, or the address of the loopback
-        // relay, so replace that with the server's address.
+        // The library's message contains a URL that may include the password or point to the
+        // loopback relay. Replace that URL with the server's host and port.
         String reason =
             String.valueOf(e.getMessage())
                 .replaceAll("\\[?\\w+://\\S*", Matcher.quoteReplacement(target.authority()));
@@ -111,8 +112,8 @@ final class NatsConnector {
     }
   }
 
-  /// Creates the TLS context with the client certificate. The files are read for each connection,
-  /// because certificates are renewed.
+  /// Creates the TLS context with the client certificate. The files are read again for each
+  /// connection, so that a renewed certificate takes effect.
   private static SSLContext mutualTls(NatsConfig.Certificate files) throws IOException {
     try {
       TlsIdentity identity = TlsIdentity.fromPem(files.chain(), files.key());
@@ -129,11 +130,13 @@ final class NatsConnector {
     }
   }
 
-  /// A server pool that only serves to pass one attempt's target to its [VerifyingPort], and a TLS
-  /// failure back. The library creates the port by reflection, so the options are the only way to
-  /// reach it.
+  /// A server pool that carries the state of one connection attempt: it passes the target to the
+  /// [VerifyingPort], and a TLS failure back to the connector. The library creates the port by
+  /// reflection and gives it only the options, so the state must be stored in one of the options.
   private static final class TargetPool extends NatsServerPool {
     private final Target target;
+
+    /// True for an `opentls://` URL, which asks for TLS without certificate verification.
     private final boolean isUnverified;
     private volatile @Nullable String tlsFailure;
 

@@ -21,13 +21,16 @@ import org.vexor.solana.crypto.Keypair;
 public final class NatsCredentials implements AuthHandler {
   private static final Pattern JWT = Pattern.compile("BEGIN NATS USER JWT-+\\s+([\\w.=-]+)");
   private static final Pattern SEED = Pattern.compile("(?m)^\\s*(SU[A-Z2-7]{56})\\s*$");
+
+  /// The number of type bytes that precede the Ed25519 seed in a decoded NKey seed.
   private static final int SEED_PREFIX_BYTES = 2;
 
-  /// The prefix byte of a user NKey, which makes the base32 text start with `U`.
+  /// The prefix byte of a user's public NKey, which makes its base32 text start with `U`.
   private static final byte USER_PREFIX = (byte) (20 << 3);
 
   private static final int CRC16_POLYNOMIAL = 0x1021;
 
+  /// The user JWT; an empty string if the file has only a seed.
   private final String jwt;
   private final Keypair key;
 
@@ -61,8 +64,8 @@ public final class NatsCredentials implements AuthHandler {
     return new Ed25519Signer(key).sign(nonce).bytes();
   }
 
-  /// The public NKey: a prefix byte, the public key and a CRC-16, encoded in base32. Empty if there
-  /// is a JWT, which already contains the key.
+  /// Returns the public NKey: a prefix byte, the public key and a CRC-16, encoded in base32.
+  /// Returns an empty array if there is a JWT, which already contains the key.
   @Override
   public char[] getID() {
     if (!jwt.isEmpty()) {

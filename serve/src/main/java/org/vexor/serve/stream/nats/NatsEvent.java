@@ -4,27 +4,29 @@ import java.util.List;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// An event that the stream thread passes to the NATS publisher's thread.
+/// An event that is queued for the thread that publishes to NATS. It comes either from the live
+/// blocks, as the node receives them, or from a replay of the finalized blocks in the ledger.
 sealed interface NatsEvent {
-  /// A live stream event, other than a finalized block or a gap in the finalized chain.
+  /// A live event, other than a finalized block or a gap in the chain of finalized blocks.
   record Live(StreamEvent event) implements NatsEvent {}
 
   /// A finalized block.
   ///
-  /// @param contents the events that replay the block, ending with its completion; empty if the
-  ///   block is no longer in memory
-  /// @param isStored whether the event comes from the finalized chain in the ledger, rather than
-  ///   from the live events
+  /// @param contents the events that make up the block, ending with [StreamEvent.Completed]; empty
+  ///   if the block is no longer in memory
+  /// @param isStored true if the event comes from the ledger replay, false if it is live
   record Final(StreamEvent.Finalized block, List<StreamEvent> contents, boolean isStored)
       implements NatsEvent {}
 
-  /// A gap in the finalized chain.
+  /// A gap in the chain of finalized blocks.
+  ///
+  /// @param isStored true if the event comes from the ledger replay, false if it is live
   record ChainGap(ChainEntry.Gap gap, boolean isStored) implements NatsEvent {}
 
   /// The cluster restarted at a lower slot.
   record Reset() implements NatsEvent {}
 
-  /// The total size of the entry batches that this event holds.
+  /// The total size in bytes of the entry batches that this event holds.
   default long bytes() {
     return switch (this) {
       case Live(StreamEvent event) -> bytes(event);

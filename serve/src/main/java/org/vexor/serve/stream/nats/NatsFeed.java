@@ -18,15 +18,17 @@ import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// The NATS output. It publishes queued events on its own thread, so that the stream thread, which
-/// produces them, never waits for the server. Thread-safe, except where noted.
+/// Publishes the node's entry batches and slot statuses to NATS. The stream thread produces the
+/// events and queues them. A separate thread publishes them, so that the stream thread never waits
+/// for the NATS server. Thread-safe, except where noted.
 public final class NatsFeed implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NatsFeed.class.getName());
   private static final int POLL_MS = 100;
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
-  /// How long the status stays degraded after a slot was lost.
+  /// The number of calls of [#tick] for which the status stays degraded after a slot could not be
+  /// published: one minute.
   private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
 
   private final NatsConfig config;
@@ -41,7 +43,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private volatile long lagSlots;
   private final AtomicInteger degradedTicksLeft = new AtomicInteger();
 
-  // Confined to the stream thread.
+  // The count of lost slots at the previous tick. Confined to the stream thread.
   private long lastLostSlotCount;
 
   // The next three fields are confined to the publishing thread.
@@ -51,7 +53,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// The event that is being published. It is retried after a failure.
   private @Nullable NatsEvent current;
 
-  /// Creates the output. It must be created before `history` receives its first live event.
+  /// Creates the feed. It must be created before `history` receives its first live event.
   public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
     this.config = config;
     this.broker = broker;
@@ -72,9 +74,9 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             Math.min(saved, finalized));
   }
 
-  /// Starts a thread that calls [#publish] until the feed is closed.
+  /// Starts a thread that calls [#publish] until the feed is closed and its queue is drained.
   ///
-  /// @param onFailure receives an unexpected exception, which stops the output
+  /// @param onFailure receives any unexpected exception, which terminates that thread
   public void start(Consumer<Throwable> onFailure) {
     thread.setUncaughtExceptionHandler((_, e) -> onFailure.accept(e));
     thread.start();
@@ -96,9 +98,9 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Publishes the queued events, on a new connection if the last call failed. The NATS client
-  /// library's own reconnection is not used, since it has been seen to lose acknowledgements. Call
-  /// from one thread only.
+  /// Publishes the queued events. It first connects if this is the first call or the previous call
+  /// failed. The NATS client library's own reconnection is not used, since it has been seen to lose
+  /// acknowledgements. Call from one thread only.
   ///
   /// @param timeoutMs how long to wait for the first event
   /// @return false after a failure
@@ -138,8 +140,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     hasWarned = false;
   }
 
-  /// Advances the retry timer and updates the status. Call it every [Feed#TICK_MS] on the stream
-  /// thread.
+  /// Advances the queue's retry timer, and updates the lag and the degraded state that [#status]
+  /// reports. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     queue.tick();
     lagSlots = queue.lagSlots();
@@ -149,7 +151,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     lastLostSlotCount = losses;
   }
 
-  /// Saves the last published finalized slot for the next run, if the node has a ledger.
+  /// Saves the last published finalized slot to a file, for use after a restart. Does nothing if
+  /// the node has no ledger.
   public void saveCheckpoint() throws IOException {
     if (checkpointFile.isPresent()) {
       checkpointFile.get().save(publisher.writer.checkpoint);
@@ -194,7 +197,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             metrics));
   }
 
-  /// Stops publishing, after waiting a few seconds for the queue to drain.
+  /// Stops publishing, after waiting up to [#DRAIN_TIMEOUT] for the queue to drain.
   @Override
   public void close() {
     isClosed = true;

@@ -13,16 +13,19 @@ import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Decides which NATS messages to publish for each event. The status `complete` is published only
-/// when the server has acknowledged all batches of the slot. The status `final` is published only
-/// when a consumer that applies all messages of the slot ends up with exactly the finalized block.
-/// An event that failed with an exception can be published again. Only the counters are
+/// Decides which NATS messages to publish for each event. The slot status `complete` is published
+/// only when the server has acknowledged all batches of the slot. The status `final` is published
+/// only when a consumer that applies all messages of the slot ends up with exactly the finalized
+/// block. If publishing an event throws, the caller may retry it. Only the counters are
 /// thread-safe.
 ///
-/// The checkpoint is the slot up to which the finalized chain has been published.
+/// The checkpoint is the slot up to which the chain of finalized blocks has been published. If the
+/// node has a ledger, that chain is also replayed from it, to supply what the NATS stream lacks.
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
 
+  // Metrics: slots whose missing parts were published at finalization, slots that could not be
+  // published, gap statuses, and the times that the server lost acknowledged messages.
   final AtomicLong refilled = new AtomicLong();
   final AtomicLong lostSlots = new AtomicLong();
   final AtomicLong gaps = new AtomicLong();
@@ -39,17 +42,16 @@ final class NatsPublisher {
   /// have been published as a gap.
   private Optional<ChainEntry.Gap> unreportedGap = Optional.empty();
 
+  /// Whether this process has published a finalized block or gap that moved the checkpoint.
   private boolean hasAdvancedCheckpoint;
   private boolean hasLoggedLoss;
 
   /// Creates a publisher.
   ///
-  /// @param prefix the prefix of the subjects
-  /// @param rewind restarts the replay of the ledger's finalized chain at a slot; empty without a
-  ///   ledger
-  /// @param finalizedAtStart the last slot of that chain at start-up; negative if the chain is
-  ///   empty or absent
-  /// @param checkpoint the checkpoint that the previous run saved locally
+  /// @param rewind restarts the ledger replay at a given slot; empty if there is no ledger
+  /// @param finalizedAtStart the ledger's last finalized slot at start-up; negative if there is
+  ///   none
+  /// @param checkpoint the initial checkpoint, normally the one saved before the last restart
   NatsPublisher(
       Broker broker,
       String prefix,
@@ -64,12 +66,11 @@ final class NatsPublisher {
     contents = writer.contents;
   }
 
-  /// Detects lost messages and recovers the checkpoint from the stream. Call after every
-  /// connection.
+  /// Detects lost messages and recovers the checkpoint from the stream. Call after each connect.
   void connected() throws IOException, InterruptedException {
     writer.acks.verify(broker).ifPresent(this::onRollback);
     if (rewind.isPresent() && writer.acks.highest() == 0) {
-      // The stream has no message of this run yet, so read the checkpoint of earlier runs from it.
+      // The stream has no message from this process, so take the checkpoint from its last status.
       long limit = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
       broker
           .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT_HEADER)
@@ -78,7 +79,7 @@ final class NatsPublisher {
       restartChain();
     }
     if (unreportedGap.isPresent()) {
-      gap(unreportedGap.get(), false);
+      publishGap(unreportedGap.get(), false);
       unreportedGap = Optional.empty();
     }
   }
@@ -87,10 +88,11 @@ final class NatsPublisher {
     rewind.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
   }
 
+  /// Handles the server's loss of acknowledged messages, by replaying them or by reporting a gap.
   private void onRollback(AckHistory.Loss loss) {
     rollbacks.incrementAndGet();
     contents.clear();
-    // The finalized chain that can replace the messages may date from an earlier run.
+    // The ledger can restore the messages if it has finalized blocks, even from before a restart.
     boolean canRefill = rewind.isPresent() && (hasAdvancedCheckpoint || finalizedAtStart >= 0);
     LOG.log(
         Level.WARNING,
@@ -108,9 +110,9 @@ final class NatsPublisher {
           Math.min(
               loss.firstSlot(),
               unreportedGap.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
-      long last =
+      long lastSlot =
           Math.max(loss.lastSlot(), unreportedGap.map(ChainEntry.Gap::lastSlot).orElse(-1L));
-      unreportedGap = Optional.of(new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED));
+      unreportedGap = Optional.of(new ChainEntry.Gap(first, lastSlot, ChainEntry.Reason.NOT_STORED));
     }
   }
 
@@ -118,17 +120,17 @@ final class NatsPublisher {
     switch (event) {
       case NatsEvent.Live(StreamEvent live) -> {
         if (!hasAdvancedCheckpoint || live.slot() > writer.checkpoint) {
-          live(live);
+          publishLive(live);
         }
       }
-      case NatsEvent.Final last -> {
-        if (isNext(last.block().parent() + 1, last.block().slot(), last.isStored())) {
-          finalized(last);
+      case NatsEvent.Final entry -> {
+        if (isNext(entry.block().parent() + 1, entry.block().slot(), entry.isStored())) {
+          finalized(entry);
         }
       }
       case NatsEvent.ChainGap(ChainEntry.Gap gap, boolean isStored) -> {
         if (isNext(gap.firstSlot(), gap.lastSlot(), isStored)) {
-          gap(gap, true);
+          publishGap(gap, true);
         }
       }
       case NatsEvent.Reset _ -> {
@@ -139,9 +141,10 @@ final class NatsPublisher {
     }
   }
 
-  /// Whether a finalized block or gap that covers these slots continues the published chain. Each
-  /// of them arrives twice, from the live events and from the ledger, and only the first copy that
-  /// fits is published. If there is no checkpoint yet, an event from the ledger sets it.
+  /// Whether a finalized block or gap that covers these slots continues the published chain. With a
+  /// ledger, each block or gap arrives both live and from the replay, and only the first copy that
+  /// covers the slot after the checkpoint is accepted. If there is no checkpoint yet, a replayed
+  /// event initializes it. Without a ledger, every event is accepted.
   private boolean isNext(long firstSlot, long lastSlot, boolean isStored) {
     if (rewind.isEmpty()) {
       return true;
@@ -155,17 +158,17 @@ final class NatsPublisher {
         && (firstSlot > 0 || isStored);
   }
 
-  private void live(StreamEvent event) throws IOException, InterruptedException {
+  private void publishLive(StreamEvent event) throws IOException, InterruptedException {
     long slotNumber = event.slot();
     StreamContents.Slot slot = contents.slot(slotNumber);
     switch (event) {
-      case StreamEvent.Batch batch -> writer.batch(batch, slot.replacement);
+      case StreamEvent.Batch batch -> writer.queueBatch(batch, slot.replacement);
       case StreamEvent.ParentUpdated update ->
           publishVoided(slotNumber, update.firstShred(), slot.replacement);
       case StreamEvent.Completed completed -> {
         writer.flush();
         if (ownBatches(slot, completed).size() == completed.batches()) {
-          writer.status(
+          writer.publishStatus(
               slotNumber,
               "complete",
               completed.id().map(NatsPublisher::blockId).orElse(""),
@@ -173,8 +176,8 @@ final class NatsPublisher {
           slot.completion = Optional.of(completed);
           hasLoggedLoss = false;
         } else {
-          writer.status(slotNumber, "abandoned", "", slot.replacement);
-          // With a ledger chain, the slot is retried when it is finalized.
+          writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
+          // The slot is lost, unless the ledger replay will publish it once it is finalized.
           if (rewind.isEmpty() || !hasAdvancedCheckpoint) {
             recordLostSlot(slotNumber, slot);
           }
@@ -182,25 +185,25 @@ final class NatsPublisher {
       }
       case StreamEvent.Dead dead -> {
         if (dead.replacement().isPresent()) {
-          writer.status(
+          writer.publishStatus(
               slotNumber, "replaced", blockId(dead.replacement().get()), Optional.empty());
           slot.replacement = dead.replacement();
         } else {
-          writer.status(slotNumber, "abandoned", "", slot.replacement);
+          writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
         }
         slot.ownBatches.clear();
         slot.completion = Optional.empty();
       }
       case StreamEvent.Gap(var gap, boolean _) -> {
-        gap(gap, false);
+        publishGap(gap, false);
         lostSlots.addAndGet(gap.lastSlot() - gap.firstSlot() + 1);
       }
       case StreamEvent.Started _, StreamEvent.Finalized _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  /// The message IDs of the slot's batches that this node has published and that have not been
-  /// retracted.
+  /// The message IDs of the batches that this node has published for the completed block, without
+  /// those that a parent update has voided.
   private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed completed) {
     return slot.ownBatches.entrySet().stream()
         .filter(batch -> batch.getValue() >= completed.voidBefore())
@@ -221,7 +224,7 @@ final class NatsPublisher {
     boolean hasContents = !event.contents().isEmpty();
     boolean isPublished =
         hasContents ? publishMissingParts(slot, id, event.contents()) : isIntact(slot, id);
-    // The block is not in memory, but it will be replayed from the ledger's finalized chain.
+    // Skip a block that is no longer in memory. The ledger replay will deliver it with its batches.
     if (!isPublished && !hasContents && rewind.isPresent()) {
       return;
     }
@@ -229,7 +232,7 @@ final class NatsPublisher {
       if (skipped.getKey() > event.block().parent()
           && event.block().parent() >= 0
           && !skipped.getValue().ownBatches.isEmpty()) {
-        writer.status(skipped.getKey(), "abandoned", "", skipped.getValue().replacement);
+        writer.publishStatus(skipped.getKey(), "abandoned", "", skipped.getValue().replacement);
       }
     }
     if (isPublished) {
@@ -239,7 +242,7 @@ final class NatsPublisher {
       contents.upTo(slotNumber).clear();
     } else {
       recordLostSlot(slotNumber, slot);
-      gap(new ChainEntry.Gap(slotNumber, slotNumber, ChainEntry.Reason.OVERLOADED), true);
+      publishGap(new ChainEntry.Gap(slotNumber, slotNumber, ChainEntry.Reason.OVERLOADED), true);
     }
   }
 
@@ -253,7 +256,8 @@ final class NatsPublisher {
             || !hasConflictingBlock(slot, ownBatches(slot, completed), completed));
   }
 
-  /// Whether the stream holds a part of a different block of the same slot, or a `replaced` status.
+  /// Whether the stream holds a batch of a different block of the same slot, or a `replaced` status
+  /// for the slot.
   ///
   /// @param ids the message IDs of the expected block's batches
   private static boolean hasConflictingBlock(
@@ -285,34 +289,34 @@ final class NatsPublisher {
       return true;
     }
     if (replacement.isPresent()) {
-      writer.status(completed.slot(), "replaced", blockId(id), Optional.empty());
+      writer.publishStatus(completed.slot(), "replaced", blockId(id), Optional.empty());
     }
     if (completed.voidBefore() > 0) {
       publishVoided(completed.slot(), completed.voidBefore(), replacement);
     }
     for (StreamEvent.Batch batch : batches) {
-      if (!slot.batches.containsKey(NatsWriter.id(batch, replacement))) {
-        writer.batch(batch, replacement);
+      if (!slot.batches.containsKey(NatsWriter.batchId(batch, replacement))) {
+        writer.queueBatch(batch, replacement);
       }
     }
     writer.flush();
     if (!slot.batches.keySet().containsAll(ids)) {
       return false;
     }
-    writer.status(completed.slot(), "complete", blockId(id), replacement);
+    writer.publishStatus(completed.slot(), "complete", blockId(id), replacement);
     refilled.incrementAndGet();
     return true;
   }
 
   private static Set<String> ids(List<StreamEvent.Batch> batches, Optional<Hash> replacement) {
     return batches.stream()
-        .map(batch -> NatsWriter.id(batch, replacement))
+        .map(batch -> NatsWriter.batchId(batch, replacement))
         .collect(Collectors.toSet());
   }
 
   private void publishVoided(long slot, int beforeShred, Optional<Hash> replacement)
       throws IOException, InterruptedException {
-    writer.status(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
+    writer.publishStatus(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
   }
 
   private void recordLostSlot(long slotNumber, StreamContents.Slot slot) {
@@ -326,11 +330,10 @@ final class NatsPublisher {
     slot.isLost = true;
   }
 
-  /// Publishes a gap.
+  /// Publishes a `gap` status.
   ///
-  /// @param isSettled whether the gap is the next entry of the finalized chain, and so advances the
-  ///   checkpoint
-  private void gap(ChainEntry.Gap gap, boolean isSettled) throws IOException, InterruptedException {
+  /// @param isSettled true if the gap is the next entry of the finalized chain
+  private void publishGap(ChainEntry.Gap gap, boolean isSettled) throws IOException, InterruptedException {
     String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
             .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
@@ -339,7 +342,7 @@ final class NatsPublisher {
       hasAdvancedCheckpoint = true;
       contents.upTo(gap.lastSlot()).clear();
     } else {
-      writer.status(gap.lastSlot(), "gap", fields, Optional.empty());
+      writer.publishStatus(gap.lastSlot(), "gap", fields, Optional.empty());
     }
     gaps.incrementAndGet();
   }

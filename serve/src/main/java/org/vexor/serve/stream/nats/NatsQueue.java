@@ -16,15 +16,17 @@ import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// Passes live and finalized events to the NATS publisher's thread through a short queue. Each
-/// [Lane] is one consumer of the [Feed], and is paused while the queue is full. Confined to the
-/// stream thread, except where noted.
+/// A bounded queue that passes events from the stream thread, which produces them, to the thread
+/// that publishes to NATS. The queue subscribes to the [Feed] twice, once for each [Lane], and the
+/// feed pauses both lanes while the queue is full. Confined to the stream thread, except where
+/// noted.
 final class NatsQueue implements Output<NatsQueue.Lane> {
   /// The two sources of events.
   enum Lane {
-    /// The live batches and statuses, each as soon as it is available.
+    /// The live entry batches and slot statuses, each delivered as soon as it is available.
     LIVE,
-    /// The replay of the ledger's finalized chain, which supplies whatever the NATS stream lacks.
+    /// The replay of the finalized blocks in the ledger, which supplies whatever the NATS stream
+    /// lacks.
     CHAIN
   }
 
@@ -40,9 +42,10 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicBoolean isRoomAwaited = new AtomicBoolean();
 
-  /// The events collected so far of the block that the `CHAIN` lane is replaying.
+  /// The events received so far for the block that the `CHAIN` lane is replaying.
   private final List<StreamEvent> blockEvents = new ArrayList<>();
 
+  /// The slot at which the ledger replay resumes after a failure.
   private long nextChainSlot;
   private int retryTicks;
   private volatile Optional<String> failure = Optional.empty();
@@ -55,8 +58,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.start(Lane.LIVE);
   }
 
-  /// Restarts the replay of the finalized chain at `slot`, or at the start of the chain if `slot`
-  /// is negative. Thread-safe.
+  /// Restarts the ledger replay at `slot`, or at the ledger's first finalized block if `slot` is
+  /// negative. Thread-safe.
   void rewind(long slot) {
     streamThread.execute(() -> startChain(slot));
   }
@@ -68,6 +71,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
   }
 
+  /// Counts down to the restart of a failed ledger replay. Call every [Feed#TICK_MS] milliseconds.
   void tick() {
     if (retryTicks > 0 && --retryTicks == 0) {
       startChain(nextChainSlot);
@@ -105,8 +109,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private void live(StreamEvent event) {
     switch (event) {
       case StreamEvent.Started _ -> {}
-      case StreamEvent.Finalized last ->
-          add(new NatsEvent.Final(last, history.live().events(last.slot(), last.id()), false));
+      case StreamEvent.Finalized block ->
+          add(new NatsEvent.Final(block, history.live().events(block.slot(), block.id()), false));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
           add(new NatsEvent.ChainGap(gap, false));
       default -> add(new NatsEvent.Live(event));
@@ -115,8 +119,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   private void chain(StreamEvent event) {
     switch (event) {
-      case StreamEvent.Finalized last ->
-          addChainEvent(last, new NatsEvent.Final(last, List.copyOf(blockEvents), true));
+      case StreamEvent.Finalized block ->
+          addChainEvent(block, new NatsEvent.Final(block, List.copyOf(blockEvents), true));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
           addChainEvent(event, new NatsEvent.ChainGap(gap, true));
       case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
@@ -124,9 +128,9 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     }
   }
 
-  private void addChainEvent(StreamEvent last, NatsEvent event) {
+  private void addChainEvent(StreamEvent source, NatsEvent event) {
     blockEvents.clear();
-    nextChainSlot = last.slot() + 1;
+    nextChainSlot = source.slot() + 1;
     failure = Optional.empty();
     add(event);
   }
@@ -151,7 +155,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
       failure = Optional.of(reason);
       retryTicks = RETRY_TICKS;
     } else {
-      // Resume live. Incomplete slots are marked abandoned, and filled in once finalized.
+      // Restart the live lane at the next event. The publisher marks the slots that this leaves
+      // incomplete as abandoned, and publishes their missing batches once they are finalized.
       feed.start(lane);
     }
   }
@@ -167,7 +172,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return feed.lagSlots(Lane.LIVE);
   }
 
-  /// Takes the next event; null after the timeout. Thread-safe.
+  /// Removes and returns the next event, or returns null if none arrives within the timeout.
+  /// Thread-safe.
   @Nullable NatsEvent poll(long timeoutMs) throws InterruptedException {
     NatsEvent event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
     if (event != null) {
@@ -184,7 +190,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return events.size();
   }
 
-  /// Why the ledger's finalized chain cannot be read; empty if it can. Thread-safe.
+  /// Why the ledger replay has failed; empty if it is working. Thread-safe.
   Optional<String> failure() {
     return failure;
   }

@@ -31,6 +31,8 @@ import org.vexor.solana.transaction.Message;
 /// A [Broker] that is backed by a connection to a NATS JetStream server. Not thread-safe.
 public final class NatsSession implements Broker {
   private static final System.Logger LOG = System.getLogger(NatsSession.class.getName());
+
+  /// The retention time and the duplicate window of a stream that this class creates.
   private static final Duration MAX_AGE = Duration.ofHours(1);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DUPLICATE_RETRY_DELAY = Duration.ofMillis(10);
@@ -39,6 +41,7 @@ public final class NatsSession implements Broker {
   /// The part of the server's maximum payload that is reserved for a message's headers.
   private static final int HEADER_BYTES = 512;
 
+  /// The HTTP-style status code of a JetStream error for a missing stream or message.
   private static final int NOT_FOUND = 404;
 
   // JetStream API error codes, from nats-server's errors.json.
@@ -56,10 +59,11 @@ public final class NatsSession implements Broker {
   private final JetStreamOptions jetStreamOptions;
   private @Nullable Connection connection;
 
-  /// The last error that the server sent on this connection. It is kept because the request that
-  /// caused it gets no error of its own, and just times out.
+  /// The last error that the server sent on this connection; an empty string if there was none. It
+  /// is kept for error messages, because the request that caused it merely times out.
   private volatile String serverError = "";
 
+  /// False once the server has denied this connection the permission to read messages.
   private boolean canRead;
   private boolean hasCheckedSettings;
 
@@ -75,8 +79,8 @@ public final class NatsSession implements Broker {
     var _ = options();
   }
 
-  /// Creates the client options. The credentials are read again for each connection, because they
-  /// expire.
+  /// Creates the client options. The credentials file is read again for each connection, because
+  /// credentials expire and are replaced.
   private Options.Builder options() throws IOException {
     var listener =
         new ErrorListener() {
@@ -129,6 +133,8 @@ public final class NatsSession implements Broker {
     }
   }
 
+  /// Warns, on the first call only, if the stream's duplicate window is shorter than both its
+  /// retention time and [#MAX_AGE].
   private void checkSettings(StreamConfiguration stream) {
     Duration age = stream.getMaxAge();
     Duration requiredWindow = age.isZero() || age.compareTo(MAX_AGE) > 0 ? MAX_AGE : age;
@@ -178,7 +184,7 @@ public final class NatsSession implements Broker {
   }
 
   /// Waits for the acknowledgement of a message. A replicated stream rejects a message while it is
-  /// committing another publisher's copy of it; in that case the message is sent again.
+  /// committing another publisher's copy of that message; in that case the message is sent again.
   private static Ack await(JetStream stream, Message message, CompletableFuture<PublishAck> first)
       throws ExecutionException, TimeoutException, InterruptedException {
     long deadlineNs = System.nanoTime() + ACK_TIMEOUT.toNanos();
@@ -221,6 +227,8 @@ public final class NatsSession implements Broker {
     MessageInfo get() throws IOException, JetStreamApiException;
   }
 
+  /// Fetches a message and returns its header `name`; empty if the message or header does not
+  /// exist, or if reading messages is not permitted.
   private Optional<String> header(Read read, String name) throws IOException {
     try {
       return canRead
@@ -244,8 +252,8 @@ public final class NatsSession implements Broker {
     return Optional.empty();
   }
 
-  /// Converts a failure to an exception whose message includes the server's error and omits any
-  /// password in a URL.
+  /// Converts a failure to an exception whose message includes the server's last error, and omits
+  /// the user name and password of any URL.
   private IOException failure(Exception e) {
     String reason =
         e instanceof TimeoutException
@@ -269,7 +277,7 @@ public final class NatsSession implements Broker {
     return apiError(e).map(JetStreamApiException::getApiErrorCode).orElse(0);
   }
 
-  /// What the operator can do about a failure.
+  /// Returns a hint that tells the operator how to fix the failure.
   static String advice(IOException e) {
     if (String.valueOf(e.getMessage()).contains(PERMISSIONS_VIOLATION)) {
       return "grant the NATS user the permissions listed in docs/streams.md";

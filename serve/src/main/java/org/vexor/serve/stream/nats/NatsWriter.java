@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 
-/// Builds NATS messages and publishes them. Entry batches are collected in a window, which is sent
-/// without waiting for each acknowledgement. A message's ID depends only on its contents, so that
-/// the server discards what another node or an earlier attempt has already published. Only the
-/// counters and the checkpoint are thread-safe.
+/// Builds NATS messages for entry batches and slot statuses, and publishes them. Batches are
+/// collected and then sent together, without waiting for each acknowledgement in turn. A message's
+/// ID is derived from its contents, so that the server discards what another node or an earlier
+/// attempt has already published. Only the counters and the checkpoint are thread-safe.
 final class NatsWriter {
   /// The name of the header in which status messages carry the [#checkpoint].
   static final String CHECKPOINT_HEADER = "Vexor-Finalized";
@@ -23,19 +23,21 @@ final class NatsWriter {
 
   /// A message that has not been acknowledged yet.
   ///
-  /// @param firstShred the first shred index of a batch; negative for a status message
+  /// @param firstShred the index of a batch's first shred; negative for a status message
   private record Pending(Broker.Message message, long slot, int firstShred) {}
 
+  // The numbers of messages that the server stored, discarded as duplicates, and refused.
   final AtomicLong published = new AtomicLong();
   final AtomicLong duplicates = new AtomicLong();
   final AtomicLong refused = new AtomicLong();
   final StreamContents contents = new StreamContents();
   final AckHistory acks = new AckHistory();
 
-  /// The slot up to which the finalized chain is in the stream; negative before its first block.
+  /// The slot up to which the chain of finalized blocks has been published; negative if no block of
+  /// it has been published yet.
   volatile long checkpoint;
 
-  /// Why the server last refused a message.
+  /// Why the server last refused a message; an empty string if it has refused none.
   String lastRefusal = "";
 
   private final Broker broker;
@@ -48,9 +50,12 @@ final class NatsWriter {
     this.checkpoint = checkpoint;
   }
 
-  /// The message ID of a batch: `SLOT:FIRST_SHRED:CRC`, followed by `:BLOCK_ID` if the batch
-  /// belongs to a block that replaces another one of its slot.
-  static String id(StreamEvent.Batch batch, Optional<Hash> replacement) {
+  /// Returns the message ID of a batch: `SLOT:FIRST_SHRED:CRC`, followed by `:BLOCK_ID` if
+  /// `replacement` is present.
+  ///
+  /// @param replacement the ID of the batch's block, if that block replaces another block of the
+  ///   same slot
+  static String batchId(StreamEvent.Batch batch, Optional<Hash> replacement) {
     return "%d:%d:%08x".formatted(batch.slot(), batch.firstShred(), batch.checksum())
         + suffix(replacement);
   }
@@ -59,8 +64,8 @@ final class NatsWriter {
     return replacement.map(block -> ":" + block).orElse("");
   }
 
-  /// Adds a batch to the window.
-  void batch(StreamEvent.Batch batch, Optional<Hash> replacement)
+  /// Queues a batch for the next [#flush]. Flushes first if the queue is full.
+  void queueBatch(StreamEvent.Batch batch, Optional<Hash> replacement)
       throws IOException, InterruptedException {
     if (window.size() >= MAX_WINDOW_MESSAGES) {
       flush();
@@ -70,26 +75,27 @@ final class NatsWriter {
     headers.put("Vexor-Shreds", batch.firstShred() + "-" + batch.lastShred());
     replacement.ifPresent(id -> headers.put("Vexor-Block", id.toString()));
     var message =
-        new Broker.Message(prefix + ".entries", id(batch, replacement), headers, batch.bytes());
+        new Broker.Message(prefix + ".entries", batchId(batch, replacement), headers, batch.bytes());
     window.add(new Pending(message, batch.slot(), batch.firstShred()));
   }
 
   /// Publishes a slot's status, once all earlier messages are acknowledged.
   ///
   /// @param fields additional JSON members, each with a leading comma
-  void status(long slot, String status, String fields, Optional<Hash> replacement)
+  /// @param replacement the ID of the slot's block, if that block replaces another one
+  void publishStatus(long slot, String status, String fields, Optional<Hash> replacement)
       throws IOException, InterruptedException {
-    publishStatus(slot, status, fields, replacement, checkpoint);
+    sendStatus(slot, status, fields, replacement, checkpoint);
   }
 
-  /// Publishes a status that advances the checkpoint to `slot`.
+  /// Publishes a slot's status, and advances the checkpoint to `slot`.
   void publishCheckpoint(long slot, String status, String fields)
       throws IOException, InterruptedException {
-    publishStatus(slot, status, fields, Optional.empty(), slot);
+    sendStatus(slot, status, fields, Optional.empty(), slot);
     checkpoint = slot;
   }
 
-  private void publishStatus(
+  private void sendStatus(
       long slot, String status, String fields, Optional<Hash> replacement, long finalized)
       throws IOException, InterruptedException {
     flush();
@@ -106,8 +112,8 @@ final class NatsWriter {
     acks.closeMark();
   }
 
-  /// Waits until all batches are acknowledged or refused. After an exception they stay in the
-  /// window.
+  /// Publishes the queued batches, and waits until each is acknowledged or refused. After an
+  /// exception the batches stay queued.
   void flush() throws IOException, InterruptedException {
     if (!window.isEmpty()) {
       boolean _ = publish(window);
@@ -145,7 +151,7 @@ final class NatsWriter {
     String id = pending.message().id();
     (ack.isDuplicate() ? duplicates : published).incrementAndGet();
     acks.add(ack.sequence(), id, pending.slot(), checkpoint);
-    contents.acknowledged(ack.sequence(), id);
+    contents.onAcknowledged(ack.sequence(), id);
     if (pending.firstShred() >= 0) {
       contents.slot(pending.slot()).ownBatches.put(id, pending.firstShred());
     }

@@ -17,10 +17,12 @@ import org.vexor.solana.Hash;
 /// learns this node's messages from their acknowledgements, and those of other publishers by
 /// reading their IDs from the stream. Not thread-safe.
 ///
-/// A batch's ID is `SLOT:FIRST_SHRED:CRC`, and a status's ID is its JSON. After a `replaced`
-/// status, both end in `:BLOCK_ID`.
+/// The message ID of an entry batch is `SLOT:FIRST_SHRED:CRC`, and that of a slot status is the
+/// status JSON itself. If the message belongs to a block that replaces another block of the same
+/// slot, its ID ends in `:BLOCK_ID`.
 final class StreamContents {
-  /// The messages of one slot.
+  /// The messages of one slot. A slot can have several competing blocks; "this node's block" is the
+  /// one that this node is currently publishing.
   static final class Slot {
     /// The first shred index of each batch in the stream, by message ID.
     final Map<String, Integer> batches = new HashMap<>();
@@ -28,13 +30,13 @@ final class StreamContents {
     /// Whether the stream has a `replaced` status for this slot.
     boolean isReplaced;
 
-    /// The part of [#batches] that belongs to this node's current block of the slot.
+    /// The entries of [#batches] that belong to this node's block.
     final Map<String, Integer> ownBatches = new HashMap<>();
 
-    /// The ID of this node's current block, if that block replaces another one.
+    /// The ID of this node's block, if that block replaces another one.
     Optional<Hash> replacement = Optional.empty();
 
-    /// The completion event of this node's current block, once all its batches are stored.
+    /// The completion event of this node's block; present once all its batches are in the stream.
     Optional<StreamEvent.Completed> completion = Optional.empty();
 
     /// Whether this slot has already been counted as lost.
@@ -61,6 +63,8 @@ final class StreamContents {
   /// The sequence number up to which the stream has been scanned.
   private long scanned;
 
+  /// Returns the state of a slot, and creates it if necessary. The lowest slot is dropped when
+  /// there are more than [#MAX_SLOTS].
   Slot slot(long slotNumber) {
     Slot slot = slots.computeIfAbsent(slotNumber, _ -> new Slot());
     if (slots.size() > MAX_SLOTS) {
@@ -74,7 +78,8 @@ final class StreamContents {
     return slots.headMap(slotNumber, true);
   }
 
-  void acknowledged(long sequence, String id) {
+  /// Records a message of this node that the server has acknowledged.
+  void onAcknowledged(long sequence, String id) {
     add(id);
     if (sequence > scanned
         && acknowledged.add(sequence)
@@ -95,8 +100,9 @@ final class StreamContents {
     }
   }
 
-  /// Reads the ids of recent messages that this node has not published. With one publisher, or with
-  /// several that receive the same blocks, there are few or none.
+  /// Reads the IDs of the messages that other publishers have added since the last scan, up to
+  /// `lastSequence` and limited to about the newest [#MAX_SCAN]. With one publisher, or with
+  /// several that receive the same blocks, there are few such messages or none.
   void scan(Broker broker, long lastSequence) throws IOException {
     scanned = Math.max(scanned, lastSequence - acknowledged.size() - MAX_SCAN);
     for (; scanned < lastSequence; scanned++) {
@@ -107,7 +113,7 @@ final class StreamContents {
     acknowledged.headSet(scanned, true).clear();
   }
 
-  /// Forgets everything, because the server has lost messages.
+  /// Clears all state. Called when the server has lost messages or the cluster has restarted.
   void clear() {
     slots.clear();
     acknowledged.clear();

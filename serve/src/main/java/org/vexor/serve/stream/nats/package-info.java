@@ -1,8 +1,8 @@
-/// Publishes entries and slot statuses to NATS JetStream.
+/// Publishes entry batches and slot statuses to NATS JetStream.
 ///
-/// [NatsQueue] consumes the live events and the ledger's finalized chain. [NatsPublisher] turns
-/// them into messages, and publishes any missing parts of a block before its `final` status. Entry
-/// type: [NatsFeed].
+/// [NatsQueue] collects the live events and a replay of the finalized blocks in the ledger.
+/// [NatsPublisher] turns them into messages, and publishes any missing parts of a block before the
+/// block's `final` status. Start with [NatsFeed].
 @NullMarked
 package org.vexor.serve.stream.nats;
 

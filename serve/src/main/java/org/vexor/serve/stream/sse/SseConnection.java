@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
-/// One HTTP connection to the server-sent events port. It authenticates the request and then
-/// streams events. Confined to its event loop, except where noted.
+/// One HTTP connection to the server-sent events port. It authenticates the request and then writes
+/// the events that the [SseFeed] delivers from the stream thread. Confined to its Netty event loop,
+/// except where noted.
 public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
-  /// The maximum number of events that the stream thread has passed to the event loop and that are
-  /// not written yet.
+  /// The maximum number of events in flight: queued on the event loop, but not yet written to the
+  /// channel.
   private static final int MAX_IN_FLIGHT = 32;
 
   private static final int STALL_TIMEOUT_SECONDS = 120;
@@ -44,6 +45,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   private final SseFeed feed;
   private final AccessControl access;
   private final AtomicInteger inFlight = new AtomicInteger();
+
+  /// The client's subscription permit; null until the request has been authenticated and admitted.
   private volatile AccessControl.@Nullable Permit permit;
   private int ageSeconds;
   private int stalledSeconds;
@@ -112,8 +115,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     feed.join(this, fromSlot);
   }
 
-  /// Flushes the response header. Called on the stream thread when the connection is subscribed, so
-  /// that a client that has received the header misses no later event.
+  /// Flushes the response header. Called on the stream thread while it subscribes the connection,
+  /// so that a client that has received the header misses no later event.
   void joined() {
     channel.flush();
   }
@@ -132,8 +135,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     var _ = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
-  /// Sends an event to several connections. They share one buffer, so that slow connections do not
-  /// each hold a copy.
+  /// Sends the same text to several connections. They share one buffer, so that slow connections do
+  /// not each hold a copy.
   static void send(List<SseConnection> recipients, String text) {
     ByteBuf bytes = ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, text);
     for (SseConnection each : recipients) {
@@ -152,18 +155,22 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     inFlight.incrementAndGet();
   }
 
+  /// Counts an in-flight event as written, and resumes delivery if the limit had been reached.
   void sent() {
     if (inFlight.getAndDecrement() == MAX_IN_FLIGHT) {
       feed.wake();
     }
   }
 
-  /// Records the connection's lag and queued bytes in the metrics of its token. Thread-safe.
+  /// Records the connection's lag and queued bytes in the metrics of the client's access token.
+  /// Thread-safe.
   void sample(long lagSlots) {
     Objects.requireNonNull(permit)
         .sample(lagSlots, channel.isActive() ? channel.bytesBeforeWritable() : 0);
   }
 
+  /// Enforces the request timeout, token revocation and the stall timeout, and sends keep-alive
+  /// pings. Call once per second.
   void everySecond() {
     ageSeconds++;
     AccessControl.Permit current = permit;
@@ -180,8 +187,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     }
   }
 
-  /// Sends `text` as an event-stream comment, and closes the connection. The client can resume from
-  /// its last event ID.
+  /// Sends `text` as an event-stream comment, records `reason` in the metrics, and closes the
+  /// connection. The client can resume from its last event ID.
   void end(Disconnect reason, String text) {
     if (channel.isActive()) {
       Objects.requireNonNull(permit).disconnected(reason);
@@ -211,6 +218,6 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    close(); // a reset connection or a malformed URI
+    close(); // for example after a connection reset or a malformed URI
   }
 }

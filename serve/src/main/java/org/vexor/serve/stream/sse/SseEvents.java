@@ -13,8 +13,8 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Formats entry batches and slot statuses as server-sent events with JSON data. The ID of an event
-/// is the slot from which a client should resume after it. Not thread-safe.
+/// Formats entry batches and slot statuses as server-sent events with JSON data. Some events have
+/// an ID, which is the slot from which a client should resume after that event. Not thread-safe.
 final class SseEvents {
   private static final long NO_ID = -1;
 

@@ -15,9 +15,9 @@ import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The server-sent events output, which delivers stream events to its connections. Confined to the
-/// stream thread, except where noted. Events are formatted and written on the event loop of the
-/// port.
+/// Delivers stream events to the connections of the server-sent events port. Confined to the stream
+/// thread, which produces the events, except where noted. The events are formatted and written on
+/// the Netty event loop of the connections.
 public final class SseFeed implements Output<SseConnection> {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final History history;
@@ -27,7 +27,10 @@ public final class SseFeed implements Output<SseConnection> {
   private final Feed<SseConnection> feed;
   private final SseEvents events;
 
-  /// @param portThread the event loop of all connections
+  /// Creates the feed.
+  ///
+  /// @param streamThread runs tasks on the stream thread
+  /// @param portThread the single event loop that handles all connections
   public SseFeed(
       History history, AccessControl access, Executor streamThread, Executor portThread) {
     this.history = history;
@@ -45,7 +48,8 @@ public final class SseFeed implements Output<SseConnection> {
   }
 
   /// Starts delivery to a connection: from `fromSlot` if it is present, and otherwise with the next
-  /// live event. Without a ledger, the slots from `fromSlot` on are reported as a gap. Thread-safe.
+  /// live event. Without a ledger, delivery always starts live, and the slots from `fromSlot` to
+  /// the newest slot are reported as a gap. Thread-safe.
   void join(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
@@ -77,12 +81,13 @@ public final class SseFeed implements Output<SseConnection> {
         });
   }
 
-  /// Resumes delivery to the connections that have room again. Thread-safe.
+  /// Resumes delivery to the connections that can take events again. Thread-safe.
   void wake() {
     feed.wake();
   }
 
-  /// Updates the metrics of each token.
+  /// Records each connection's lag and queued bytes in the metrics of its access token. Call once
+  /// per second.
   public void everySecond() {
     connections.forEach(reader -> reader.sample(feed.lagSlots(reader)));
   }

@@ -28,23 +28,24 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
-/// A cache of address lookup tables, which resolves the accounts that transactions load from them.
-/// With an RPC node, a table is fetched after its first use. Without one, only tables that were
-/// created in received blocks are known. The [EntryListener] methods are called by one thread;
-/// everything else is thread-safe.
+/// Resolves the accounts that transactions load from address lookup tables, using a cache of those
+/// tables. With an RPC node, a table is fetched after its first use. Without one, a table is known
+/// only if the node has received the block that created it. The [EntryListener] methods must be
+/// called by one thread; everything else is thread-safe.
 public final class KnownTables implements EntryListener, ComponentSource, AutoCloseable {
-  /// The default cache size: 8,000 full tables, or 30,000 of 64 addresses.
+  /// The default cache size in MiB. It holds about 8,000 full tables, or 30,000 of 64 addresses
+  /// each.
   public static final int DEFAULT_MIB = 64;
 
-  /// How long a transaction or a block waits for its tables before the subscription that needs it
-  /// is ended.
+  /// How long callers let a transaction or a block wait for its tables, before they end the
+  /// subscription that needs it.
   public static final int TIMEOUT_SECONDS = 60;
 
   /// The maximum number of addresses in a lookup table.
   private static final int MAX_ADDRESSES = 256;
 
-  /// The pause after an RPC request with fewer than the maximum number of keys. It results in at
-  /// most 25 such requests in 10 s; public RPC endpoints allow 40.
+  /// The pause after an RPC request that failed or had fewer than the maximum number of keys. It
+  /// allows at most 25 such requests in 10 s; public RPC endpoints allow 40.
   private static final Duration FETCH_PAUSE = Duration.ofMillis(400);
 
   /// How long fetches must keep failing before the status is degraded. Shorter failures are normal,
@@ -73,13 +74,14 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   private final EntryBatchReader reader = new EntryBatchReader();
 
-  /// The table changes of incomplete blocks, by slot and by the first shred of their batch.
+  /// The table changes in incomplete blocks, by slot and then by the first shred index of the
+  /// batch.
   private final Map<Long, NavigableMap<Integer, List<TableChange>>> changes = new HashMap<>();
 
   private final Thread fetcher =
       Thread.ofPlatform().name("address-tables").daemon().unstarted(this::fetchUntilClosed);
 
-  /// Fetches tables, as [ClusterRpc#addressTablesAt] does.
+  /// Fetches tables from an RPC node, as [ClusterRpc#addressTablesAt] does.
   @FunctionalInterface
   public interface Source {
     ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot) throws IOException;
@@ -193,8 +195,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return extended;
   }
 
-  /// The status of the cache. The counters `resolved` and `unresolved` count lookups, so a
-  /// transaction can be counted more than once.
+  /// The status of the cache. The metrics for resolved and unresolved transactions count each call
+  /// of [#resolve], so a transaction can be counted more than once.
   @Override
   public synchronized List<ComponentStatus> status() {
     Map<String, Number> metrics = new LinkedHashMap<>();
@@ -218,7 +220,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
             metrics));
   }
 
-  /// Fills in the known accounts of a transaction, and requests its unknown tables.
+  /// Fills `accounts` with the known accounts of a transaction, and requests its unknown tables.
   public void resolve(TransactionView transaction, TransactionAccounts accounts) {
     accounts.reset(transaction);
     if (transaction.lookupCount() > 0) {
@@ -260,10 +262,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// should wait for any of them. It does not wait for a table if the RPC node has already
   /// responded for that table at `slot` or later.
   public boolean isPending(TransactionView transaction, long slot) {
-    return source.isPresent() && transaction.lookupCount() > 0 && request(transaction, slot);
+    return source.isPresent() && transaction.lookupCount() > 0 && requestMissing(transaction, slot);
   }
 
-  private synchronized boolean request(TransactionView transaction, long slot) {
+  private synchronized boolean requestMissing(TransactionView transaction, long slot) {
     boolean isPending = false;
     byte[] bytes = transaction.bytes();
     for (var each = lookup.wrap(transaction); each.next(); ) {
@@ -289,7 +291,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return highest;
   }
 
-  /// Increases whenever the result of a lookup may have changed.
+  /// Returns a counter that increases whenever a fetch or a block may have changed a table.
   public synchronized long revision() {
     return revision;
   }
@@ -298,6 +300,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return tables.snapshot();
   }
 
+  /// Adds a table saved before a restart. Without an RPC node, it joins [#frozenTables].
   synchronized void restore(Pubkey key, byte[] addresses) {
     tables.put(key, addresses);
     if (source.isEmpty()) {
@@ -326,10 +329,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     }
   }
 
-  /// Applies a table instruction from a complete block. The instruction may have failed, so with an
-  /// RPC node it only triggers a new fetch. The cached addresses stay valid meanwhile, since tables
-  /// are append-only.
-  private synchronized void change(TableChange change) {
+  /// Applies a table instruction from a complete block. The instruction may have failed on chain,
+  /// so with an RPC node it only allows a new fetch, and requests one if a cached table was
+  /// extended. The cached addresses stay valid meanwhile, since tables are append-only.
+  private synchronized void applyChange(TableChange change) {
     byte[] cached = tables.get(change.table());
     revision++;
     if (source.isPresent()) {
@@ -355,7 +358,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   public void finished(long slot, Optional<Hash> blockId) {
     NavigableMap<Integer, List<TableChange>> blockChanges = changes.remove(slot);
     if (blockChanges != null) {
-      blockChanges.values().forEach(batch -> batch.forEach(this::change));
+      blockChanges.values().forEach(batch -> batch.forEach(this::applyChange));
     }
   }
 

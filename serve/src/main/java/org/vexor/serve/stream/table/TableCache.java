@@ -9,7 +9,8 @@ import org.vexor.solana.Pubkey;
 /// An LRU cache of address lookup tables, bounded in bytes. Each table is one array of 32-byte
 /// addresses. Not thread-safe.
 final class TableCache {
-  /// Heap bytes per table besides its addresses: map entry, key and array headers.
+  /// The heap bytes that each table needs in addition to its addresses, for the map entry, the key
+  /// and the array headers.
   static final int OVERHEAD_BYTES = 144;
 
   private final Map<Pubkey, byte[]> tables = new LinkedHashMap<>(16, 0.75f, true);

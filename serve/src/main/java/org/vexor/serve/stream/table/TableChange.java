@@ -9,9 +9,9 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// An instruction that changes an address lookup table. The instruction layout is defined in
-/// instruction.rs of the crate solana-address-lookup-table-interface; the table is always the first
-/// account.
+/// An instruction that creates, extends or closes an address lookup table. The instruction layout
+/// is defined in instruction.rs of the crate solana-address-lookup-table-interface; the table is
+/// always the instruction's first account.
 ///
 /// @param added the addresses that the instruction appends to the table
 record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
@@ -21,15 +21,17 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
     CLOSED
   }
 
-  // The instruction discriminators: the first four bytes of the instruction data.
+  // The discriminators of the three instructions. A discriminator is the first four bytes of the
+  // instruction data.
   private static final int CREATE = 0;
   private static final int EXTEND = 2;
   private static final int CLOSE = 4;
 
-  /// The offset of the addresses in an extend instruction, after the discriminator and the count.
+  /// The offset of the addresses in the data of an extend instruction, after the discriminator and
+  /// the address count.
   private static final int ADDRESSES_OFFSET = Integer.BYTES + Long.BYTES;
 
-  /// All changes of a transaction, in order.
+  /// Returns the table changes that the instructions of a transaction request, in order.
   static List<TableChange> of(TransactionView transaction) {
     byte[] bytes = transaction.bytes();
     if (!usesTableProgram(transaction)) {
@@ -44,10 +46,10 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
           && instruction.accountCount() > 0
           && (bytes[instruction.accountsOffset()] & 0xff) < transaction.accountCount()
           && instruction.dataLength() >= Integer.BYTES) {
-        int table = transaction.accountOffset(bytes[instruction.accountsOffset()] & 0xff);
+        int tableOffset = transaction.accountOffset(bytes[instruction.accountsOffset()] & 0xff);
         add(
             changes,
-            Pubkey.of(bytes, table),
+            Pubkey.of(bytes, tableOffset),
             ByteBuffer.wrap(bytes, instruction.dataOffset(), instruction.dataLength())
                 .slice()
                 .order(ByteOrder.LITTLE_ENDIAN));
@@ -67,7 +69,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
   }
 
   private static void add(List<TableChange> changes, Pubkey table, ByteBuffer data) {
-    // Freezing and deactivating a table are ignored, because they keep its addresses.
+    // The other instructions, which freeze or deactivate a table, do not change its addresses.
     switch (data.getInt(0)) {
       case CREATE -> changes.add(new TableChange(table, Kind.CREATED, List.of()));
       case CLOSE -> changes.add(new TableChange(table, Kind.CLOSED, List.of()));

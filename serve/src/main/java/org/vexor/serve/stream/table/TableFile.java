@@ -18,9 +18,11 @@ import org.vexor.solana.Pubkey;
 ///
 /// ```
 /// header   "VEXALT01", u32 shred version, u32 table count
-/// table    32-byte key, u16 length in bytes, addresses, u32 CRC-32C of the file so far
+/// table    32-byte key, u16 size of the addresses in bytes, addresses,
+///          u32 CRC-32C of all preceding bytes of the file
 /// ```
 public final class TableFile {
+  /// The ASCII text "VEXALT01".
   private static final long MAGIC = 0x564558414c543031L;
 
   private final Path path;
@@ -34,8 +36,8 @@ public final class TableFile {
     this.tables = tables;
   }
 
-  /// Fills the cache from the file. Does nothing if the file is absent, belongs to another cluster
-  /// or has another format.
+  /// Fills the cache from the file. Does nothing if the file is absent, has another format, or has
+  /// the shred version of another cluster.
   ///
   /// @throws IOException if the file is damaged; the tables before the damage are still loaded
   public void load() throws IOException {
@@ -61,7 +63,7 @@ public final class TableFile {
     savedRevision = tables.revision();
   }
 
-  /// Replaces the file if the cache has changed.
+  /// Replaces the file if the cache has changed since the last load or save.
   public void save() throws IOException {
     long revision = tables.revision();
     if (revision == savedRevision) {

@@ -11,11 +11,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.vexor.solana.Pubkey;
 
-/// Decides which address lookup tables to fetch, and remembers the context slot of the last
-/// response for each. A response proves nothing for a transaction in a later slot, because the
-/// table may have been created or extended in between. Not thread-safe.
+/// Decides which address lookup tables to fetch over RPC, and records for each table the slot that
+/// the RPC node had reached in its last response (the context slot). A response is conclusive only
+/// for transactions up to that slot, because the table may have been created or extended later. Not
+/// thread-safe.
 final class TableRequests {
-  /// The keys of one `getMultipleAccounts` request.
+  /// The parameters of one `getMultipleAccounts` request.
+  ///
+  /// @param minContextSlot the slot that the RPC node must have reached; 0 for any slot
   record Request(List<Pubkey> keys, long minContextSlot) {}
 
   private record Response(long contextSlot, long timeNs) {}
@@ -29,17 +32,18 @@ final class TableRequests {
 
   private final LongSupplier clockNs;
 
-  /// The queue of tables to request without `minContextSlot`; the values are always 0. Most tables
-  /// exist long before their use, and the RPC node is always a little behind the shreds, so
-  /// requiring the transaction's slot would only add delay.
+  /// The queue of tables to request without `minContextSlot`. The values are always 0, so that both
+  /// queues have the same type. Most tables exist long before their use, and the RPC node is always
+  /// a little behind this node, so requiring the transaction's slot would only add delay.
   private final LinkedHashMap<Pubkey, Long> firstAttempts = new LinkedHashMap<>();
 
   /// The queue of tables that an earlier response did not resolve, each with the slot that the RPC
   /// node must have reached.
   private final LinkedHashMap<Pubkey, Long> retries = new LinkedHashMap<>();
 
-  // The time of the last request and the last response for each table, both ordered oldest first.
+  // The time of the last request for each table, oldest first.
   private final LinkedHashMap<Pubkey, Long> requestedNs = new LinkedHashMap<>();
+  // The last response for each table, oldest first.
   private final LinkedHashMap<Pubkey, Response> responses = new LinkedHashMap<>();
 
   private boolean wasRetry;
@@ -57,7 +61,8 @@ final class TableRequests {
 
   /// Queues a table for fetching, unless it was requested within the last [#RETRY_NS].
   ///
-  /// @param slot the slot of the transaction that waits for the table; 0 if none is waiting
+  /// @param slot the slot of the transaction that waits for the table, or 0 if none is waiting. It
+  ///   becomes the `minContextSlot` if the RPC node has responded for this table before.
   void requestFetch(Pubkey key, long slot) {
     Long lastRequestedNs = requestedNs.get(key);
     if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_NS) {
@@ -80,8 +85,8 @@ final class TableRequests {
     }
   }
 
-  /// Removes the tables for the next request from one of the queues. The two queues take turns, so
-  /// that neither starves the other.
+  /// Builds the next request by removing up to [#MAX_KEYS] tables from one of the queues; empty if
+  /// both queues are empty. The two queues take turns, so that neither starves the other.
   Optional<Request> next() {
     long nowNs = clockNs.getAsLong();
     expire(requestedNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_NS);
@@ -116,6 +121,7 @@ final class TableRequests {
     responses.remove(key);
   }
 
+  /// Queues the tables of a failed request again.
   void onFailure(Request request) {
     request.keys().forEach(key -> enqueue(key, request.minContextSlot()));
   }
@@ -124,6 +130,7 @@ final class TableRequests {
     return firstAttempts.size() + retries.size();
   }
 
+  /// The number of fetches that were dropped because the queues were full.
   long dropped() {
     return dropped;
   }

@@ -23,6 +23,7 @@ public final class TransactionAccounts {
     isComplete = true;
   }
 
+  /// Appends `keyCount` consecutive addresses, which start at `offset` in `source`.
   void add(byte[] source, int offset, int keyCount) {
     if ((count + keyCount) * Pubkey.LENGTH > keys.length) {
       keys = Arrays.copyOf(keys, 2 * (count + keyCount) * Pubkey.LENGTH);
@@ -31,7 +32,8 @@ public final class TransactionAccounts {
     count += keyCount;
   }
 
-  /// The keys, 32 bytes each. Do not modify.
+  /// The internal array of addresses, 32 bytes each. Only the first [#count] addresses are valid.
+  /// Do not modify it.
   public byte[] packed() {
     return keys;
   }
@@ -40,16 +42,19 @@ public final class TransactionAccounts {
     return count;
   }
 
-  /// The index after the last writable account that was loaded from a lookup table.
+  /// The index after the last writable account that was loaded from a lookup table, which is where
+  /// the read-only loaded accounts begin.
   public int writableEnd() {
     return writableEnd;
   }
 
-  /// Whether every lookup was resolved.
+  /// Whether every account that the transaction loads from a lookup table was found. It is also
+  /// true after [#reset].
   public boolean isComplete() {
     return isComplete;
   }
 
+  /// Whether the accounts include the 32-byte address that starts at `offset` in `key`.
   public boolean contains(byte[] key, int offset) {
     for (int keyOffset = 0; keyOffset < count * Pubkey.LENGTH; keyOffset += Pubkey.LENGTH) {
       if (Arrays.equals(

@@ -1,5 +1,5 @@
-/// Address lookup tables: fetched over RPC or learned from blocks, cached, and saved with the
-/// ledger.
+/// Resolves address lookup tables. The tables are fetched over RPC or learned from received blocks,
+/// cached in memory, and saved to a file in the ledger directory.
 @NullMarked
 package org.vexor.serve.stream.table;
 

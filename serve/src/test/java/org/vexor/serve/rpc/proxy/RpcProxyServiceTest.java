@@ -62,8 +62,8 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.turbine.shredder.Shredder;
 
-/// Tests the JSON-RPC proxy of a real node against a scripted upstream RPC node. The test itself
-/// sends the node its blocks.
+/// Tests the JSON-RPC proxy of a real node against a scripted upstream RPC node. The tests act as
+/// the leader, and send blocks to the node as shreds.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RpcProxyServiceTest {
   private static final JsonMapper JSON = new JsonMapper();
@@ -107,6 +107,7 @@ final class RpcProxyServiceTest {
     upstream.close();
   }
 
+  /// The upstream node's current slot, which starts at 1,000 and advances in real time.
   private long slot() {
     return 1_000 + (System.nanoTime() - startNs) / SlotClock.DEFAULT_SLOT_NS;
   }
@@ -131,7 +132,9 @@ final class RpcProxyServiceTest {
                 .forEach(each -> value.add(statuses.getOrDefault(each.asText(), JSON.nullNode())));
             yield Map.of("context", Map.of("slot", slot()), "value", value);
           }
+          // The fake getBlock returns a string whose length is the first parameter.
           case "getBlock" -> "x".repeat(params.path(0).asInt());
+          // The fake getBalance echoes its first parameter once ten calls are in flight.
           case "getBalance" -> awaitConcurrentRequests(params.path(0));
           default -> JSON.nullNode();
         };
@@ -150,6 +153,7 @@ final class RpcProxyServiceTest {
     }
   }
 
+  /// Builds a JSON-RPC request.
   private static Map<String, Object> call(int id, String method, Object... params) {
     return Map.of("jsonrpc", "2.0", "id", id, "method", method, "params", params);
   }
@@ -198,6 +202,7 @@ final class RpcProxyServiceTest {
     return Signature.of(ByteBuffer.allocate(Signature.LENGTH).putInt(number).array());
   }
 
+  /// Sends the node the shreds of a block that has one transaction with this signature.
   private void sendBlock(long slot, Signature signature) throws IOException {
     Message message =
         new MessageBuilder(LEADER.publicKey())
@@ -291,6 +296,7 @@ final class RpcProxyServiceTest {
     for (int i = 0; i < 200; i++) {
       assertEquals(5, client.next().at("/params/result/context/slot").asLong());
     }
+    // The proxy must make about one status request per slot, and not one per signature.
     assertTrue(
         Collections.frequency(requests, "getSignatureStatuses") - before <= slot() - firstSlot + 2);
   }
@@ -340,6 +346,6 @@ final class RpcProxyServiceTest {
     assertEquals(
         2,
         Collections.frequency(requests, "getLeaderSchedule"),
-        "one request each for the current and the next epoch");
+        "the schedules of the current and the next epoch must be fetched once each");
   }
 }

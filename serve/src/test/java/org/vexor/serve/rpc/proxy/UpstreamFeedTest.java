@@ -28,8 +28,8 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Tests the feed against an upstream node that refuses one kind of subscription, and can drop the
-/// connection.
+/// Tests [UpstreamFeed] against a fake upstream node. That node refuses `unsupportedSubscribe`,
+/// withholds its response to `slowSubscribe`, and confirms all other subscriptions with the ID 7.
 final class UpstreamFeedTest {
   private static final JsonNode PARAMS = JsonNodeFactory.instance.arrayNode().add("key");
 
@@ -46,7 +46,7 @@ final class UpstreamFeedTest {
         HttpPort.start(
             new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    // The feed connects to the JSON-RPC port plus one, so pass it the port below the fake node's.
+    // The feed connects to the JSON-RPC port plus one, so give it the fake node's port minus one.
     feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)));
   }
 
@@ -64,8 +64,8 @@ final class UpstreamFeedTest {
       } else {
         client.send(answer(request));
       }
-      // Record the method only after the response has been sent, because the tests wait for this
-      // record.
+      // Record the method last, so that a test that waits for it finds the response sent or
+      // withheld.
       requestedMethods.add(request.path("method").asText());
     }
 
@@ -91,7 +91,7 @@ final class UpstreamFeedTest {
 
   private static String answer(JsonNode request) {
     String outcome =
-        request.path("method").asText().equals("strangeSubscribe")
+        request.path("method").asText().equals("unsupportedSubscribe")
             ? "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}"
             : "\"result\":7";
     return "{\"jsonrpc\":\"2.0\",%s,\"id\":%d}".formatted(outcome, request.path("id").asLong());
@@ -111,7 +111,7 @@ final class UpstreamFeedTest {
 
   private static String next(BlockingQueue<String> queue) throws InterruptedException {
     String text = queue.poll(2, TimeUnit.MINUTES);
-    return text == null ? "nothing came" : text;
+    return text == null ? "timed out" : text;
   }
 
   @Test
@@ -160,7 +160,7 @@ final class UpstreamFeedTest {
     RpcException e =
         assertThrows(
             RpcException.class,
-            () -> feed.subscribe("strangeSubscribe", PARAMS, this::onNotification));
+            () -> feed.subscribe("unsupportedSubscribe", PARAMS, this::onNotification));
     assertEquals(-32601, e.code());
     assertEquals("Method not found", e.said());
   }

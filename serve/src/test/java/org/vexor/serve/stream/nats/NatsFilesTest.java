@@ -18,6 +18,7 @@ final class NatsFilesTest {
 
   @Test
   void credentialsSignWithTheirSeed() throws Exception {
+    // The NKey seed in this file, "SU" followed by 56 "A", decodes to an all-zero Ed25519 seed.
     Path file =
         Files.writeString(
             directory.resolve("user.creds"),

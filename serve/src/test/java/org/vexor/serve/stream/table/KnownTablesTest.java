@@ -42,6 +42,11 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Tests resolving, fetching and caching address lookup tables.
 final class KnownTablesTest {
+  // The instruction discriminators of the address lookup table program.
+  private static final int CREATE = 0;
+  private static final int EXTEND = 2;
+  private static final int CLOSE = 4;
+
   private static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
   private static final Pubkey TABLE = key(1);
   private static final Pubkey RECIPIENT = key(3);
@@ -60,7 +65,7 @@ final class KnownTablesTest {
         List.of(TransactionSigner.of(PAYER)));
   }
 
-  /// A transfer to an account that is loaded from the table.
+  /// Builds a transfer to [#RECIPIENT], whose address is loaded from the lookup table.
   private static TransactionView transfer() {
     byte[] bytes =
         sign(new MessageBuilder(PAYER.publicKey())
@@ -72,9 +77,10 @@ final class KnownTablesTest {
     return view;
   }
 
-  /// An instruction of the lookup table program for the test's table.
+  /// Builds an instruction of the lookup table program for [#TABLE].
   ///
-  /// @param kind 0 to create the table, 2 to extend it with `added`, or 4 to close it
+  /// @param kind [#CREATE], [#EXTEND] or [#CLOSE]
+  /// @param added the addresses that an extend instruction appends
   private static Instruction change(int kind, Pubkey... added) {
     ByteBuffer data = ByteBuffer.allocate(12 + 32 * added.length).order(ByteOrder.LITTLE_ENDIAN);
     data.putInt(kind).putLong(added.length);
@@ -87,6 +93,7 @@ final class KnownTablesTest {
         Octets.of(data.array()));
   }
 
+  /// Passes `tables` an entry batch that has one transaction with these instructions.
   private static void deliver(KnownTables tables, long slot, int first, Instruction... changes) {
     var message = new MessageBuilder(PAYER.publicKey());
     for (Instruction change : changes) {
@@ -102,17 +109,17 @@ final class KnownTablesTest {
   void learnsTablesCreatedInCompleteBlocks() {
     var tables = new KnownTables();
     assertFalse(resolves(tables));
-    deliver(tables, 5, 0, change(0), change(2, key(9)));
+    deliver(tables, 5, 0, change(CREATE), change(EXTEND, key(9)));
     tables.voided(5, 32);
-    deliver(tables, 5, 32, change(0), change(2, key(2)), change(2, RECIPIENT));
+    deliver(tables, 5, 32, change(CREATE), change(EXTEND, key(2)), change(EXTEND, RECIPIENT));
     assertFalse(resolves(tables));
     tables.finished(5, Optional.empty());
     assertTrue(resolves(tables));
 
-    deliver(tables, 6, 0, change(4));
+    deliver(tables, 6, 0, change(CLOSE));
     tables.abandoned(6);
     assertTrue(resolves(tables));
-    deliver(tables, 7, 0, change(4));
+    deliver(tables, 7, 0, change(CLOSE));
     tables.finished(7, Optional.empty());
     assertFalse(resolves(tables));
   }
@@ -127,10 +134,10 @@ final class KnownTablesTest {
       assertFalse(resolves(tables));
       tables.fetch();
       assertTrue(resolves(tables));
-      deliver(tables, 5, 0, change(2, key(9)), change(4));
+      deliver(tables, 5, 0, change(EXTEND, key(9)), change(CLOSE));
       tables.finished(5, Optional.empty());
       assertTrue(
-          resolves(tables), "the table stays cached after instructions that may have failed");
+          resolves(tables), "the table must stay cached, because the close may have failed");
       Map<String, Number> metrics = tables.status().getFirst().figures();
       assertEquals(2L, metrics.get("resolved"));
       assertNotEquals(0L, metrics.get("unresolved"));
@@ -168,16 +175,17 @@ final class KnownTablesTest {
   @Test
   void extensionsAfterAGapAreNotGuessed() {
     var tables = new KnownTables();
-    deliver(tables, 5, 0, change(0), change(2, key(2)));
+    deliver(tables, 5, 0, change(CREATE), change(EXTEND, key(2)));
     tables.finished(5, Optional.empty());
     tables.gap(new ChainEntry.Gap(6, 6, ChainEntry.Reason.OVERLOADED));
-    deliver(tables, 7, 0, change(2, RECIPIENT));
+    deliver(tables, 7, 0, change(EXTEND, RECIPIENT));
     tables.finished(7, Optional.empty());
     assertFalse(resolves(tables));
   }
 
   @Test
   void parsesOnlyTableAccounts() {
+    // A table account has 56 bytes of metadata, starting with the type 1, and then the addresses.
     byte[] data = new byte[56 + 64];
     data[0] = 1;
     System.arraycopy(key(2).bytes(), 0, data, 56, 32);
@@ -209,7 +217,7 @@ final class KnownTablesTest {
   @Test
   void savedTablesAreUsedOnlyIfIntactAndOfThisCluster(@TempDir Path directory) throws IOException {
     var saved = new KnownTables();
-    deliver(saved, 5, 0, change(0), change(2, key(2), RECIPIENT));
+    deliver(saved, 5, 0, change(CREATE), change(EXTEND, key(2), RECIPIENT));
     saved.finished(5, Optional.empty());
     new TableFile(directory, 1, saved).save();
     Path file = directory.resolve("lookup-tables.cache");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Pubkey;
 
+/// Tests that a stored sample of version 1 of the lookup table cache file can still be loaded.
 final class TableFileFormatTest {
   @Test
   void loadsVersion1(@TempDir Path directory) throws IOException {
