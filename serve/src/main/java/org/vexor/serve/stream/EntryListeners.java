@@ -7,7 +7,7 @@ import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Passes each event to several listeners, in order.
+/// An [EntryListener] that passes each event to several listeners, in list order.
 record EntryListeners(List<EntryListener> all) implements EntryListener {
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {

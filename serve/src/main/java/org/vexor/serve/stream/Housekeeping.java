@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// Runs file I/O tasks, such as reloading tokens and saving checkpoints, on a separate thread so
-/// that they do not delay the streams. A task's failure is logged once, and [#failure] reports it
-/// until the task succeeds. Thread-safe.
+/// that they do not delay the streams. A failure is logged unless the task's previous run failed
+/// with the same message, and [#failure] reports it until the task succeeds. Thread-safe.
 final class Housekeeping implements AutoCloseable {
   interface Task {
     void run() throws IOException;
@@ -23,6 +23,8 @@ final class Housekeeping implements AutoCloseable {
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
+
+  /// The error message of each task whose latest run failed, by task description.
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
   /// Runs a task periodically.
@@ -54,6 +56,7 @@ final class Housekeeping implements AutoCloseable {
     }
   }
 
+  /// The error message of one task whose latest run failed; empty if there is none.
   Optional<String> failure() {
     return failures.values().stream().findFirst();
   }

@@ -42,8 +42,9 @@ import org.vexor.turbine.store.StoreContent;
 final class Outputs implements ComponentSource {
   /// The parts of the node that the outputs read from.
   ///
-  /// @param clusterSlot the cluster's current slot, which a block far in the future does not raise;
-  ///   called only after the first shred
+  /// @param clusterSlot supplies an estimate of the cluster's current slot, which does not jump to
+  ///   the slot of a block that was sent far too early; called only after the first shred has
+  ///   arrived
   record Inputs(
       Optional<StoreContent> ledger,
       Optional<ClusterRpc> rpc,
@@ -51,7 +52,7 @@ final class Outputs implements ComponentSource {
       FinalitySource finality,
       LongSupplier clusterSlot) {}
 
-  /// The executors on which the outputs work.
+  /// The executors on which the outputs run.
   ///
   /// @param stream the stream thread, which assembles and delivers all events; it runs tasks in
   ///   order
@@ -153,7 +154,7 @@ final class Outputs implements ComponentSource {
     };
   }
 
-  /// Reports the next entry of the finalized chain.
+  /// Passes the next entry of the finalized chain (a block or a gap) to the outputs.
   void finalized(ChainEntry entry) {
     entries.follow(entry);
   }
@@ -163,7 +164,7 @@ final class Outputs implements ComponentSource {
     return entries.isCongested();
   }
 
-  /// Connects the outputs to a node.
+  /// Subscribes the outputs to a node's shreds, blocks and finalized chain.
   void subscribe(Subscriptions node) {
     node.shreds(sink());
     node.blocks(blocks());
@@ -176,7 +177,8 @@ final class Outputs implements ComponentSource {
     }
   }
 
-  /// Advances the outputs' timeouts and retries. Call it every [Feed#TICK_MS] on the stream thread.
+  /// Advances the outputs' timeouts and retries. Call it every [Feed#TICK_MS] milliseconds on the
+  /// stream thread.
   void tick() {
     geyser.ifPresent(GeyserService::tick);
     nats.ifPresent(NatsFeed::tick);
@@ -194,7 +196,7 @@ final class Outputs implements ComponentSource {
     lastDropCount = drops;
   }
 
-  /// The status of each output component; `streams` comes first.
+  /// The status of each output component. The overall status, named `streams`, comes first.
   @Override
   public List<ComponentStatus> status() {
     return status(0, Optional.empty());
@@ -211,7 +213,8 @@ final class Outputs implements ComponentSource {
         shredstream.map(ShredstreamFeed::subscribers).orElse(0)
             + geyser.map(GeyserService::subscribers).orElse(0)
             + sse.map(SseFeed::subscribers).orElse(0);
-    // Replaces the count from access control, which includes calls that have sent no request.
+    // Overwrites the subscriber count from `AccessControl`, which also includes calls that have not
+    // sent a request yet.
     metrics.put("subscribers", subscribers);
     metrics.put("dropped", entries.dropped());
     metrics.put("gaps", history.gaps().count());
@@ -242,6 +245,7 @@ final class Outputs implements ComponentSource {
     return rows;
   }
 
+  /// Why the streams are degraded, and what the operator should do about it.
   private record Problem(String reason, String action) {}
 
   private Optional<Problem> problem() {

@@ -20,7 +20,8 @@ import org.vexor.serve.stream.history.StreamEvent;
 
 /// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each batch of entries is sent as
 /// soon as it is complete, even before earlier batches of its block. The protocol has no message
-/// for a retracted batch, the end of a slot or a gap, so a gap ends the call.
+/// for a retracted batch or the end of a slot, so these are not reported. It has none for a gap
+/// either, so a gap ends the calls that it affects.
 final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   private final Feed<Call> feed;
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -29,6 +30,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
     feed = history.feed(this);
   }
 
+  /// Returns the gRPC service definition, whose calls this feed handles.
   ServerServiceDefinition bind(StreamingCalls streaming) {
     return streaming.bind(
         ShredstreamProxyGrpc.bindService(new ShredstreamProxyGrpc.AsyncService() {}),
@@ -36,6 +38,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
         (outbox, _) -> new Call(outbox));
   }
 
+  /// One `SubscribeEntries` call.
   final class Call implements Subscription<ShredstreamProto.SubscribeEntriesRequest> {
     private final Outbox outbox;
 

@@ -8,8 +8,8 @@ package org.vexor.serve.stream;
 /// @param totalBytes the limit for the queues of all gRPC calls together
 public record StreamBuffers(long logBytes, long callBytes, long totalBytes) {
   /// The default limits. The event log holds about five seconds of mainnet traffic. A call's queue
-  /// holds a few blocks, so that a subscriber that pauses briefly keeps up with the others, and
-  /// each update is serialized once for all of them.
+  /// holds a few blocks, so that a subscriber that pauses briefly stays at the same position as the
+  /// other subscribers and can share their serialized updates.
   public static final StreamBuffers DEFAULT = new StreamBuffers(16 << 20, 2 << 20, 128 << 20);
 
   /// The default limits when the NATS output is enabled. The event log is larger, because without a

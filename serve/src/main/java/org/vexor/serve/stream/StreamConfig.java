@@ -7,7 +7,8 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 
-/// The configuration of a node's stream outputs. An output whose settings are empty is disabled.
+/// The configuration of a node's stream outputs. Each of `grpc`, `sse` (server-sent events) and
+/// `nats` is empty if that output is disabled.
 ///
 /// @param tokens the token file; empty to disable authentication
 /// @param lookupTableBytes the capacity of the address lookup table cache

@@ -68,6 +68,8 @@ public final class StreamService implements Service {
     }
   }
 
+  /// Collects the parts of the node that the outputs read from, and creates the address lookup
+  /// table cache.
   static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes) {
     Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
     return new Outputs.Inputs(
@@ -82,9 +84,9 @@ public final class StreamService implements Service {
         () -> node.receiver().newestSlot());
   }
 
-  /// Why the validator set that verifies a slot's finality certificates is unavailable; empty if it
-  /// is available or not needed. It is not needed until the first Alpenglow block, since earlier
-  /// blocks have no certificates.
+  /// Returns why the validator set that verifies a slot's finality certificates could not be
+  /// obtained. Empty if the set is available, if fetching it has not failed, or if it is not needed
+  /// yet: blocks before the first Alpenglow block have no certificates.
   private static Optional<String> missingValidatorSet(NodeContext node, long slot) {
     RankSource ranks = node.ranks();
     return ranks
@@ -92,7 +94,7 @@ public final class StreamService implements Service {
         .filter(_ -> node.finality().figures().newestSlot() >= 0 && ranks.apply(slot).isEmpty());
   }
 
-  /// The bound gRPC address, once the node has started.
+  /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.
   public Optional<InetSocketAddress> grpcAddress() {
     return streams.flatMap(Streams::grpcAddress);
   }

@@ -29,7 +29,10 @@ import org.vexor.serve.stream.table.TableFile;
 final class Streams implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Streams.class.getName());
   private static final int CLOSE_TIMEOUT_SECONDS = 2;
+
+  /// How often the token file and the TLS certificate are reloaded.
   private static final Duration RELOAD_PERIOD = Duration.ofSeconds(2);
+
   private static final Duration CHECKPOINT_PERIOD = Duration.ofSeconds(5);
   private static final Duration SAVE_PERIOD = Duration.ofMinutes(2);
   private static final String SAVE_TABLES = "save the lookup tables";
@@ -59,9 +62,11 @@ final class Streams implements ComponentSource, AutoCloseable {
   private Optional<GrpcServer> grpc = Optional.empty();
   private Optional<SseServer> sse = Optional.empty();
 
-  /// Starts the outputs. The lookup tables of `inputs` are started and closed with them.
+  /// Starts the outputs. This object also starts and closes the lookup table cache,
+  /// `inputs.tables()`.
   ///
-  /// @param onFailure receives an unexpected exception, after which the outputs cannot be trusted
+  /// @param onFailure receives an unexpected exception, after which the outputs may have lost
+  ///   events
   /// @throws IOException if a port or a file is unusable; the message names the command-line option
   Streams(
       StreamConfig config, Outputs.Inputs inputs, int shredVersion, Consumer<Throwable> onFailure)
@@ -140,6 +145,7 @@ final class Streams implements ComponentSource, AutoCloseable {
     submit(streamThread, task);
   }
 
+  /// Runs a task on `executor`, or drops it if the executor has been shut down.
   private void submit(ExecutorService executor, Runnable task) {
     try {
       executor.execute(() -> runReportingFailure(task));
@@ -181,7 +187,8 @@ final class Streams implements ComponentSource, AutoCloseable {
         housekeeping.failure());
   }
 
-  /// Ends all calls. The producers of shreds and blocks must have stopped.
+  /// Ends all calls, saves the lookup tables and the NATS checkpoint, and stops all threads. The
+  /// producers of shreds and blocks must have stopped.
   @Override
   public void close() {
     boolean _ =

@@ -28,7 +28,10 @@ final class FaultyLeaderTest {
 
   @TempDir private Path directory;
 
-  /// With 300 transactions, the first batch spans FEC sets of both blocks and cannot be parsed.
+  /// Mixes the first two FEC sets of a competing block with the rest of the finalized block. With
+  /// 300 transactions in the competing block, the first batch spans FEC sets of both blocks and
+  /// cannot be parsed. In the traces, `10/0` is transaction 0 of slot 10, and `D10` and `F10`
+  /// report slot 10 as dead and as finalized.
   @ParameterizedTest
   @ValueSource(ints = {1, 300})
   void aMixOfTwoBlocksIsRetractedWithoutAGap(int transactions) throws Exception {
@@ -66,7 +69,8 @@ final class FaultyLeaderTest {
     }
   }
 
-  /// A premature block can move the node's estimate of the cluster's slot ahead, here to 40.
+  /// A premature block can move the node's estimate of the cluster's slot ahead. The test runs with
+  /// a correct estimate (10) and with one that is too high (40).
   @ParameterizedTest
   @ValueSource(longs = {10, 40})
   void aGapEndsTheCallsThatJoinedAfterPrematureBlocks(long clusterSlot) throws Exception {
@@ -88,7 +92,8 @@ final class FaultyLeaderTest {
     }
   }
 
-  /// Receives slot 10, and then a leader's four blocks far in the future.
+  /// Sets the estimate of the cluster's slot, and feeds in the block of slot 10 and then four
+  /// premature blocks, for slots 5,000 to 5,003.
   private static void receivePrematureBlocks(StreamRig rig, long clusterSlot) throws Exception {
     rig.clusterSlot = clusterSlot;
     var call = rig.subscribe(all());

@@ -88,7 +88,7 @@ final class NatsTest {
         Optional.of(64L << 20));
   }
 
-  private StreamRig node(String name, NatsConfig config, boolean usesLedger) throws IOException {
+  private StreamRig startNode(String name, NatsConfig config, boolean usesLedger) throws IOException {
     return new StreamRig(
         directory.resolve(name),
         StreamRig.config(
@@ -96,13 +96,14 @@ final class NatsTest {
         usesLedger);
   }
 
-  private StreamRig node(String name, boolean usesLedger) throws IOException {
-    return node(name, config("", Optional.empty()), usesLedger);
+  private StreamRig startNode(String name, boolean usesLedger) throws IOException {
+    return startNode(name, config("", Optional.empty()), usesLedger);
   }
 
-  /// The messages of the stream as text: `SLOT` for a batch, `SLOT*` for a batch of a replacement
-  /// block, and `STATUS:SLOT` for a status.
-  private String stream() {
+  /// Returns the messages of the JetStream stream as text: `SLOT` for a batch, `SLOT*` for a batch
+  /// of a replacement block, and `STATUS:SLOT` for a status. Returns the exception's text if the
+  /// stream cannot be read.
+  private String streamContents() {
     List<String> tokens = new ArrayList<>();
     try {
       Connection connection = Nats.connect("nats://" + ADMIN_LOGIN + "127.0.0.1:" + port);
@@ -130,14 +131,14 @@ final class NatsTest {
   }
 
   private void awaitStream(String text) {
-    await(() -> stream().contains(text));
+    await(() -> streamContents().contains(text));
   }
 
   @Test
   void twoNodesFeedOneStreamThroughAnOutage() throws Exception {
     start("");
-    try (var firstNode = node("one", true);
-        var secondNode = node("other", false)) {
+    try (var firstNode = startNode("one", true);
+        var secondNode = startNode("other", false)) {
       for (int slot = 10; slot < 30; slot++) {
         firstNode.advance(TestBlock.of(slot, slot - 1));
         secondNode.advance(TestBlock.of(slot, slot - 1));
@@ -149,7 +150,7 @@ final class NatsTest {
       start("");
       awaitStream("final:29");
       await(() -> firstNode.metric("nats", "waiting") + secondNode.metric("nats", "waiting") == 0);
-      List<String> tokens = List.of(stream().split(" ", -1));
+      List<String> tokens = List.of(streamContents().split(" ", -1));
       for (int slot = 10; slot < 30; slot++) {
         assertEquals(
             List.of("" + slot, "" + slot, "" + slot, "complete:" + slot, "final:" + slot),
@@ -161,11 +162,12 @@ final class NatsTest {
   @Test
   void anotherNodesLosingBlockIsReplaced() throws Exception {
     start("");
-    try (var loser = node("loser", false)) {
+    try (var loser = startNode("loser", false)) {
+      // Only the first two FEC sets: the block's header and its first batch.
       loser.receive(TestBlock.of(10, 9, List.of(), TestBlock.transfers(1)).shreds().subList(0, 64));
       awaitStream("10");
     }
-    try (var winner = node("winner", false)) {
+    try (var winner = startNode("winner", false)) {
       winner.advance(TestBlock.of(10, 9));
       awaitStream("replaced:10 10* 10* 10* complete:10 final:10");
     }
@@ -174,12 +176,12 @@ final class NatsTest {
   @Test
   void aRefusedBatchCostsOnlyItsSlot() throws Exception {
     start("max_payload: 8192");
-    try (var node = node("node", true)) {
+    try (var node = startNode("node", true)) {
       List.of(TestBlock.of(9, 8), TestBlock.large(10, 1, 100), TestBlock.of(11, 10))
           .forEach(node::advance);
       awaitStream("final:11");
-      String stream = stream();
-      assertTrue(stream.contains("gap:10") && !stream.contains("complete:10"), stream);
+      String contents = streamContents();
+      assertTrue(contents.contains("gap:10") && !contents.contains("complete:10"), contents);
       assertEquals(1, node.metric("nats", "lost_slots"));
       await(() -> node.row("nats").state() == ComponentStatus.State.DEGRADED);
     }
@@ -187,11 +189,11 @@ final class NatsTest {
 
   @Test
   void blocksStoredDuringAnOutageArePublishedAfterARestart() throws Exception {
-    try (var node = node("node", true)) {
+    try (var node = startNode("node", true)) {
       node.advance(TestBlock.of(10, 9));
     }
     start("");
-    try (var _ = node("node", true)) {
+    try (var _ = startNode("node", true)) {
       awaitStream("10 10 10 complete:10 final:10");
     }
   }
@@ -215,7 +217,7 @@ final class NatsTest {
             Optional.of("hub"),
             1,
             plain.maxBytes());
-    try (var node = node("node", config, true)) {
+    try (var node = startNode("node", config, true)) {
       node.advance(TestBlock.of(10, 9));
       awaitStream("final:10");
     }
@@ -225,7 +227,7 @@ final class NatsTest {
   void aFailureHasTheServersReasonAndNoPassword() throws Exception {
     start(
         "authorization { users: [{user: u, password: hidden, permissions: {publish: \"vexor.>\"}}] }");
-    try (var node = node("node", config("u:hidden@", Optional.empty()), false)) {
+    try (var node = startNode("node", config("u:hidden@", Optional.empty()), false)) {
       await(() -> node.row("nats").why().contains("Permissions Violation"));
       assertTrue(node.row("nats").action().contains("permissions"));
       assertFalse(node.row("nats").toString().contains("hidden"));

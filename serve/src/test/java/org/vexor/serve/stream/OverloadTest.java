@@ -38,7 +38,7 @@ final class OverloadTest {
 
   @TempDir private Path directory;
 
-  private StreamRig rig(boolean usesLedger) throws IOException {
+  private StreamRig startRig(boolean usesLedger) throws IOException {
     return new StreamRig(
         directory,
         StreamRig.config(
@@ -46,8 +46,9 @@ final class OverloadTest {
         usesLedger);
   }
 
-  /// A request with `filters` transaction filters that have long names. With 32 filters each update
-  /// is 4 KB, so that a few blocks exceed every buffer.
+  /// Returns a request with `filterCount` transaction filters that have long names and all match.
+  /// Each update lists the names of the matching filters, so with 32 filters it takes 4 KB, and a
+  /// few blocks exceed every buffer.
   private static SubscribeRequest.Builder requestWithLargeUpdates(int filters) {
     var request = SubscribeRequest.newBuilder();
     for (int i = 0; i < filters; i++) {
@@ -60,8 +61,10 @@ final class OverloadTest {
     return request;
   }
 
-  /// Starts a call that reads nothing until `resume` completes, and returns a future for its final
-  /// status.
+  /// Starts a call that blocks at its first update until `resume` completes, and returns a future
+  /// for its final status.
+  ///
+  /// @param transactionCount counts the transactions that the call receives
   private static CompletableFuture<Status> startStalledCall(
       StreamRig rig,
       SubscribeRequest.Builder request,
@@ -80,18 +83,20 @@ final class OverloadTest {
     return finalStatus;
   }
 
+  /// The commitment values 0 and 2 are `PROCESSED` and `FINALIZED`.
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void aStalledClientCatchesUpFromTheLedger(int commitment) throws Exception {
     var resume = new CompletableFuture<Void>();
     var count = new AtomicInteger();
-    try (var rig = rig(true)) {
+    try (var rig = startRig(true)) {
       var finalStatus =
           startStalledCall(
               rig, requestWithLargeUpdates(32).setCommitmentValue(commitment), resume, count);
       for (int slot = 2; slot <= 10; slot++) {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
+      // The gap ends the call once the client has received all the blocks.
       rig.finalized(GAP);
       await(() -> rig.metric("lag_slots") > 0);
       resume.complete(null);
@@ -104,14 +109,16 @@ final class OverloadTest {
   @Test
   void withoutALedgerAStalledClientIsDisconnectedAndLaterReset() throws Exception {
     var resume = new CompletableFuture<Void>();
-    try (var rig = rig(false)) {
+    try (var rig = startRig(false)) {
       var finalStatus =
           startStalledCall(rig, requestWithLargeUpdates(32), resume, new AtomicInteger());
       for (int slot = 2; slot <= 10; slot++) {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
       await(() -> rig.metric("disconnects_lagged") == 1);
-      assertEquals(0, rig.metric("filter_accounts"), "released before the client reads");
+      assertEquals(0, rig.metric("filter_accounts"), "the filter accounts are released although the client has not resumed reading");
+      // Simulate more than the 30 seconds after which the server resets the stream of an ended
+      // call.
       for (int i = 0; i <= 30; i++) {
         rig.streams.execute(rig.streams.outputs::everySecond);
       }
@@ -128,7 +135,7 @@ final class OverloadTest {
   @Test
   void theLongestQueueIsEndedWhenMemoryRunsShort() throws Exception {
     var resume = new CompletableFuture<Void>();
-    try (var rig = rig(true);
+    try (var rig = startRig(true);
         var other = new GrpcClient(rig.address())) {
       var finalStatus =
           startStalledCall(rig, requestWithLargeUpdates(2_000), resume, new AtomicInteger());
@@ -146,9 +153,10 @@ final class OverloadTest {
   @ValueSource(booleans = {true, false})
   void droppedShredsAreReadFromTheLedgerOrEndTheCall(boolean usesLedger) throws Exception {
     var resume = new CompletableFuture<Void>();
-    try (var rig = rig(usesLedger)) {
+    try (var rig = startRig(usesLedger)) {
       var call = rig.subscribe(all().clearSlots());
       rig.ignoresCongestion = true;
+      // Block the stream thread, so that its input queue overflows and shreds are dropped.
       rig.streams.execute(resume::join);
       List<SubscribeUpdate> updates = new ArrayList<>();
       List<String> expected = new ArrayList<>();
@@ -173,7 +181,7 @@ final class OverloadTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 32})
   void compressedCallsReceiveEverything(int filters) throws Exception {
-    try (var rig = rig(true)) {
+    try (var rig = startRig(true)) {
       var call =
           GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
 

@@ -34,8 +34,10 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests how subscribers resume a stream: commitment levels, `from_slot`, `Last-Event-ID` and gaps.
+///
 /// Traces list a transaction as `SLOT/INDEX`, a finalized slot as `F` and its number, and a dead
-/// slot as `D` and its number.
+/// slot as `D` and its number. The commitment values 0, 1 and 2 are `PROCESSED`, `CONFIRMED` and
+/// `FINALIZED`.
 final class ResumptionTest {
   private static final ChainEntry.Gap GAP =
       new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
@@ -71,6 +73,7 @@ final class ResumptionTest {
   void replayMaySwitchToLiveInsideABlock() throws Exception {
     try (var rig = new StreamRig(directory)) {
       rig.advance(TestBlock.of(10, 9));
+      // Only the first two FEC sets: the block's header and its first batch.
       rig.receive(TestBlock.of(11, 10).shreds().subList(0, 64));
       var call = rig.subscribe(all().setFromSlot(10));
       var updates = call.until(each -> each.getTransaction().getSlot() == 11);
@@ -90,6 +93,8 @@ final class ResumptionTest {
       List<String> expected = new ArrayList<>();
       for (int slot = 10; slot <= 50; slot++) {
         var block = TestBlock.of(slot, slot - 1);
+        // A test block has 160 data shreds. Shuffle a random suffix, and subscribe after a random
+        // prefix has arrived.
         Collections.shuffle(block.shreds().subList(random.nextInt(160), 160), random);
         rig.receive(block.shreds().subList(0, random.nextInt(160)));
         calls.add(rig.subscribe(all().setFromSlot(10)));
@@ -173,9 +178,11 @@ final class ResumptionTest {
     try (var rig = new StreamRig(directory)) {
       var lines = rig.events("", "Last-Event-ID", "10").body();
       rig.advance(TestBlock.of(16, 15));
-      String block = "entries entries entries slot slot";
+      // Each block produces three `entries` events and two `slot` events (complete and final). The
+      // numbers are event IDs, each of which is the slot at which to resume.
+      String blockEvents = "entries entries entries slot slot";
       assertEquals(
-          "%s 11 gap 15 %s 16 %s".formatted(block, block, block),
+          "%s 11 gap 15 %s 16 %s".formatted(blockEvents, blockEvents, blockEvents),
           lines
               .filter(line -> line.matches("(event|id): .*"))
               .map(line -> line.replaceAll(".*: ", ""))
@@ -243,6 +250,9 @@ final class ResumptionTest {
           GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
       List<SubscribeUpdate> updates = new ArrayList<>();
       for (int slot = 10; slot < 13; slot++) {
+        // The transactions of a slot pay to the keys 2 * slot and 2 * slot + 1. This filter matches
+        // the first transaction of this slot, and would match the second of the next slot if it
+        // were not replaced.
         var filter =
             SubscribeRequestFilterTransactions.newBuilder()
                 .addAccountInclude(TestBlock.key(2L * slot).toString())

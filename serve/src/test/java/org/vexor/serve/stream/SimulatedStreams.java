@@ -45,6 +45,7 @@ public final class SimulatedStreams implements Service {
   private long nextFetchNs;
   private long ticks;
 
+  /// Creates outputs whose NATS messages go to `broker`.
   public SimulatedStreams(Broker broker) {
     this.broker = broker;
   }
@@ -106,14 +107,15 @@ public final class SimulatedStreams implements Service {
   }
 
   /// Runs an action that waits for a task on the stream thread, as a gRPC request does. During the
-  /// action, tasks run as soon as they are submitted, so that it does not deadlock.
+  /// action, tasks run as soon as they are submitted, so that the action does not deadlock.
   public void runBlocking(Runnable action) {
     runsTasksInline = true;
     action.run();
     runsTasksInline = false;
   }
 
-  /// Runs the work that is due at `nowNs` and that the outputs' threads would normally do.
+  /// Does the work of the outputs' threads that is due at `nowNs`: fetches lookup tables, runs the
+  /// timers and the queued tasks, and publishes to NATS.
   public void step(long nowNs) throws IOException, InterruptedException {
     NatsFeed nats = outputs().nats.orElseThrow();
     if (nowNs >= nextFetchNs) {
@@ -146,6 +148,7 @@ public final class SimulatedStreams implements Service {
         .getServerCallHandler();
   }
 
+  /// The server-sent events output.
   public SseFeed sse() {
     return outputs().sse.orElseThrow();
   }

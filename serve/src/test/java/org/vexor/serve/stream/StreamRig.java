@@ -66,20 +66,31 @@ final class StreamRig implements AutoCloseable {
   final Streams streams;
   final BlockAssembler assembler;
   final GrpcClient client;
+
+  /// If present, the reason why the simulated node has no validator set and so cannot verify
+  /// finality.
   volatile Optional<String> finalityFailure = Optional.empty();
+
+  /// The estimate of the cluster's current slot, which caps the newest slot that the streams
+  /// report.
   volatile long clusterSlot = Long.MAX_VALUE;
+
+  /// Whether [#receive] continues while the stream thread is behind, so that shreds are dropped.
   boolean ignoresCongestion;
+
   private final ShredSink sink;
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
+  /// The client side of a gRPC call: the updates that have arrived, and the status with which it
+  /// ends.
   record Call<R>(BlockingQueue<R> updates, CompletableFuture<Status> finalStatus) {
     /// Takes the updates up to and including the first that matches `isLast`.
     List<R> until(Predicate<R> isLast) throws InterruptedException {
       List<R> received = new ArrayList<>();
       do {
         R next = updates.poll(1, TimeUnit.MINUTES);
-        assertNotNull(next, () -> "no update; " + finalStatus.getNow(Status.OK));
+        assertNotNull(next, () -> "no update within a minute; call status (OK if still open): " + finalStatus.getNow(Status.OK));
         received.add(next);
       } while (!isLast.test(received.getLast()));
       return received;
@@ -157,6 +168,8 @@ final class StreamRig implements AutoCloseable {
     return streams.grpcAddress().orElseThrow();
   }
 
+  /// Feeds shreds to the block assembler, the streams and the ledger, as if they had arrived from
+  /// the network.
   void receive(List<byte[]> shreds) {
     var view = new ShredView();
     var hasher = new MerkleHasher();
@@ -171,12 +184,13 @@ final class StreamRig implements AutoCloseable {
     }
   }
 
+  /// Appends an entry to the finalized chain of the ledger and of the streams.
   void finalized(ChainEntry entry) {
     ledger.finalized(entry);
     streams.outputs.finalized(entry);
   }
 
-  /// Receives and finalizes a block.
+  /// Feeds in a block's shreds, and then finalizes the block.
   void advance(TestBlock block) {
     receive(block.shreds());
     finalized(block.chainEntry());
@@ -194,6 +208,7 @@ final class StreamRig implements AutoCloseable {
     return call(client, GeyserGrpc.getSubscribeMethod(), request.build());
   }
 
+  /// Starts a `SubscribeDeshred` call for all transactions, parent updates and slot statuses.
   Call<SubscribeUpdateDeshred> deshred() {
     return call(
         client,
@@ -217,6 +232,10 @@ final class StreamRig implements AutoCloseable {
     return new Call<>(updates, finalStatus);
   }
 
+  /// Requests the server-sent events, and returns the response with a stream of its lines.
+  ///
+  /// @param query the query string including its `?`, or an empty string
+  /// @param headers alternating header names and values
   HttpResponse<Stream<String>> events(String query, String... headers) throws Exception {
     var request =
         HttpRequest.newBuilder(
@@ -234,6 +253,7 @@ final class StreamRig implements AutoCloseable {
     return metric("streams", name);
   }
 
+  /// Returns a metric of a component, or -1 if the component has no such metric.
   long metric(String component, String name) {
     return row(component).figures().getOrDefault(name, -1).longValue();
   }
@@ -245,6 +265,7 @@ final class StreamRig implements AutoCloseable {
         .orElseThrow();
   }
 
+  /// Returns a predicate that matches the update with this slot and status.
   static Predicate<SubscribeUpdate> status(long slot, SlotStatus status) {
     return update ->
         update.hasSlot()
@@ -273,7 +294,7 @@ final class StreamRig implements AutoCloseable {
   static void await(BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadlineNs, "timeout");
+      assertTrue(System.nanoTime() < deadlineNs, "the condition was not met within a minute");
       LockSupport.parkNanos(2_000_000);
     }
   }

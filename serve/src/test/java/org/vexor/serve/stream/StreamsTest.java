@@ -104,6 +104,8 @@ final class StreamsTest {
               ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
               ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
       var block = TestBlock.of(10, 9);
+      // Only the second batch (shreds 64 to 95), and the preceding shred, which shows where that
+      // batch begins.
       rig.receive(block.shreds().subList(63, 96));
       assertEquals(
           block.signatures().getLast(),
@@ -121,6 +123,9 @@ final class StreamsTest {
     }
   }
 
+  /// In the scenarios `updated` and `shuffled`, the leader switches the block's parent, and the
+  /// shreds arrive in order or in random order. In `replaced` and `partly replaced`, all or part of
+  /// a competing block arrives first.
   @ParameterizedTest
   @ValueSource(strings = {"updated", "shuffled", "replaced", "partly replaced"})
   void everyOutputIsLeftWithTheFinalizedBlock(String scenario) throws Exception {
@@ -156,8 +161,9 @@ final class StreamsTest {
     }
   }
 
-  /// Returns the signatures of the transactions of the finalized block. It checks that filtering by
-  /// bank ID and discarding everything before the last `SLOT_DEAD` give the same transactions.
+  /// Returns the signatures of the transactions of the finalized block in slot 10. Also checks that
+  /// a client gets the same transactions in two ways: by keeping those with the finalized bank ID,
+  /// and by discarding everything before the last `SLOT_DEAD`.
   private static List<String> signaturesFromSubscribe(StreamRig.Call<SubscribeUpdate> call)
       throws Exception {
     var updates = call.until(status(10, SLOT_FINALIZED));
@@ -207,12 +213,13 @@ final class StreamsTest {
             .filter(each -> each.startsWith("data: "))
             .takeWhile(each -> !each.contains("\"final\""))
             .toList()) {
-      JsonNode data = new ObjectMapper().readTree(line.substring(6));
+      JsonNode data = new ObjectMapper().readTree(line.substring("data: ".length()));
       for (JsonNode transaction : data.path("transactions")) {
         assertEquals(
             TestBlock.PAYER.publicKey().toString(), transaction.at("/accounts/0").asText());
         byShred.put(data.path("first_shred").asInt(), transaction.path("signature").asText());
       }
+      // An event that is neither a batch nor a slot status retracts batches.
       if (!data.has("transactions") && !data.has("status")) {
         byShred.headMap(data.path("before_shred").asInt(Integer.MAX_VALUE)).clear();
       }

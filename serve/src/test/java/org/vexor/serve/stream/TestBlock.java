@@ -91,14 +91,15 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
             .toList());
   }
 
-  /// A block whose batches have many copies of one transfer.
-  static TestBlock large(long slot, int batches, int transactions) {
+  /// A block whose parent is the previous slot, with `batchCount` batches that each hold
+  /// `transactionsPerBatch` copies of one transfer.
+  static TestBlock large(long slot, int batchCount, int transactionsPerBatch) {
     Transaction transfer = transfers(slot).getFirst().getFirst();
     return of(
         slot,
         slot - 1,
         List.of(),
-        Collections.nCopies(batches, Collections.nCopies(transactions, transfer)));
+        Collections.nCopies(batchCount, Collections.nCopies(transactionsPerBatch, transfer)));
   }
 
   /// One batch for each amount, with a single transfer of that amount to `key(amount)`.
@@ -125,6 +126,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
         .add(SystemProgram.transfer(PAYER.publicKey(), to, amount));
   }
 
+  /// Returns a distinct, non-zero account address for each number.
   public static Pubkey key(long number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).put((byte) 1).array());
   }

@@ -148,6 +148,8 @@ final class TransportTest {
     }
   }
 
+  /// Writes a new CA, server certificate and key to the test directory, and returns client
+  /// credentials that trust only that CA.
   private ChannelCredentials issueCertificate() throws IOException {
     LocalAuthority.create(
             Set.of("localhost"),
@@ -170,7 +172,7 @@ final class TransportTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // reflection v1alpha
+  @SuppressWarnings("deprecation") // for the v1alpha reflection API
   void healthFollowsReadinessAndReflectionHasTheSchema() throws Exception {
     try (var rig = new StreamRig(directory)) {
       var watch =
@@ -215,6 +217,8 @@ final class TransportTest {
       rig.subscribe(
               all().putEntry("x".repeat(5 << 20), SubscribeRequestFilterEntry.getDefaultInstance()))
           .assertEnds(Status.Code.INVALID_ARGUMENT, "4194304");
+      // Field 3 is the map of transaction filters, and the single byte 0xff is not a valid map
+      // entry.
       var garbage =
           UnknownFieldSet.Field.newBuilder()
               .addLengthDelimited(ByteString.copyFrom(new byte[] {-1}))
@@ -258,6 +262,8 @@ final class TransportTest {
               .isBlockhashValid(
                   IsBlockhashValidRequest.newBuilder().setBlockhash(Hash.ZERO.toString()).build())
               .getValid());
+      // Make more concurrent calls than the server forwards to the RPC node at once. All must
+      // succeed.
       var blockhashes =
           IntStream.range(0, 64)
               .mapToObj(

@@ -19,29 +19,34 @@ import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// Authenticates stream clients by token, and enforces the limits on their subscriptions, filters
-/// and filter accounts. Thread-safe.
+/// Authenticates stream clients by token, and limits the number of their subscriptions, of their
+/// filters, and of the accounts that the filters list. Thread-safe.
 public final class AccessControl {
-  /// An authenticated client. Tokens with the same name share their usage.
+  /// An authenticated client. Clients with the same name count together against their limits.
+  ///
+  /// @param name the token's name in the token file; empty without authentication
+  /// @param tokenDigest the SHA-256 digest of the token, in hex; empty without authentication
   public record Client(String name, String tokenDigest, StreamLimits limits) {}
 
   /// The resource usage and disconnect counts of the whole node, or of the tokens with one name.
   private static final class Usage {
     final Set<Permit> permits = new HashSet<>();
     final long[] disconnects = new long[Disconnect.values().length];
+
+    /// The number of accounts that the filters of all these subscriptions list.
     long accounts;
 
     void report(Map<String, Number> metrics) {
       metrics.put("subscribers", permits.size());
       metrics.put("filter_accounts", accounts);
-      metrics.put("lag_slots", permits.stream().mapToLong(each -> each.lagSlots).max().orElse(0));
-      metrics.put("queued_bytes", permits.stream().mapToLong(each -> each.queuedBytes).sum());
+      metrics.put("lag_slots", permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0));
+      metrics.put("queued_bytes", permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
       for (Disconnect reason : Disconnect.values()) {
         metrics.put(reason.counterName(), disconnects(reason));
       }
     }
 
-    @SuppressWarnings("EnumOrdinal") // an index that is never stored
+    @SuppressWarnings("EnumOrdinal") // the ordinal is only an array index
     long disconnects(Disconnect reason) {
       return disconnects[reason.ordinal()];
     }
@@ -55,9 +60,10 @@ public final class AccessControl {
   private final AtomicLong limitRefusals = new AtomicLong();
   private volatile Map<String, Client> clients = Map.of();
 
-  /// Reads the token file.
+  /// Creates an instance and reads the token file.
   ///
-  /// @param file the token file; empty to disable authentication
+  /// @param tokenFile the token file; empty to disable authentication
+  /// @param limits the limits of the whole node, which are also the defaults for each token
   public AccessControl(Optional<Path> file, StreamLimits limits) throws IOException {
     this.file = file;
     this.limits = limits;
@@ -82,7 +88,8 @@ public final class AccessControl {
     }
   }
 
-  /// The client with this token; empty if authentication fails.
+  /// Returns the client with this token, or empty if authentication fails. If authentication is
+  /// disabled, it always returns an anonymous client.
   public Optional<Client> authenticate(Optional<String> token) {
     if (file.isEmpty()) {
       return Optional.of(new Client("", "", limits));
@@ -94,7 +101,7 @@ public final class AccessControl {
     return client;
   }
 
-  /// Admits one subscription.
+  /// Counts a new subscription against the limits, and returns its permit.
   ///
   /// @throws StatusRuntimeException with `RESOURCE_EXHAUSTED` if the subscriber limit of the node
   ///   or of the token is reached
@@ -146,7 +153,8 @@ public final class AccessControl {
     metrics.put("limit_refusals", limitRefusals.get());
   }
 
-  /// The status of each token name that has subscribed; empty without authentication.
+  /// Returns one status for each token name that has been used to subscribe; empty without
+  /// authentication.
   public synchronized List<ComponentStatus> status() {
     List<ComponentStatus> rows = new ArrayList<>();
     byName.forEach(
@@ -166,7 +174,7 @@ public final class AccessControl {
     return file.isPresent() ? rows : List.of();
   }
 
-  /// One subscription's share of the limits.
+  /// Tracks what one subscription counts against the limits, until it is released.
   public final class Permit {
     private final Client client;
     private final Usage usage;
@@ -179,11 +187,13 @@ public final class AccessControl {
       this.usage = usage;
     }
 
-    /// Replaces the filter and account counts of the previous request with those of a new one.
+    /// Replaces the filter and account counts of the subscription's previous request with those of
+    /// a new request.
     ///
-    /// @throws StatusRuntimeException `INVALID_ARGUMENT` if the request alone exceeds a limit,
-    ///   which clients do not retry; `RESOURCE_EXHAUSTED` if it does so together with the other
-    ///   subscriptions
+    /// @throws StatusRuntimeException with `INVALID_ARGUMENT`, which clients do not retry, if the
+    ///   request alone exceeds a limit; with `RESOURCE_EXHAUSTED` if it exceeds the account limit
+    ///   together with the other subscriptions; or with `CANCELLED` if this permit has been
+    ///   released
     public void resize(int filters, int newAccounts) {
       synchronized (AccessControl.this) {
         if (!usage.permits.contains(this)) {
@@ -206,7 +216,7 @@ public final class AccessControl {
       }
     }
 
-    /// Whether the token was removed from the file.
+    /// Whether the client's token has been removed from the token file.
     public boolean isRevoked() {
       return file.isPresent() && !clients.containsKey(client.tokenDigest());
     }
@@ -218,7 +228,7 @@ public final class AccessControl {
     }
 
     /// Records that the node ended the subscription, and why.
-    @SuppressWarnings("EnumOrdinal") // an index that is never stored
+    @SuppressWarnings("EnumOrdinal") // the ordinal is only an array index
     public void disconnected(Disconnect reason) {
       synchronized (AccessControl.this) {
         total.disconnects[reason.ordinal()]++;
@@ -226,7 +236,7 @@ public final class AccessControl {
       }
     }
 
-    /// Releases this subscription's share of the limits. Idempotent.
+    /// Stops counting this subscription against the limits. Idempotent.
     public void release() {
       synchronized (AccessControl.this) {
         if (usage.permits.remove(this)) {

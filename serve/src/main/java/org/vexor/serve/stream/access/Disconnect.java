@@ -10,13 +10,18 @@ public enum Disconnect {
   STALLED,
   /// The subscriber had the longest queue when the memory budget of all queues was exceeded.
   MEMORY,
-  /// Blocks were missing, and the protocol has no message for that.
+  /// Blocks were missing, and the subscription either could not report a gap or had to be free of
+  /// gaps.
   GAP,
   /// Lookup tables, the ledger or finality were unavailable.
   UNAVAILABLE,
-  /// A request was invalid or beyond a limit.
+  /// A request was invalid, was not supported, or exceeded a limit.
   REFUSED,
+
+  /// The client's token was removed from the token file.
   REVOKED,
+
+  /// The node is shutting down.
   SHUTDOWN;
 
   /// The name of the metric that counts disconnects for this reason.

@@ -16,9 +16,10 @@ final class TokenFile {
 
   private TokenFile() {}
 
-  /// The clients by the digest of their token.
+  /// Parses the text of a token file, and returns the clients, keyed by the digest of their token.
   ///
-  /// @throws IllegalArgumentException with the number of the invalid line
+  /// @param defaults the limits that apply where a line sets none
+  /// @throws IllegalArgumentException if a line is invalid; the message has the line number
   static Map<String, AccessControl.Client> parse(String text, StreamLimits defaults) {
     Map<String, AccessControl.Client> clients = new HashMap<>();
     for (TextLine line : TextLine.of(text).toList()) {

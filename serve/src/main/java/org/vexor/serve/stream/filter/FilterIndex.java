@@ -21,8 +21,9 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Finds the filters that a transaction may match, with one hash lookup per account. A value of
-/// type `T` holds one filter.
+/// An index that finds the filters that a transaction may match, with one hash lookup for each of
+/// its accounts and one for its signature. The indexed values, of type `T`, each have one
+/// [TransactionFilter]. A key is an account address or a signature.
 ///
 /// Thread-safe. Readers take no lock and the table is never resized, so that adding a large
 /// subscription does not pause the stream. An entry of the table stores the hash of its key instead
@@ -53,9 +54,11 @@ public final class FilterIndex<T> {
 
   /// Adds the values whose filters can be indexed, and ignores the others.
   ///
-  /// @return a task that removes them
+  /// @return a task that removes the added values from the index
   public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
     List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexed()).toList();
+    // Count how many filters list each account. Only filters with required accounts are counted,
+    // because only they have a choice of keys.
     Map<Integer, Integer> filterCountByHash = new HashMap<>();
     for (T value : indexed) {
       TransactionFilter filter = filterOf.apply(value);
@@ -78,9 +81,10 @@ public final class FilterIndex<T> {
     return () -> IntStream.of(usedBuckets).forEach(bucket -> unlink(bucket, members));
   }
 
-  /// The key hashes under which a filter is indexed; every matching transaction has at least one of
-  /// these keys. Given a choice, it prefers the keys that the fewest filters share, such as a
-  /// wallet rather than a program.
+  /// Returns the hashes of the keys under which a filter is indexed: its signature, one of its
+  /// required accounts, or all of its included accounts. Every matching transaction has at least
+  /// one of these keys. If the filter has required accounts, the keys that the fewest filters share
+  /// are chosen, such as a wallet rather than a program.
   private IntStream indexHashes(TransactionFilter filter, Map<Integer, Integer> filterCountByHash) {
     if (filter.signature.isPresent()) {
       return IntStream.of(hash(filter.signature.get().bytes(), 0));
@@ -107,13 +111,13 @@ public final class FilterIndex<T> {
   private synchronized void unlink(int bucket, Set<T> values) {
     var table = Objects.requireNonNull(buckets);
     Entry<T> previous = null;
-    for (Entry<T> link = table.get(bucket); link != null; link = link.next) {
-      if (!values.contains(link.value)) {
-        previous = link;
+    for (Entry<T> entry = table.get(bucket); entry != null; entry = entry.next) {
+      if (!values.contains(entry.value)) {
+        previous = entry;
       } else if (previous == null) {
-        table.set(bucket, link.next);
+        table.set(bucket, entry.next);
       } else {
-        previous.next = link.next;
+        previous.next = entry.next;
       }
     }
   }
@@ -134,9 +138,9 @@ public final class FilterIndex<T> {
     var table = buckets;
     if (table != null) {
       int hash = hash(key, offset);
-      for (Entry<T> link = table.get(bucket(hash)); link != null; link = link.next) {
-        if (link.hash == hash) {
-          visitor.accept(link.value);
+      for (Entry<T> entry = table.get(bucket(hash)); entry != null; entry = entry.next) {
+        if (entry.hash == hash) {
+          visitor.accept(entry.value);
         }
       }
     }
@@ -146,7 +150,8 @@ public final class FilterIndex<T> {
     return IntStream.range(0, keys.size()).map(i -> hash(keys.packed(), i * Pubkey.LENGTH));
   }
 
-  /// Multiply-shift hashing of 32 bytes.
+  /// Returns the multiply-shift hash of the 32 bytes at `offset`, which are an account address or
+  /// the first half of a signature.
   private int hash(byte[] key, int offset) {
     long sum = 0;
     for (int i = 0; i < factors.length; i++) {

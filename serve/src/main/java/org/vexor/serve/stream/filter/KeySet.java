@@ -5,13 +5,14 @@ import java.util.List;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Pubkey;
 
-/// An immutable set of account addresses, stored in one sorted array with 32 bytes for each.
+/// An immutable set of account addresses (keys), stored in one sorted byte array with 32 bytes per
+/// key.
 final class KeySet {
   private final byte[] keys;
 
   /// Creates a set from base58 addresses.
   ///
-  /// @throws IllegalArgumentException if a key is not valid base58
+  /// @throws IllegalArgumentException if a string is not a valid base58 address
   KeySet(List<String> base58) {
     List<Pubkey> sorted = base58.stream().map(Pubkey::fromBase58).sorted().distinct().toList();
     keys = new byte[sorted.size() * Pubkey.LENGTH];
@@ -24,6 +25,7 @@ final class KeySet {
     return keys.length / Pubkey.LENGTH;
   }
 
+  /// The keys in ascending order, 32 bytes each. The array must not be modified.
   byte[] packed() {
     return keys;
   }

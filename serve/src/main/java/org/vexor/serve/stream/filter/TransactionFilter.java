@@ -22,6 +22,7 @@ public final class TransactionFilter {
   ///   empty
   /// @param exclude accounts that the transaction must not use
   /// @param required accounts that the transaction must all use
+  /// @param signature the transaction's first signature; empty to match any
   /// @throws IllegalArgumentException if an account or the signature is not valid base58
   public TransactionFilter(
       Optional<Boolean> vote,
@@ -47,8 +48,8 @@ public final class TransactionFilter {
     return include.size() > 0 || required.size() > 0 || signature.isPresent();
   }
 
-  /// Whether this filter excludes any account. If so, a match is not certain until all accounts of
-  /// the transaction are known.
+  /// Whether this filter excludes any account. If so, a match is not certain until the accounts
+  /// that the transaction loads from address lookup tables are known.
   public boolean hasExclusions() {
     return exclude.size() > 0;
   }

@@ -18,23 +18,29 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.EntryBatchReader;
 
 /// Converts stream events to the updates of Yellowstone's `Subscribe` call, and adds each update to
-/// the outboxes of the subscribers whose filters select it. A bank ID tells apart several versions
-/// of the block of one slot.
+/// the outboxes of the subscribers whose filters select it.
+///
+/// A topic is a kind of update: a [Filters.Topic] or a [SlotStatus]. A bank ID distinguishes the
+/// versions of a slot's block, since a block can be replaced or change its parent.
 final class BlockUpdates {
   private static final int MAX_BLOCKHASHES = 1_024;
 
   private final TransactionRouter router;
   private final EntryBatchReader reader = new EntryBatchReader();
+
+  /// The blockhashes of recent blocks, which supply the parent blockhash of a block meta update.
   private final LinkedHashMap<Long, Hash> blockhashes = new LinkedHashMap<>();
 
   BlockUpdates(TransactionRouter router) {
     this.router = router;
   }
 
+  /// Returns a builder for an update whose creation time is now.
   static SubscribeUpdate.Builder update() {
     return SubscribeUpdate.newBuilder().setCreatedAt(Updates.now());
   }
 
+  /// Adds the updates for an event to the outboxes of `subscribers`.
   void render(List<Subscriber> subscribers, StreamEvent event) {
     switch (event) {
       case StreamEvent.Started(long slot, long bankId, long parent) -> {
@@ -42,11 +48,11 @@ final class BlockUpdates {
         send(subscribers, status, () -> update().setSlot(Updates.slot(slot, status)));
         createdBank(subscribers, slot, bankId, parent);
       }
-      case StreamEvent.Batch batch -> batch(subscribers, batch);
-      case StreamEvent.ParentUpdated update -> parentUpdated(subscribers, update);
-      case StreamEvent.Completed block -> completed(subscribers, block);
-      case StreamEvent.Finalized block -> finalized(subscribers, block);
-      case StreamEvent.Dead dead -> dead(subscribers, dead.slot(), dead.bankId(), dead.reason());
+      case StreamEvent.Batch batch -> sendBatch(subscribers, batch);
+      case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
+      case StreamEvent.Completed block -> sendCompleted(subscribers, block);
+      case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
+      case StreamEvent.Dead dead -> sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
@@ -57,7 +63,7 @@ final class BlockUpdates {
     send(subscribers, status, () -> update().setSlot(slotUpdate(slot, bankId, parent, status)));
   }
 
-  private void batch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
+  private void sendBatch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
     router.route(subscribers, batch);
     List<Subscriber> readers = select(subscribers, Filters.Topic.ENTRY);
     int index = batch.firstEntry();
@@ -78,9 +84,9 @@ final class BlockUpdates {
     }
   }
 
-  private void parentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
+  private void sendParentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
     long slot = event.slot();
-    dead(subscribers, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
+    sendDead(subscribers, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
     var message =
         SubscribeUpdateEntryUpdateParent.newBuilder()
             .setSlot(slot)
@@ -91,7 +97,7 @@ final class BlockUpdates {
     createdBank(subscribers, slot, event.bankId(), event.parent());
   }
 
-  private void completed(List<Subscriber> subscribers, StreamEvent.Completed block) {
+  private void sendCompleted(List<Subscriber> subscribers, StreamEvent.Completed block) {
     long slot = block.slot();
     long bankId = block.bankId();
     blockhashes.putLast(slot, block.blockhash());
@@ -131,14 +137,14 @@ final class BlockUpdates {
 
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
-  private static void finalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
+  private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(
           subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));
     }
   }
 
-  private void dead(List<Subscriber> subscribers, long slot, long bankId, String reason) {
+  private void sendDead(List<Subscriber> subscribers, long slot, long bankId, String reason) {
     router.retract(subscribers, slot, Integer.MAX_VALUE);
     var status = SlotStatus.SLOT_DEAD;
     send(
@@ -156,6 +162,7 @@ final class BlockUpdates {
     return parent < 0 ? update : update.setParent(parent);
   }
 
+  /// Returns the subscribers that have a filter for `topic`.
   private static List<Subscriber> select(List<Subscriber> subscribers, Enum<?> topic) {
     List<Subscriber> readers = new ArrayList<>();
     for (Subscriber subscriber : subscribers) {
@@ -171,7 +178,7 @@ final class BlockUpdates {
     List<Subscriber> readers = select(subscribers, topic);
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
-      readers.forEach(reader -> reader.send(topic, body));
+      readers.forEach(recipient -> recipient.send(topic, body));
     }
   }
 
@@ -181,8 +188,8 @@ final class BlockUpdates {
         subscribers, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
   }
 
-  /// Sends an update that must follow the block's transactions, some of which may still be waiting
-  /// for their lookup tables.
+  /// Sends an update once the transactions of `slot` and of earlier slots have been sent. Some of
+  /// them may still be waiting for their address lookup tables.
   private static void sendAfterTransactions(
       List<Subscriber> subscribers,
       long slot,
@@ -192,7 +199,7 @@ final class BlockUpdates {
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
       readers.forEach(
-          reader -> reader.afterTransactions(slot, true, () -> reader.send(topic, body)));
+          recipient -> recipient.afterTransactions(slot, /* isRetractable= */ true, () -> recipient.send(topic, body)));
     }
   }
 }

@@ -26,6 +26,7 @@ final class DeshredFeed extends SubscriberFeed {
         TransactionRouter.LoadedAddresses.IF_KNOWN);
   }
 
+  /// Creates the handler of a new call.
   Subscription<SubscribeDeshredRequest> open(Outbox outbox, AccessControl.Permit permit) {
     outbox.onRoom(feed::wake);
     return new Call(outbox, permit);
@@ -56,7 +57,7 @@ final class DeshredFeed extends SubscriberFeed {
       if (request.hasPing()) {
         outbox.send(
             Encoded.of(
-                update()
+                newUpdate()
                     .setPong(SubscribeUpdatePong.newBuilder().setId(request.getPing().getId()))
                     .build()));
       }
@@ -64,11 +65,12 @@ final class DeshredFeed extends SubscriberFeed {
 
     @Override
     public void ping() {
-      outbox.send(Encoded.of(update().setPing(SubscribeUpdatePing.getDefaultInstance()).build()));
+      outbox.send(Encoded.of(newUpdate().setPing(SubscribeUpdatePing.getDefaultInstance()).build()));
     }
 
     @Override
     public void applied() {
+      // Keep only the filters of the latest request in the index.
       unindex(1);
     }
 
@@ -83,7 +85,7 @@ final class DeshredFeed extends SubscriberFeed {
     }
   }
 
-  private static SubscribeUpdateDeshred.Builder update() {
+  private static SubscribeUpdateDeshred.Builder newUpdate() {
     return SubscribeUpdateDeshred.newBuilder().setCreatedAt(Updates.now());
   }
 
@@ -94,7 +96,7 @@ final class DeshredFeed extends SubscriberFeed {
 
   @Override
   Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status) {
-    return Updates.body(update().setSlot(status));
+    return Updates.body(newUpdate().setSlot(status));
   }
 
   @Override
@@ -104,29 +106,31 @@ final class DeshredFeed extends SubscriberFeed {
       case StreamEvent.Started _ ->
           send(recipients, Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
       case StreamEvent.Batch batch -> router.route(recipients, batch);
-      case StreamEvent.ParentUpdated update -> parentUpdated(recipients, update);
+      case StreamEvent.ParentUpdated update -> sendParentUpdated(recipients, update);
       case StreamEvent.Completed _ ->
           sendAfterTransactions(recipients, slot, SlotStatus.SLOT_COMPLETED);
       case StreamEvent.Finalized _ ->
           sendAfterTransactions(recipients, slot, SlotStatus.SLOT_FINALIZED);
-      case StreamEvent.Dead dead -> dead(recipients, slot, Integer.MAX_VALUE, dead.reason());
+      case StreamEvent.Dead dead -> sendDead(recipients, slot, Integer.MAX_VALUE, dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  private void parentUpdated(List<Subscriber> recipients, StreamEvent.ParentUpdated event) {
+  private void sendParentUpdated(List<Subscriber> recipients, StreamEvent.ParentUpdated event) {
     var message =
         SubscribeUpdateDeshredUpdateParent.newBuilder()
             .setSlot(event.slot())
             .setUpdateParentFecSetIndex(event.firstShred())
             .setParentSlot(event.marker().parentSlot())
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
-    Encoded.Body body = Updates.body(update().setDeshredUpdateParent(message));
+    Encoded.Body body = Updates.body(newUpdate().setDeshredUpdateParent(message));
     recipients.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
-    dead(recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
+    sendDead(recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
   }
 
-  private void dead(List<Subscriber> recipients, long slot, int beforeShred, String reason) {
+  /// Cancels the slot's transactions before shred index `beforeShred` that are still waiting for
+  /// lookup tables, and sends `SLOT_DEAD`.
+  private void sendDead(List<Subscriber> recipients, long slot, int beforeShred, String reason) {
     router.retract(recipients, slot, beforeShred);
     send(recipients, Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
   }
@@ -136,12 +140,12 @@ final class DeshredFeed extends SubscriberFeed {
     recipients.forEach(subscriber -> subscriber.send(status.getStatus(), body));
   }
 
-  /// Sends a status that must follow the block's transactions, some of which may still be waiting
-  /// for their lookup tables.
+  /// Sends a slot status once the transactions of `slot` and of earlier slots have been sent. Some
+  /// of them may still be waiting for their address lookup tables.
   private void sendAfterTransactions(List<Subscriber> recipients, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
     for (Subscriber subscriber : recipients) {
-      subscriber.afterTransactions(slot, true, () -> subscriber.send(status, body));
+      subscriber.afterTransactions(slot, /* isRetractable= */ true, () -> subscriber.send(status, body));
     }
   }
 }

@@ -22,7 +22,8 @@ import org.vexor.serve.stream.filter.TransactionFilter;
 /// The validated filters of a Yellowstone `Subscribe` or `SubscribeDeshred` request. Effectively
 /// immutable.
 final class Filters {
-  /// The kinds of update besides transactions and slots.
+  /// The kinds of update besides transactions and slot statuses. A parameter named `topic` takes
+  /// one of these constants or a [SlotStatus].
   enum Topic {
     ENTRY,
     UPDATE_PARENT,
@@ -33,25 +34,31 @@ final class Filters {
 
   static final Filters NONE = new Filters();
 
-  /// The maximum number of filters of each kind that cannot be indexed. Each such filter costs time
-  /// or bytes on every update.
+  /// The maximum number of filters of each kind that are not looked up in an index: slot, entry,
+  /// block meta and footer filters, and transaction filters without an included account, a required
+  /// account or a signature. Each such filter costs CPU time or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
 
   /// The name of a filter that the Yellowstone TypeScript client (version 7) and Rust client
-  /// (version 13) add for reconnecting. These clients hold back a replayed block until its block
-  /// meta arrives. However, they first discard any update that matches only this filter, and would
-  /// thus lose the block. Such a block meta is therefore sent without filter names, which the
-  /// clients accept.
+  /// (version 13) add to a request in order to reconnect. These clients hold back a replayed block
+  /// until its block meta update arrives. However, they first discard any update that names only
+  /// this filter, so they would miss the block meta and lose the block. If this is the only block
+  /// meta filter, block meta updates are therefore sent without filter names, which the clients
+  /// accept.
   private static final String RECONNECT_FILTER = "__autoreconnect";
 
   private static final int MAX_NAME_LENGTH = 128;
 
-  /// The maximum length of an account or signature in a filter. It is longer than any valid one,
-  /// and bounds the error messages that quote the text.
+  /// The maximum number of characters of an account or signature in a filter. No valid one is this
+  /// long; the limit bounds the size of the error messages that quote an invalid one.
   private static final int MAX_KEY_LENGTH = 100;
 
+  /// The transaction filters, by name.
   final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
-  private final Map<Enum<?>, byte[]> names = new HashMap<>();
+
+  /// The serialized names of the filters that select each [Topic] or [SlotStatus].
+  private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
+
   private int count;
   private boolean reportsGaps;
 
@@ -83,7 +90,7 @@ final class Filters {
         Topic.UPDATE_PARENT, request.getEntryMap(), filter -> filter.getIncludeUpdateParent());
     filters.select(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
     if (request.getBlocksMetaMap().keySet().equals(Set.of(RECONNECT_FILTER))) {
-      filters.names.put(Topic.BLOCK_META, new byte[0]);
+      filters.namesByTopic.put(Topic.BLOCK_META, new byte[0]);
     }
     filters.select(
         Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
@@ -163,6 +170,7 @@ final class Filters {
     }
   }
 
+  /// Whether a slot filter selects `status` in a request with this commitment level.
   private static boolean accepts(
       SubscribeRequestFilterSlots filter, SlotStatus status, CommitmentLevel commitment) {
     boolean isAnyCommitment =
@@ -179,7 +187,8 @@ final class Filters {
     };
   }
 
-  /// Records the names of the filters that satisfy `accepts` as the ones that select `topic`.
+  /// Records the names of the filters for which `accepts` is true as the filters that select
+  /// `topic`.
   private <F> void select(Enum<?> topic, Map<String, F> filters, Predicate<F> accepts) {
     List<String> selected =
         filters.entrySet().stream()
@@ -187,7 +196,7 @@ final class Filters {
             .map(Map.Entry::getKey)
             .toList();
     if (!selected.isEmpty()) {
-      names.put(topic, Updates.names(selected));
+      namesByTopic.put(topic, Updates.names(selected));
     }
   }
 
@@ -240,22 +249,24 @@ final class Filters {
     }
   }
 
-  /// The serialized names of the filters that select a [Topic] or a [SlotStatus]; null if none
-  /// does.
+  /// Returns the serialized names of the filters that select `topic`, which is a [Topic] or a
+  /// [SlotStatus]; null if no filter selects it.
   byte @Nullable [] names(Enum<?> topic) {
-    return names.get(topic);
+    return namesByTopic.get(topic);
   }
 
-  /// Whether the client's application has a slot filter of its own, and so learns of a gap through
-  /// `SLOT_DEAD`.
+  /// Whether the request has a slot filter other than [#RECONNECT_FILTER], so that the client's
+  /// application learns of a gap through a `SLOT_DEAD` update.
   boolean reportsGaps() {
     return reportsGaps;
   }
 
+  /// The number of filters of all kinds.
   int count() {
     return count;
   }
 
+  /// The total number of accounts that the transaction filters list.
   int accounts() {
     return transactions.values().stream().mapToInt(TransactionFilter::accounts).sum();
   }

@@ -28,6 +28,10 @@ final class GeyserFeed extends SubscriberFeed {
   private final BlockUpdates updates = new BlockUpdates(router);
   private final FinalitySource finality;
 
+  /// Creates the feed.
+  ///
+  /// @param withMeta whether transactions carry a placeholder `meta` field, which holds the
+  ///   addresses that they load from lookup tables
   GeyserFeed(History history, FinalitySource finality, boolean withMeta) {
     var writer = new TransactionWriter();
     super(
@@ -40,6 +44,7 @@ final class GeyserFeed extends SubscriberFeed {
     this.finality = finality;
   }
 
+  /// Creates the handler of a new call.
   Subscription<SubscribeRequest> open(Outbox outbox, AccessControl.Permit permit) {
     outbox.onRoom(feed::wake);
     return new Call(outbox, permit);
@@ -113,8 +118,9 @@ final class GeyserFeed extends SubscriberFeed {
       Runnable install = prepare(newFilters);
       return () -> {
         install.run();
-        // Start or reposition the subscription. A `from_slot` in a ping is ignored, because clients
-        // repeat their whole request in each ping.
+        // Start the subscription, or reposition it if the request has a `from_slot` or switches
+        // between live and finalized blocks. A `from_slot` in a later request with a ping is
+        // ignored, because clients repeat their whole request in each ping.
         if (subscribers.add(this)
             || (request.hasFromSlot() && !request.hasPing())
             || finalizedOnly != isFinalizedOnly) {
@@ -126,6 +132,8 @@ final class GeyserFeed extends SubscriberFeed {
       };
     }
 
+    /// Restarts delivery at `fromSlot`. Without a slot, delivery starts at the next finalized block
+    /// if `finalizedOnly` is set, and at the next live event otherwise.
     private void seek(OptionalLong fromSlot, boolean finalizedOnly) {
       reset();
       isFinalizedOnly = finalizedOnly;
@@ -161,6 +169,7 @@ final class GeyserFeed extends SubscriberFeed {
 
     @Override
     public void applied() {
+      // Keep only the filters of the latest request in the index.
       unindex(1);
     }
 

@@ -8,7 +8,8 @@ import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.History;
 import org.vexor.solana.rpc.ClusterRpc;
 
-/// Yellowstone's `geyser.Geyser` service.
+/// Implements Yellowstone's gRPC service `geyser.Geyser`: the streaming calls `Subscribe` and
+/// `SubscribeDeshred`, and the unary methods.
 public final class GeyserService {
   private final GeyserFeed geyser;
   private final DeshredFeed deshred;
@@ -20,18 +21,20 @@ public final class GeyserService {
   ///   field
   public GeyserService(
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
-    // Created first, so that this more latency-sensitive feed gets each event first.
+    // Feeds receive each event in the order of their creation, so the more latency-sensitive one is
+    // created first.
     deshred = new DeshredFeed(history);
     geyser = new GeyserFeed(history, finality, withMeta);
     unary = new UnaryCalls(history, finality.isConfigured(), rpc);
   }
 
+  /// Returns the gRPC service definition, whose streaming calls are managed by `calls`.
   public ServerServiceDefinition bind(StreamingCalls calls) {
     var service = calls.bind(unary.bindService(), GeyserGrpc.getSubscribeMethod(), geyser::open);
     return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshred::open);
   }
 
-  /// Advances timeouts and retries. Call it every [Feed#TICK_MS] on the stream thread.
+  /// Advances timeouts and retries. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     geyser.tick();
     deshred.tick();

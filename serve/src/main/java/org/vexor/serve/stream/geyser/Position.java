@@ -1,5 +1,9 @@
 package org.vexor.serve.stream.geyser;
 
-/// Locates a batch of entries: its slot, the version of that slot's block (`bankId`), and the
-/// indexes of its first and last shred.
+/// The position of a batch of entries.
+///
+/// @param bankId identifies the version of the slot's block, since a block can be replaced or
+///   change its parent
+/// @param firstShred the index of the batch's first data shred
+/// @param lastShred the index of the batch's last data shred, inclusive
 record Position(long slot, long bankId, int firstShred, int lastShred) {}

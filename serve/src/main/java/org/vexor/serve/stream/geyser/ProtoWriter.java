@@ -4,10 +4,12 @@ import java.util.Arrays;
 
 /// Writes the fields of one protobuf message. Not thread-safe.
 final class ProtoWriter {
-  /// The protobuf wire type of integers; [#BYTES] is that of length-delimited fields.
+  /// The protobuf wire type of integers, enums and booleans.
   private static final int VARINT = 0;
 
+  /// The protobuf wire type of length-delimited fields: bytes, strings and nested messages.
   private static final int BYTES = 2;
+
   private static final int MAX_VARINT_BYTES = 10;
 
   private byte[] bytes = new byte[512];
@@ -26,6 +28,7 @@ final class ProtoWriter {
     return this;
   }
 
+  /// Writes a length-delimited field with the contents of a range of `source`.
   ProtoWriter bytes(int field, byte[] source, int offset, int count) {
     varint((long) field << 3 | BYTES);
     varint(count);
@@ -43,9 +46,12 @@ final class ProtoWriter {
     return length;
   }
 
-  /// Ends the innermost nested message, shifting it to insert its length prefix.
+  /// Ends the innermost nested message, and shifts its contents to insert the length prefix.
+  ///
+  /// @param start the offset that [#begin] returned
   ProtoWriter end(int start) {
     int count = length - start;
+    // The size of the length as a varint, which holds 7 bits per byte.
     int prefixLength = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
     reserve(prefixLength);
     System.arraycopy(bytes, start, bytes, start + prefixLength, count);

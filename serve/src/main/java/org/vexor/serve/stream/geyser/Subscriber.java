@@ -19,17 +19,20 @@ import org.vexor.serve.stream.grpc.Outbox;
 /// indexed on a gRPC worker thread, and its updates are produced on the stream thread.
 ///
 /// A transaction is deferred while the subscriber needs an address lookup table that is not known
-/// yet. Updates that must follow a deferred transaction are held until it has been sent.
+/// yet. Updates that must follow a deferred transaction are held until that transaction has been
+/// sent. Transactions are identified by the sequence numbers that the [TransactionRouter] assigns.
 class Subscriber {
-  /// A named transaction filter of one request.
+  /// A named transaction filter, together with the subscriber and the request that it belongs to.
   static final class Route {
     final Subscriber subscriber;
     final Filters request;
     final TransactionFilter filter;
+
+    /// The filter's name, serialized as the `filters` field of an update.
     final byte[] name;
 
-    /// The router's sequence number of the last transaction that was tested against this filter, so
-    /// that none is tested twice.
+    /// The sequence number of the last transaction that was tested against this filter. It prevents
+    /// a transaction from being tested twice.
     long lastTestedSequence;
 
     Route(Subscriber subscriber, Filters request, String name, TransactionFilter filter) {
@@ -42,7 +45,8 @@ class Subscriber {
 
   /// An action that is held until no transaction of `slot` or an earlier slot is deferred.
   ///
-  /// @param isRetractable whether a retraction of the slot cancels the action
+  /// @param isRetractable whether the action is cancelled if the slot's block is retracted, that
+  ///   is, reported as dead
   private record HeldAction(long slot, boolean isRetractable, Runnable action) {}
 
   final Outbox outbox;
@@ -50,21 +54,28 @@ class Subscriber {
   // The next three fields are confined to the worker thread.
   private final AccessControl.Permit permit;
   private final FilterIndex<Route> index;
+
+  /// For each request whose filters are in the index, oldest first, the task that removes them.
   private final ArrayDeque<Runnable> indexRemovals = new ArrayDeque<>();
 
   // All remaining fields are confined to the stream thread.
   Filters filters = Filters.NONE;
+
+  /// The current transaction filters that cannot be indexed, and so are tested against every
+  /// transaction.
   List<Route> unindexed = List.of();
 
-  /// The number of filters that name accounts.
+  /// The number of current transaction filters that list at least one account.
   long accountFilterCount;
 
-  /// Whether the call promises a stream without gaps.
+  /// Whether the call must end at a gap, because it uses `from_slot` or receives only finalized
+  /// blocks.
   boolean isGapless;
 
   boolean isFinalizedOnly;
 
-  /// Whether delivery is paused because the report of a gap is waiting for deferred transactions.
+  /// Whether delivery is paused because a gap cannot be reported until the deferred transactions
+  /// before it have been sent.
   boolean isPaused;
 
   /// The filters that match the transaction that the [TransactionRouter] is processing.
@@ -85,34 +96,35 @@ class Subscriber {
     this.index = index;
   }
 
-  /// Adds the filters of a new request to the index, where the current ones remain for now. Called
-  /// on the worker thread.
+  /// Adds the filters of a new request to the index. The filters of the previous request stay in
+  /// the index until [#unindex] is called. Called on the worker thread.
   ///
   /// @return the task that switches to the new filters on the stream thread
-  final Runnable prepare(Filters next) {
-    permit.resize(next.count(), next.accounts());
+  final Runnable prepare(Filters newFilters) {
+    permit.resize(newFilters.count(), newFilters.accounts());
     List<Route> routes = new ArrayList<>();
-    next.transactions.forEach((name, filter) -> routes.add(new Route(this, next, name, filter)));
+    newFilters.transactions.forEach((name, filter) -> routes.add(new Route(this, newFilters, name, filter)));
     indexRemovals.add(index.add(routes, route -> route.filter));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexed()).toList();
     long withAccounts = routes.stream().filter(route -> route.filter.accounts() > 0).count();
     return () -> {
-      filters = next;
+      filters = newFilters;
       unindexed = unindexedRoutes;
       accountFilterCount = withAccounts;
     };
   }
 
-  /// Removes the filters of all but the last `keep` requests from the index. Called on the worker
-  /// thread.
+  /// Removes filters from the index, except those of the latest `requestsToKeep` requests. Called
+  /// on the worker thread.
   final void unindex(int keep) {
     while (indexRemovals.size() > keep) {
       indexRemovals.remove().run();
     }
   }
 
-  /// Adds an update to the outbox, if a filter selects its topic.
+  /// Adds an update to the outbox, if one of the current filters selects `topic`, which is the kind
+  /// of update.
   final void send(Enum<?> topic, Encoded.Body body) {
     byte[] names = filters.names(topic);
     if (names != null) {
@@ -137,9 +149,9 @@ class Subscriber {
   }
 
   /// Runs an action once no transaction of `slot` or an earlier slot is deferred. This is needed
-  /// because clients take a block's meta and statuses to mean that they have all its transactions.
-  /// Deferred transactions of later slots do not delay the action, since a block that its leader
-  /// sent early may wait a long time for its tables.
+  /// because a client that receives a block's meta or status update assumes that it has all
+  /// transactions of the block. Deferred transactions of later slots do not delay the action, since
+  /// a block that its leader sent early may wait a long time for its lookup tables.
   final void afterTransactions(long slot, boolean isRetractable, Runnable action) {
     heldActions.add(new HeldAction(slot, isRetractable, action));
     runHeldActions();
@@ -149,11 +161,11 @@ class Subscriber {
   final void runHeldActions() {
     long firstDeferredSlot = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
     for (int remaining = heldActions.size(); remaining > 0; remaining--) {
-      HeldAction next = heldActions.remove();
-      if (next.slot() < firstDeferredSlot) {
-        next.action().run();
+      HeldAction held = heldActions.remove();
+      if (held.slot() < firstDeferredSlot) {
+        held.action().run();
       } else {
-        heldActions.add(next);
+        heldActions.add(held);
       }
     }
   }
@@ -163,13 +175,13 @@ class Subscriber {
     heldActions.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }
 
-  /// Ends the call with a status that clients retry.
+  /// Ends the call with `UNAVAILABLE`, a status that clients retry.
   final void fail(String reason) {
     reset();
     outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));
   }
 
-  /// Drops the deferred transactions and the updates that wait for them.
+  /// Drops the deferred transactions and the held actions, and clears `isPaused`.
   final void reset() {
     isPaused = false;
     deferred.clear();

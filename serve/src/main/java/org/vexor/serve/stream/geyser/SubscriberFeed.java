@@ -39,13 +39,13 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   /// Adds an event's updates to the subscribers' outboxes.
   abstract void render(List<Subscriber> recipients, StreamEvent event);
 
-  /// The serialized update with a slot status.
+  /// Returns this feed's serialized update message for a slot status.
   abstract Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status);
 
   @Override
   public final void deliver(List<Subscriber> recipients, StreamEvent event) {
     if (event instanceof StreamEvent.Gap gap) {
-      gap(recipients, gap);
+      deliverGap(recipients, gap);
     } else {
       render(recipients, event);
     }
@@ -54,7 +54,9 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  private void gap(List<Subscriber> recipients, StreamEvent.Gap event) {
+  /// Reports a gap to each recipient, or ends its call, once its earlier transactions have been
+  /// sent.
+  private void deliverGap(List<Subscriber> recipients, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     Encoded.Body body =
         slotUpdate(Updates.slot(gap.lastSlot(), SlotStatus.SLOT_DEAD).setDeadError(gap.describe()));
@@ -62,7 +64,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
       subscriber.isPaused = true;
       subscriber.afterTransactions(
           gap.lastSlot(),
-          false,
+          /* isRetractable= */ false,
           () -> {
             subscriber.isPaused = false;
             if (!subscriber.isGapless) {
@@ -73,8 +75,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// Ends the call after a gap if the call promises a stream without gaps, or if it has no slot
-  /// filter through which `SLOT_DEAD` could report the gap.
+  /// Ends the call after a gap if its stream must be free of gaps, or if the gap affects it and it
+  /// has no slot filter through which `SLOT_DEAD` could report the gap.
   private void endUnlessReported(Subscriber subscriber, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     if (subscriber.isGapless && event.isInOrder()) {
@@ -89,9 +91,10 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// Whether the subscriber can take another event. A subscriber with deferred transactions, which
-  /// wait for lookup tables, cannot if the router is unable to defer more, or if it receives
-  /// finalized blocks, which must stay in order.
+  /// Whether the subscriber can take another event. It cannot while it is paused or its outbox is
+  /// full. While it has deferred transactions (which wait for address lookup tables), it also
+  /// cannot if the router's queue of them is full, or if it receives only finalized blocks, whose
+  /// transactions must stay in order.
   @Override
   public final boolean hasRoom(Subscriber subscriber) {
     return !subscriber.isPaused
@@ -126,6 +129,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     };
   }
 
+  /// Retries the transactions that are waiting for lookup tables. Call it every [Feed#TICK_MS]
+  /// milliseconds.
   void tick() {
     router.tick();
   }

@@ -18,26 +18,32 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Sends each transaction to the subscribers whose filters match it, and serializes it only once.
-/// If a transaction uses an address lookup table that is not known yet, it is deferred for the
-/// subscribers whose match or update may depend on that table. If the table does not arrive in
+/// Sends each transaction to the subscribers whose filters match it, and serializes it once for all
+/// of them. If a transaction uses an address lookup table that is not known yet, it is deferred for
+/// the subscribers whose match or update may depend on that table. If the table does not arrive in
 /// time, the calls of those subscribers are ended.
 final class TransactionRouter {
-  /// Whether updates include the addresses that a transaction loads from lookup tables: never, only
-  /// if the tables are already known, or after waiting for the tables. This does not affect
-  /// filtering.
+  /// Whether updates include the addresses that a transaction loads from lookup tables: never
+  /// (`OMITTED`), only if the tables are already known (`IF_KNOWN`), or after waiting for the
+  /// tables (`AWAITED`). This does not affect filtering.
   enum LoadedAddresses {
     OMITTED,
     IF_KNOWN,
     AWAITED
   }
 
-  /// Serializes an update without its filter names.
+  /// Serializes a transaction update without its filter names. `index` is the index of the
+  /// transaction in its block.
   interface Format {
     byte[] write(Position position, int index, TransactionView view, TransactionAccounts accounts);
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+  /// A transaction that is waiting for lookup tables.
+  ///
+  /// @param index the index of the transaction in its block
+  /// @param bytes a copy of the serialized transaction
+  /// @param recipients the subscribers for which it was deferred
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
   private record Deferred(
       long sequence,
       Position position,
@@ -47,13 +53,19 @@ final class TransactionRouter {
       long deadlineTick) {}
 
   private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+
+  /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
   private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
 
-  /// The maximum number of deferred transactions, about 20 MB. At this limit, delivery pauses for
-  /// the subscribers that have deferred transactions.
+  /// The number of deferred transactions (about 20 MB) at which delivery pauses for the subscribers
+  /// that have any.
   private static final int MAX_DEFERRED = 16_384;
 
+  /// The number of transactions that have been deferred since start-up.
   final AtomicLong deferredCount = new AtomicLong();
+
+  /// The number of transactions that were matched against filters although some of their loaded
+  /// addresses remained unknown.
   final AtomicLong unresolvedCount = new AtomicLong();
 
   private final FilterIndex<Subscriber.Route> index;
@@ -68,8 +80,13 @@ final class TransactionRouter {
   private final List<Subscriber.Route> unindexed = new ArrayList<>();
   private final List<Subscriber> matched = new ArrayList<>();
   private final Set<Subscriber> pendingFlush = new LinkedHashSet<>();
+
+  /// The current transaction: the one that is being matched and sent.
   private TransactionView view = deferredView;
+
+  /// The sequence number of the current transaction, which increases each time one is matched.
   private long sequence;
+
   private long ticks;
   private long lastTablesRevision;
 
@@ -84,12 +101,14 @@ final class TransactionRouter {
     this.loadedAddresses = loadedAddresses;
   }
 
+  /// Whether the subscriber's filters or updates depend on the addresses in lookup tables.
   boolean needsTables(Subscriber subscriber) {
     return subscriber.accountFilterCount > 0
         || (loadedAddresses == LoadedAddresses.AWAITED
             && !subscriber.filters.transactions.isEmpty());
   }
 
+  /// Whether the number of deferred transactions has reached [#MAX_DEFERRED].
   boolean isFull() {
     return deferred.size() >= MAX_DEFERRED;
   }
@@ -128,6 +147,10 @@ final class TransactionRouter {
     }
   }
 
+  /// Makes `transaction` the current one, and records the matching filters in each recipient's
+  /// [Subscriber#matches].
+  ///
+  /// @param shouldResolve whether to resolve the addresses that it loads from lookup tables
   private void match(TransactionView transaction, boolean shouldResolve) {
     view = transaction;
     sequence++;
@@ -198,7 +221,8 @@ final class TransactionRouter {
     }
   }
 
-  /// Whether the accounts that are still unresolved can change neither which of the subscriber's
+  /// Whether the current transaction can be handled for this subscriber without waiting for lookup
+  /// tables. That is so if the unknown addresses can change neither which of the subscriber's
   /// filters match nor the update that it receives.
   private boolean isDecided(Subscriber subscriber) {
     int certainMatches = 0;
@@ -210,7 +234,7 @@ final class TransactionRouter {
   }
 
   /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
-  /// waited too long for a table.
+  /// waited too long for a table. Call it every [Feed#TICK_MS] milliseconds.
   void tick() {
     long current = tables.revision();
     if (++ticks % RETRY_TICKS == 0 || current != lastTablesRevision) {
@@ -257,8 +281,9 @@ final class TransactionRouter {
     return true;
   }
 
-  /// Drops a slot's deferred transactions from the shreds before `beforeShred`, and the retractable
-  /// updates that were held back to follow the slot's transactions.
+  /// Cancels, for `recipients`, the deferred transactions of `slot` whose batch starts before shred
+  /// index `beforeShred`. Also drops the retractable updates that were held back to follow the
+  /// slot's transactions.
   void retract(List<Subscriber> recipients, long slot, int beforeShred) {
     for (Deferred pending : deferred) {
       if (pending.position().slot() == slot && pending.position().firstShred() < beforeShred) {

@@ -30,10 +30,11 @@ import org.vexor.solana.transaction.TransactionView;
 /// avoids the dozens of objects that the generated protobuf builders would allocate. The caller
 /// adds the `filters` field. Not thread-safe.
 final class TransactionWriter {
+  /// Bits 0 and 1 of a version 1 transaction's config mask (SIMD-0385). Together they select the
+  /// two 32-bit halves of the priority fee.
   private static final int PRIORITY_FEE_BITS = 0b11;
 
-  /// The protobuf field numbers of the values that bits 2 to 4 of a version 1 transaction's config
-  /// mask select (SIMD-0385).
+  /// The protobuf field numbers of the values that bits 2, 3 and 4 of the config mask select.
   private static final int[] LIMIT_FIELDS = {
     TransactionConfig.COMPUTE_UNIT_LIMIT_FIELD_NUMBER,
     TransactionConfig.LOADED_ACCOUNTS_DATA_SIZE_LIMIT_FIELD_NUMBER,
@@ -48,17 +49,21 @@ final class TransactionWriter {
   private final LookupCursor lookups = new LookupCursor();
 
   /// Serializes a `SubscribeUpdate` with the transaction.
+  ///
+  /// @param index the index of the transaction in its block
+  /// @param withMeta whether to add a placeholder `meta` field, whose only data are the addresses
+  ///   loaded from lookup tables
   byte[] update(
       Position position,
       int index,
       TransactionView view,
       TransactionAccounts accounts,
       boolean withMeta) {
-    int update = out.clear().begin(SubscribeUpdate.TRANSACTION_FIELD_NUMBER);
-    int info = out.begin(SubscribeUpdateTransaction.TRANSACTION_FIELD_NUMBER);
-    info(view);
+    int updateStart = out.clear().begin(SubscribeUpdate.TRANSACTION_FIELD_NUMBER);
+    int infoStart = out.begin(SubscribeUpdateTransaction.TRANSACTION_FIELD_NUMBER);
+    writeInfo(view);
     if (withMeta) {
-      int meta = out.begin(SubscribeUpdateTransactionInfo.META_FIELD_NUMBER);
+      int metaStart = out.begin(SubscribeUpdateTransactionInfo.META_FIELD_NUMBER);
       writeLoadedAddresses(
           view,
           accounts,
@@ -67,20 +72,20 @@ final class TransactionWriter {
       out.number(TransactionStatusMeta.INNER_INSTRUCTIONS_NONE_FIELD_NUMBER, 1)
           .number(TransactionStatusMeta.LOG_MESSAGES_NONE_FIELD_NUMBER, 1)
           .number(TransactionStatusMeta.RETURN_DATA_NONE_FIELD_NUMBER, 1)
-          .end(meta);
+          .end(metaStart);
     }
-    out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index).end(info);
+    out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index).end(infoStart);
     out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
         .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
-        .end(update);
+        .end(updateStart);
     return finish(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
   }
 
   /// Serializes a `SubscribeUpdateDeshred` with the transaction.
   byte[] deshred(Position position, TransactionView view, TransactionAccounts accounts) {
-    int update = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
-    int info = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
-    info(view);
+    int updateStart = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
+    int infoStart = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
+    writeInfo(view);
     writeLoadedAddresses(
         view,
         accounts,
@@ -93,9 +98,9 @@ final class TransactionWriter {
         SubscribeUpdateDeshredTransactionInfo
             .COMPLETED_DATA_SET_ENDING_SHRED_INDEX_EXCLUSIVE_FIELD_NUMBER,
         position.lastShred() + 1L);
-    out.end(info)
+    out.end(infoStart)
         .number(SubscribeUpdateDeshredTransaction.SLOT_FIELD_NUMBER, position.slot())
-        .end(update);
+        .end(updateStart);
     return finish(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER);
   }
 
@@ -108,8 +113,8 @@ final class TransactionWriter {
         .toByteArray();
   }
 
-  /// Writes the addresses loaded from lookup tables: all or none, since instructions refer to
-  /// accounts by position.
+  /// Writes the addresses loaded from lookup tables. If any of them is unknown, it writes none,
+  /// since instructions refer to accounts by position.
   private void writeLoadedAddresses(
       TransactionView view, TransactionAccounts accounts, int writableField, int readonlyField) {
     for (int i = view.accountCount(); accounts.isComplete() && i < accounts.count(); i++) {
@@ -123,7 +128,7 @@ final class TransactionWriter {
 
   /// Writes the fields that `SubscribeUpdateTransactionInfo` and
   /// `SubscribeUpdateDeshredTransactionInfo` have in common.
-  private void info(TransactionView view) {
+  private void writeInfo(TransactionView view) {
     if (view.signatureCount() > 0) {
       out.bytes(
           SubscribeUpdateTransactionInfo.SIGNATURE_FIELD_NUMBER,
@@ -132,7 +137,7 @@ final class TransactionWriter {
           Signature.LENGTH);
     }
     out.number(SubscribeUpdateTransactionInfo.IS_VOTE_FIELD_NUMBER, view.isSimpleVote() ? 1 : 0);
-    int transaction = out.begin(SubscribeUpdateTransactionInfo.TRANSACTION_FIELD_NUMBER);
+    int transactionStart = out.begin(SubscribeUpdateTransactionInfo.TRANSACTION_FIELD_NUMBER);
     for (int i = 0; i < view.signatureCount(); i++) {
       out.bytes(
           Transaction.SIGNATURES_FIELD_NUMBER,
@@ -140,60 +145,60 @@ final class TransactionWriter {
           view.signatureOffset(i),
           Signature.LENGTH);
     }
-    int message = out.begin(Transaction.MESSAGE_FIELD_NUMBER);
-    message(view);
-    out.end(message).end(transaction);
+    int messageStart = out.begin(Transaction.MESSAGE_FIELD_NUMBER);
+    writeMessage(view);
+    out.end(messageStart).end(transactionStart);
   }
 
-  private void message(TransactionView view) {
+  private void writeMessage(TransactionView view) {
     byte[] bytes = view.bytes();
-    int header = out.begin(Message.HEADER_FIELD_NUMBER);
+    int headerStart = out.begin(Message.HEADER_FIELD_NUMBER);
     out.number(MessageHeader.NUM_REQUIRED_SIGNATURES_FIELD_NUMBER, view.requiredSignatures())
         .number(MessageHeader.NUM_READONLY_SIGNED_ACCOUNTS_FIELD_NUMBER, view.readonlySigned())
         .number(MessageHeader.NUM_READONLY_UNSIGNED_ACCOUNTS_FIELD_NUMBER, view.readonlyUnsigned())
-        .end(header);
+        .end(headerStart);
     for (int i = 0; i < view.accountCount(); i++) {
       out.bytes(Message.ACCOUNT_KEYS_FIELD_NUMBER, bytes, view.accountOffset(i), Pubkey.LENGTH);
     }
     out.bytes(Message.RECENT_BLOCKHASH_FIELD_NUMBER, bytes, view.blockhashOffset(), Hash.LENGTH);
-    for (var each = instructions.wrap(view); each.next(); ) {
-      int instruction = out.begin(Message.INSTRUCTIONS_FIELD_NUMBER);
-      out.number(CompiledInstruction.PROGRAM_ID_INDEX_FIELD_NUMBER, each.programIndex());
+    for (var cursor = instructions.wrap(view); cursor.next(); ) {
+      int instructionStart = out.begin(Message.INSTRUCTIONS_FIELD_NUMBER);
+      out.number(CompiledInstruction.PROGRAM_ID_INDEX_FIELD_NUMBER, cursor.programIndex());
       out.bytes(
           CompiledInstruction.ACCOUNTS_FIELD_NUMBER,
           bytes,
-          each.accountsOffset(),
-          each.accountCount());
-      out.bytes(CompiledInstruction.DATA_FIELD_NUMBER, bytes, each.dataOffset(), each.dataLength())
-          .end(instruction);
+          cursor.accountsOffset(),
+          cursor.accountCount());
+      out.bytes(CompiledInstruction.DATA_FIELD_NUMBER, bytes, cursor.dataOffset(), cursor.dataLength())
+          .end(instructionStart);
     }
     out.number(Message.VERSIONED_FIELD_NUMBER, view.version() == TransactionView.LEGACY ? 0 : 1);
-    for (var each = lookups.wrap(view); each.next(); ) {
-      int lookup = out.begin(Message.ADDRESS_TABLE_LOOKUPS_FIELD_NUMBER);
+    for (var cursor = lookups.wrap(view); cursor.next(); ) {
+      int lookupStart = out.begin(Message.ADDRESS_TABLE_LOOKUPS_FIELD_NUMBER);
       out.bytes(
           MessageAddressTableLookup.ACCOUNT_KEY_FIELD_NUMBER,
           bytes,
-          each.tableOffset(),
+          cursor.tableOffset(),
           Pubkey.LENGTH);
       out.bytes(
           MessageAddressTableLookup.WRITABLE_INDEXES_FIELD_NUMBER,
           bytes,
-          each.writableOffset(),
-          each.writableCount());
+          cursor.writableOffset(),
+          cursor.writableCount());
       out.bytes(
           MessageAddressTableLookup.READONLY_INDEXES_FIELD_NUMBER,
           bytes,
-          each.readonlyOffset(),
-          each.readonlyCount());
-      out.end(lookup);
+          cursor.readonlyOffset(),
+          cursor.readonlyCount());
+      out.end(lookupStart);
     }
     if (view.version() == 1 && view.accountCount() > 0) {
-      config(view);
+      writeConfig(view);
     }
   }
 
-  private void config(TransactionView view) {
-    int config = out.begin(Message.CONFIG_FIELD_NUMBER);
+  private void writeConfig(TransactionView view) {
+    int configStart = out.begin(Message.CONFIG_FIELD_NUMBER);
     if ((view.configMask() & PRIORITY_FEE_BITS) == PRIORITY_FEE_BITS) {
       out.number(
           TransactionConfig.PRIORITY_FEE_FIELD_NUMBER,
@@ -204,7 +209,7 @@ final class TransactionWriter {
         out.number(LIMIT_FIELDS[i], configWord(view, i + 2));
       }
     }
-    out.end(config);
+    out.end(configStart);
   }
 
   /// Reads the 32-bit config value that `bit` of the config mask selects. The values follow the

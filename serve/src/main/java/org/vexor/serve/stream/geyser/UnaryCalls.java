@@ -40,16 +40,20 @@ import org.vexor.solana.rpc.RpcException;
 /// service. They run on virtual threads and may block.
 final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   private static final int MAX_RPC_CALLS = 8;
+
+  /// How long a request may wait for its turn when the maximum number of RPC calls is in progress.
   private static final int QUEUE_TIMEOUT_SECONDS = 5;
+
   private static final int MAX_CACHED = 1_024;
 
-  /// Cached responses expire after about one slot, even if the node receives no shreds and its
-  /// newest slot does not advance.
+  /// How long a response is cached: about one slot. This expires responses even if the node
+  /// receives no shreds, so that the slot in the cache key does not advance.
   private static final Duration MAX_AGE = Duration.ofMillis(400);
 
   /// The cache key: a request, and the newest slot when it was made.
   private record Key(Message request, long slot) {}
 
+  /// A call to the upstream Solana RPC node that produces a gRPC response.
   private interface Query<T> {
     T run(ClusterRpc rpc, String commitment) throws RpcException;
   }
@@ -153,6 +157,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
         });
   }
 
+  /// Responds with the result of `query` on the upstream RPC node, or with a cached result.
   private <T extends Message> void forward(
       Message request, StreamObserver<T> out, CommitmentLevel commitment, Query<T> query) {
     if (rpc.isEmpty()) {
@@ -161,7 +166,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
       fail(out, Status.INVALID_ARGUMENT, "unknown commitment");
     } else {
       try {
-        @SuppressWarnings("unchecked") // the request's type determines the response's
+        @SuppressWarnings("unchecked") // equal requests have responses of the same type
         T response =
             (T) responses.get(new Key(request, history.newestSlot()), () -> run(query, commitment));
         respond(out, response);

@@ -20,8 +20,8 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.FinalCertificate;
 
-/// Builds the Yellowstone updates other than transactions: slot statuses, block meta and block
-/// footers.
+/// Static helpers that build and serialize parts of Yellowstone updates: slot statuses, block
+/// metadata, block footers, timestamps and filter names.
 final class Updates {
   private Updates() {}
 
@@ -37,12 +37,13 @@ final class Updates {
     return Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build();
   }
 
-  /// Serializes the `filters` field, which has the same number in `SubscribeUpdate` and
-  /// `SubscribeUpdateDeshred`.
+  /// Serializes filter names as the `filters` field, which has the same field number in
+  /// `SubscribeUpdate` and `SubscribeUpdateDeshred`.
   static byte[] names(Collection<String> names) {
     return SubscribeUpdate.newBuilder().addAllFilters(names).build().toByteArray();
   }
 
+  /// Serializes an update as a message body that subscribers can share.
   static Encoded.Body body(MessageLite.Builder update) {
     return new Encoded.Body(update.build().toByteArray());
   }
@@ -79,7 +80,7 @@ final class Updates {
             .setBlockProducerTimeNanos(footer.producerTimeNs())
             .setBlockUserAgent(ByteString.copyFromUtf8(footer.agent()));
     if (withCertificates) {
-      footer.finality().map(Updates::certificate).ifPresent(update::setBlockFinalCert);
+      footer.finality().map(Updates::finalCertificate).ifPresent(update::setBlockFinalCert);
       footer
           .skipReward()
           .ifPresent(
@@ -87,7 +88,7 @@ final class Updates {
                   update
                       .getSkipRewardCertBuilder()
                       .setSlot(reward.slot())
-                      .setAggregate(votes(reward.votes(), ByteString.EMPTY)));
+                      .setAggregate(votesAggregate(reward.votes(), ByteString.EMPTY)));
       footer
           .notarReward()
           .ifPresent(
@@ -95,23 +96,23 @@ final class Updates {
                   update
                       .getNotarRewardCertBuilder()
                       .setSlot(reward.slot())
-                      .setAggregate(votes(reward.votes(), bytes(reward.blockId()))));
+                      .setAggregate(votesAggregate(reward.votes(), bytes(reward.blockId()))));
     }
     return update;
   }
 
-  private static BlockFooterFinalCert certificate(FinalCertificate certificate) {
+  private static BlockFooterFinalCert finalCertificate(FinalCertificate certificate) {
     ByteString id = bytes(certificate.blockId());
     var message =
         BlockFooterFinalCert.newBuilder()
             .setSlot(certificate.slot())
             .setFinalAggregate(
-                votes(certificate.finalized(), certificate.isFast() ? id : ByteString.EMPTY));
-    certificate.notarized().ifPresent(notarized -> message.setNotarAggregate(votes(notarized, id)));
+                votesAggregate(certificate.finalized(), certificate.isFast() ? id : ByteString.EMPTY));
+    certificate.notarized().ifPresent(notarized -> message.setNotarAggregate(votesAggregate(notarized, id)));
     return message.build();
   }
 
-  private static BlockFooterVotesAggregate votes(BlsAggregate votes, ByteString blockId) {
+  private static BlockFooterVotesAggregate votesAggregate(BlsAggregate votes, ByteString blockId) {
     return BlockFooterVotesAggregate.newBuilder()
         .setSignature(ByteString.copyFrom(votes.signature().bytes()))
         .setSignerBitmap(ByteString.copyFrom(votes.bitmap().bytes()))

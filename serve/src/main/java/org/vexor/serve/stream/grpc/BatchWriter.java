@@ -26,6 +26,8 @@ final class BatchWriter {
   /// The size of the gRPC message prefix: a one-byte compression flag and a four-byte length.
   private static final int PREFIX_BYTES = 5;
 
+  /// Reflective handles to grpc-java's `ServerCallImpl` class and its `stream` field, the
+  /// constructor of `NettyWritableBuffer`, and `AbstractServerStream.deliverFrame`.
   private record Internals(
       Class<?> callType, VarHandle stream, MethodHandle newFrame, MethodHandle deliverFrame) {}
 
@@ -62,6 +64,7 @@ final class BatchWriter {
     return MethodType.methodType(void.class, frame, boolean.class, boolean.class, int.class);
   }
 
+  /// Whether the grpc-java internals were found, so that messages can be batched.
   static boolean isAvailable() {
     return INTERNALS != null;
   }
@@ -78,7 +81,7 @@ final class BatchWriter {
       return;
     }
     try {
-      Object frame = (Object) INTERNALS.newFrame().invokeExact(frame(messages, compressor));
+      Object frame = (Object) INTERNALS.newFrame().invokeExact(frameMessages(messages, compressor));
       Object stream = INTERNALS.stream().get(call);
       INTERNALS.deliverFrame().invokeExact(stream, frame, false, true, messages.size());
     } catch (RuntimeException | Error e) {
@@ -88,7 +91,9 @@ final class BatchWriter {
     }
   }
 
-  private static ByteBuf frame(List<Encoded> messages, Optional<MessageCompressor> compressor) {
+  /// Returns a buffer with the messages, each behind its gRPC prefix. A message is compressed only
+  /// if that makes it smaller.
+  private static ByteBuf frameMessages(List<Encoded> messages, Optional<MessageCompressor> compressor) {
     int capacity = 0;
     for (Encoded message : messages) {
       capacity += PREFIX_BYTES + message.length();

@@ -16,7 +16,11 @@ import org.vexor.serve.stream.access.AccessControl;
 ///
 /// @param compression whether responses may be compressed
 public record CallSetup(AccessControl access, boolean compression) implements ServerInterceptor {
+  /// The context key of the call's authenticated client.
   static final Context.Key<AccessControl.Client> CLIENT = Context.key("client");
+
+  /// The context key of the name of the response compression codec, which is empty without
+  /// compression.
   static final Context.Key<Optional<String>> RESPONSE_ENCODING = Context.key("encoding");
 
   /// The context key of a task that resets the call's HTTP/2 stream.
@@ -38,7 +42,7 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
     if (client.isEmpty()) {
       return refuse(call, Status.UNAUTHENTICATED.withDescription("missing or invalid x-token"));
     }
-    Optional<String> encoding = encoding(headers).filter(_ -> compression);
+    Optional<String> encoding = selectEncoding(headers).filter(_ -> compression);
     encoding.ifPresent(call::setCompression);
     return Contexts.interceptCall(
         Context.current().withValues(CLIENT, client.get(), RESPONSE_ENCODING, encoding),
@@ -47,10 +51,11 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         next);
   }
 
-  /// Selects the response encoding. It is gzip only if the request itself uses gzip, because most
-  /// libraries advertise gzip by default and it costs far more CPU than producing the message.
-  /// Otherwise it is zstd if the client accepts that, or else none.
-  private static Optional<String> encoding(Metadata headers) {
+  /// Selects the response encoding. It is gzip only if the request itself is compressed with gzip,
+  /// because most client libraries advertise gzip by default, and gzip costs far more CPU time than
+  /// producing the message. Otherwise it is zstd if the client accepts zstd, and empty if it does
+  /// not.
+  private static Optional<String> selectEncoding(Metadata headers) {
     if ("gzip".equals(headers.get(ENCODING))) {
       return Optional.of("gzip");
     }
@@ -75,6 +80,7 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
     }
   }
 
+  /// Closes a call with `status`, and returns a listener that ignores the call's events.
   static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
     call.close(status, new Metadata());
     return new ServerCall.Listener<>() {};

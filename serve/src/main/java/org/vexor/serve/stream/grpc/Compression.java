@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Runs the writes of all compressed gRPC calls on one thread, so that compression uses at most one
-/// core. gRPC flags each message as compressed or not, so while that thread is behind, messages are
-/// sent uncompressed and no call falls behind. Thread-safe; the compressors are confined to the
-/// compression thread.
+/// core. While that thread is behind, messages are sent uncompressed so that the calls are not
+/// delayed; gRPC allows this because each message has its own compression flag. Thread-safe; the
+/// compressors are confined to the compression thread.
 public final class Compression implements AutoCloseable {
   private static final long MAX_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -24,8 +24,8 @@ public final class Compression implements AutoCloseable {
   private final AtomicLong skipped = new AtomicLong();
 
   /// Runs `write` on the compression thread, and passes it the compressor for `encoding`. If the
-  /// write has been queued for longer than [#MAX_DELAY_NS], it gets no compressor. Each call has at
-  /// most one write queued.
+  /// write has been queued for longer than [#MAX_DELAY_NS], it gets no compressor. The queue needs
+  /// no limit, because each gRPC call queues at most one write at a time.
   void execute(String encoding, Consumer<Optional<MessageCompressor>> write) {
     long queuedNs = System.nanoTime();
     try {

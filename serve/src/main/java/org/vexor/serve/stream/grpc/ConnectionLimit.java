@@ -18,6 +18,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     this.limit = limit;
   }
 
+  /// Creates a listening channel that has this handler in its pipeline.
   NioServerSocketChannel newServerChannel() {
     var serverChannel = new NioServerSocketChannel();
     serverChannel.pipeline().addLast(this);

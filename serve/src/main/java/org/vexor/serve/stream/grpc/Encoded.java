@@ -9,10 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// A serialized protobuf message in two parts, so that many subscribers can share the body while
-/// each has its own filter names.
+/// each has its own head. The message is the head followed by the body.
 ///
-/// @param head the subscriber's serialized filter names, or no bytes; never modified
-@SuppressWarnings("ArrayRecordComponent") // never compared
+/// @param head the serialized names of the subscriber's matching filters, or an empty array; never
+///   modified
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Encoded(byte[] head, Body body) {
   private static final byte[] EMPTY = {};
 
@@ -46,6 +47,7 @@ public record Encoded(byte[] head, Body body) {
     }
   }
 
+  /// Serializes a whole message as the body, with an empty head.
   public static Encoded of(MessageLite message) {
     return new Encoded(EMPTY, new Body(message.toByteArray()));
   }

@@ -32,7 +32,8 @@ import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
 
-/// A gRPC channel with its own thread. It connects at the first call. Thread-safe.
+/// A gRPC client channel with its own event loop thread. It connects when the first call is made.
+/// Thread-safe.
 public final class GrpcClient implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final int WINDOW_BYTES = 8 << 20;
@@ -44,7 +45,7 @@ public final class GrpcClient implements AutoCloseable {
   private final EventLoopGroup eventLoop;
   private final ManagedChannel channel;
 
-  /// A plaintext channel without a token.
+  /// Creates a plaintext channel that sends no token.
   public GrpcClient(InetSocketAddress server) {
     this(server, InsecureChannelCredentials.create(), Optional.empty());
   }
@@ -110,7 +111,8 @@ public final class GrpcClient implements AutoCloseable {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /// The code, description and root cause of a status, for an error message.
+  /// Formats the code, the first line of the description and the root cause of a status, for an
+  /// error message.
   public static String describe(Status status) {
     Throwable cause = status.getCause();
     return status.getCode()
@@ -127,9 +129,9 @@ public final class GrpcClient implements AutoCloseable {
     return channel;
   }
 
-  /// Starts a streaming call with one request.
+  /// Starts a call, sends one request, and passes the responses to `listener`.
   ///
-  /// @param listener receives each response on the client's thread; blocking it applies
+  /// @param listener receives each response on the event loop thread; blocking it applies
   ///   backpressure
   /// @return a future for the status with which the call ends
   public <Q, R> CompletableFuture<Status> subscribe(
@@ -158,7 +160,7 @@ public final class GrpcClient implements AutoCloseable {
     return finalStatus;
   }
 
-  /// Cancels all calls.
+  /// Cancels all calls, closes the channel and stops its thread.
   @Override
   public void close() {
     try {

@@ -4,12 +4,14 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Settings of the gRPC port.
+/// The settings of the gRPC server.
 ///
+/// @param tls empty for plaintext
 /// @param maxRequestBytes the maximum size of a request after decompression
-/// @param meta whether the transactions that Yellowstone's `Subscribe` sends carry a placeholder
-///   `meta` field
-/// @param compression whether responses are compressed for clients that request it
+/// @param meta whether the transactions that Yellowstone's `Subscribe` sends carry a `meta` field,
+///   which is a placeholder because the node does not execute transactions
+/// @param compression whether responses are compressed for clients that accept zstd or send their
+///   requests with gzip
 public record GrpcConfig(
     InetSocketAddress address,
     Optional<Tls> tls,
@@ -21,7 +23,8 @@ public record GrpcConfig(
   /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
 
-  /// A plaintext port with the defaults.
+  /// Returns the default settings for `address`: plaintext, no `meta` field, and compression
+  /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
     return new GrpcConfig(address, Optional.empty(), DEFAULT_REQUEST_MIB << 20, false, true);
   }

@@ -43,7 +43,10 @@ public final class GrpcServer implements AutoCloseable {
 
   private final GrpcConfig config;
   private final HealthStatusManager health = new HealthStatusManager();
+
+  /// The services whose health is reported. The empty name stands for the server as a whole.
   private final List<String> serviceNames = new ArrayList<>(List.of(""));
+
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private final ConnectionLimit connections;
   private final Server server;
@@ -77,8 +80,9 @@ public final class GrpcServer implements AutoCloseable {
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
-            // Above this size, grpc-java resets the stream without a reason. It is twice the
-            // request limit, so that most oversized requests get an error message instead.
+            // Above this size, grpc-java resets the stream without an error message. The size is
+            // twice the request limit, so that most oversized requests reach `LazyRequests`, which
+            // refuses them with a message.
             .maxInboundMessageSize(2 * config.maxRequestBytes())
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)

@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 /// the request or throws an `INVALID_ARGUMENT` status. The call's handler can then refuse the
 /// request. If the marshaller itself threw, grpc-java would log a stack trace and report `UNKNOWN`,
 /// which clients retry.
+///
+/// @param parser the marshaller that parses the request
+/// @param maxBytes the maximum size of a request
 record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
     implements MethodDescriptor.Marshaller<Supplier<R>> {
   @Override

@@ -8,11 +8,12 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Compresses gRPC messages, reusing one compression context. The result is cached in the message's
-/// body, so subscribers with the same filter names share one compression. Confined to the
-/// compression thread.
+/// Compresses gRPC messages, reusing one compression context. The latest result is cached in the
+/// message's shared body, so that a message is not compressed again for the next subscriber if that
+/// subscriber has the same filter names (the message's head). Confined to the compression thread.
 abstract sealed class MessageCompressor implements AutoCloseable {
-  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+  /// A cached result: `bytes` is what `compressor` produced from a body preceded by `head`.
+  @SuppressWarnings("ArrayRecordComponent") // the arrays are never modified or compared
   record Result(MessageCompressor compressor, byte[] head, byte[] bytes) {}
 
   final byte[] compress(Encoded message) {

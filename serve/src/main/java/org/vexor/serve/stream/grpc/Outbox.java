@@ -24,11 +24,12 @@ public final class Outbox {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int STALL_TIMEOUT_SECONDS = 120;
 
-  /// What the outboxes of a server share.
+  /// The objects that all outboxes of a server share.
   ///
   /// @param afterFlush runs after each flush, to enforce the memory budget
   record Shared(QueueBudget budget, Compression compression, Runnable afterFlush) {}
 
+  /// The messages of one flush, which are written to the transport together.
   private record Chunk(List<Encoded> messages, int bytes) {}
 
   private final ServerCall<?, Encoded> call;
@@ -46,7 +47,11 @@ public final class Outbox {
   private List<Encoded> unflushed = new ArrayList<>();
   private int unflushedBytes;
 
+  /// Creates the outbox of a call.
+  ///
   /// @param encoding the name of the compression codec; empty without compression
+  /// @param permit the call's share of the subscription limits, which is released when the call
+  ///   ends
   Outbox(
       ServerCall<?, Encoded> call,
       Optional<String> encoding,
@@ -64,7 +69,8 @@ public final class Outbox {
     onRoom = callback;
   }
 
-  /// Adds a message, which is sent at the next [#flush].
+  /// Adds a message, which is sent at the next [#flush]. Flushes automatically once [#CHUNK_BYTES]
+  /// have been added. Does nothing if the call has ended.
   public void add(Encoded message) {
     if (!isEnded()) {
       unflushed.add(message);
@@ -75,12 +81,13 @@ public final class Outbox {
     }
   }
 
-  /// Sends a message at once.
+  /// Adds a message and flushes.
   public void send(Encoded message) {
     add(message);
     flush();
   }
 
+  /// Queues the added messages as one chunk, and starts writing if the transport is ready.
   public void flush() {
     if (unflushed.isEmpty()) {
       return;
@@ -94,9 +101,9 @@ public final class Outbox {
     shared.afterFlush().run();
   }
 
-  /// Whether the queue has room for more messages. The limit is advisory: [#add] accepts messages
-  /// regardless. After a false result, the [#onRoom(Runnable)] callback runs when there is room
-  /// again.
+  /// Whether the queue has room for more messages; false once the call has ended. The limit is
+  /// advisory: [#add] accepts messages regardless. If the queue is full, the [#onRoom(Runnable)]
+  /// callback runs when there is room again.
   public boolean hasRoom() {
     if (!isEnded() && !isBelowLimit()) {
       isRoomAwaited.set(true);
@@ -108,12 +115,12 @@ public final class Outbox {
     return shared.budget().hasRoom(queuedBytes.get());
   }
 
-  /// Whether further messages are discarded. Thread-safe.
+  /// Whether the call has ended or is ending, so that further messages are discarded. Thread-safe.
   public boolean isEnded() {
     return isClosed || finalStatus != null;
   }
 
-  /// Ends the call after the queued messages.
+  /// Ends the call with `status` once the queued messages have been sent.
   public void end(Disconnect reason, Status status) {
     flush();
     if (!isEnded()) {
@@ -140,7 +147,7 @@ public final class Outbox {
     fellBehind(Disconnect.LAGGED, "the next updates are no longer buffered");
   }
 
-  /// Ends the call because its client does not keep up.
+  /// Aborts the call with `RESOURCE_EXHAUSTED` because its client does not keep up.
   void fellBehind(Disconnect reason, String detail) {
     abort(
         reason,
@@ -148,7 +155,8 @@ public final class Outbox {
             "fell behind: " + detail + "; read faster or narrow the filters"));
   }
 
-  /// Passes queued messages to the transport while it is ready. Thread-safe.
+  /// Passes queued messages to the transport while it is ready, and then the final status if one is
+  /// set. Thread-safe.
   void drain() {
     while (isWritable() && isWriting.compareAndSet(false, true)) {
       if (encoding.isPresent()) {
@@ -159,6 +167,8 @@ public final class Outbox {
     }
   }
 
+  /// Whether there is something to write now: a chunk while the transport is ready, or the final
+  /// status once the queue is empty.
   private boolean isWritable() {
     return !isClosed && (queue.isEmpty() ? finalStatus != null : call.isReady());
   }
@@ -171,7 +181,8 @@ public final class Outbox {
   /// Writes one chunk, or the final status.
   private void write(Optional<MessageCompressor> compressor) {
     try {
-      // Read before the queue is polled, because no chunk is added once `finalStatus` is set.
+      // Read the status before polling the queue. No chunk is added once `finalStatus` is set, so a
+      // status followed by an empty queue means that no message remains.
       Status status = finalStatus;
       Chunk chunk = poll();
       if (chunk != null && !isClosed) {

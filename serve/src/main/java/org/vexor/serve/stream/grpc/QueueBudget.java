@@ -3,11 +3,11 @@ package org.vexor.serve.stream.grpc;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits the memory of all [Outbox] queues together. Above half of the limit, a call accepts
-/// messages only when its queue is empty. Above the limit, [StreamingCalls] ends the call with the
-/// longest queue. Thread-safe.
+/// Limits the memory of all [Outbox] queues together. While they use more than half of the limit, a
+/// queue has room only when it is empty. While they exceed the limit, [StreamingCalls] ends the
+/// call with the longest queue. Thread-safe.
 final class QueueBudget {
-  /// Heap bytes per queued message besides its contents.
+  /// The heap memory that a queued message takes in addition to its contents.
   private static final int OVERHEAD_BYTES = 32;
 
   private final long maxBytesPerCall;
@@ -19,6 +19,7 @@ final class QueueBudget {
     this.maxBytes = maxBytes;
   }
 
+  /// Counts messages that enter a queue. A body that several messages share is counted once.
   void add(List<Encoded> messages) {
     long added = 0;
     for (Encoded message : messages) {
@@ -27,6 +28,8 @@ final class QueueBudget {
     bytes.addAndGet(added);
   }
 
+  /// Stops counting messages that leave a queue. A shared body counts until its last message
+  /// leaves.
   void remove(List<Encoded> messages) {
     long removed = 0;
     for (Encoded message : messages) {
@@ -39,6 +42,7 @@ final class QueueBudget {
     return OVERHEAD_BYTES + (withBody ? message.length() : message.head().length);
   }
 
+  /// Whether a queue that holds `queuedBytes` has room for more messages.
   boolean hasRoom(long queuedBytes) {
     return queuedBytes == 0 || (queuedBytes < maxBytesPerCall && bytes.get() <= maxBytes / 2);
   }

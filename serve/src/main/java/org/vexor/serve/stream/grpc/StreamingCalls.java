@@ -28,6 +28,8 @@ import org.vexor.serve.stream.access.Disconnect;
 /// budget of the queues. Thread-safe.
 public final class StreamingCalls implements AutoCloseable {
   private static final int PING_SECONDS = 10;
+
+  /// How long a worker thread waits for the stream thread to apply a request.
   private static final int APPLY_TIMEOUT_SECONDS = 60;
 
   /// The number of bytes that a call may buffer in the transport. Further messages wait in its
@@ -49,8 +51,10 @@ public final class StreamingCalls implements AutoCloseable {
   private final Outbox.Shared shared;
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
-  /// @param streamThread the stream thread
-  /// @param callBytes the queued bytes at which a call stops accepting messages
+  /// Creates an instance without calls.
+  ///
+  /// @param streamThread runs tasks on the stream thread
+  /// @param callBytes the size of a call's queue at which delivery to that call pauses
   /// @param totalBytes the memory budget of all queues
   public StreamingCalls(
       Executor streamThread,
@@ -66,8 +70,8 @@ public final class StreamingCalls implements AutoCloseable {
     this.access = access;
   }
 
-  /// Returns a copy of `service` in which `method` is handled by the subscriptions that `factory`
-  /// creates, and sends pre-serialized responses.
+  /// Returns a copy of `service` in which each call of `method` is handled by a [Subscription] from
+  /// `factory`. The responses of that method are already serialized ([Encoded]).
   public <R> ServerServiceDefinition bind(
       ServerServiceDefinition service,
       MethodDescriptor<R, ?> method,
@@ -125,7 +129,8 @@ public final class StreamingCalls implements AutoCloseable {
     }
   }
 
-  /// Sends pings, and ends stalled or revoked calls. Call on the stream thread.
+  /// Sends pings, ends calls that are stalled or whose token was revoked, and resets ended calls
+  /// that linger. Call it once a second on the stream thread.
   public void everySecond() {
     int lingering = 0;
     for (Call<?> call : calls) {
@@ -137,7 +142,7 @@ public final class StreamingCalls implements AutoCloseable {
     }
   }
 
-  /// Ends all calls with a status that clients retry. Call on the stream thread.
+  /// Ends all calls with `UNAVAILABLE`, a status that clients retry. Call it on the stream thread.
   public void shutdown() {
     for (Call<?> call : calls) {
       call.outbox.end(
@@ -145,7 +150,8 @@ public final class StreamingCalls implements AutoCloseable {
     }
   }
 
-  /// Adds the queue memory and the compression counter to `metrics`.
+  /// Adds the memory of all queues, and the number of writes that skipped compression, to
+  /// `metrics`.
   public void report(Map<String, Number> metrics) {
     metrics.put("queue_memory_bytes", shared.budget().bytes());
     metrics.put("compression_skipped", shared.compression().skipped());
@@ -156,6 +162,7 @@ public final class StreamingCalls implements AutoCloseable {
     shared.compression().close();
   }
 
+  /// The listener of one streaming call. Its callbacks run on a gRPC worker thread.
   private final class Call<R> extends ServerCall.Listener<Supplier<R>> {
     private final ServerCall<?, Encoded> call;
     private final Outbox outbox;

@@ -1,11 +1,11 @@
 package org.vexor.serve.stream.grpc;
 
-/// The handler of one streaming gRPC call.
+/// The handler of one streaming gRPC call, whose requests have type `R`.
 ///
 /// The call's requests and its end are reported in order on a worker thread, which does the
 /// expensive work, such as indexing filters. [#request] and [#closed] each return a task that
-/// applies the result on the stream thread. The next request is not reported until that task has
-/// run.
+/// applies the result on the stream thread, the single thread that produces all updates. The next
+/// request is not reported until the task of the previous one has run.
 public interface Subscription<R> {
   /// Validates a request on the worker thread, and returns the task that applies it.
   ///

@@ -20,8 +20,8 @@ final class ZstdCodec implements Codec {
     return NAME;
   }
 
-  /// Returns a stream that buffers the message and compresses it in one step when closed. That
-  /// sizes the zstd context for the message, whereas a streaming context takes megabytes.
+  /// Returns a stream that buffers the message and compresses it in one step when closed. This lets
+  /// zstd size its context for the message, whereas a streaming context takes megabytes.
   @Override
   public OutputStream compress(OutputStream out) {
     return new ByteArrayOutputStream() {

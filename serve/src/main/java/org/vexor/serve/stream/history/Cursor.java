@@ -11,28 +11,35 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Selects the next block for one consumer that replays stored blocks. The cursor first follows the
-/// ledger's finalized chain. Unless the consumer takes only finalized blocks, it then follows
-/// parent links through the unfinalized blocks until it can switch to live events. A slot is
+/// ledger's finalized chain. Unless the consumer takes only finalized blocks, it then delivers the
+/// unfinalized blocks, each after its parent, until it can switch to live events. A slot is called
 /// settled once nothing more will be delivered for it.
 final class Cursor<S> {
   /// The next action for the consumer: deliver a block, handle missing blocks, wait, or switch to
   /// live events.
   sealed interface Step {
-    /// A complete block, with its id if it is finalized.
+    /// Deliver a complete block.
+    ///
+    /// @param finalizedId the block's ID if it is finalized; otherwise empty
     record Deliver(StreamBlock block, Optional<Hash> finalizedId) implements Step {}
 
     /// The blocks in `gap` are not available.
     ///
-    /// @param mayArrive whether waiting may help, because the blocks can still be received or turn
-    ///   out to be skipped
+    /// @param mayArrive whether waiting may help, because the blocks may still be received or the
+    ///   slots may turn out to be skipped
     record Missing(ChainEntry.Gap gap, boolean mayArrive) implements Step {}
 
+    /// Nothing can be delivered yet.
     record Wait() implements Step {}
 
+    /// The replay has caught up; switch to live events.
     record Live() implements Step {}
   }
 
   private static final Step WAIT = new Step.Wait();
+
+  /// The maximum number of delivered, unfinalized blocks that are tracked. Beyond it, the oldest is
+  /// settled.
   private static final int MAX_UNFINALIZED = 16_384;
 
   final Position<S> position;
@@ -41,27 +48,30 @@ final class Cursor<S> {
   private final StoredBlocks stored;
   private final int resetsAtStart;
 
-  /// Blockhashes of the blocks that were delivered and are not finalized yet.
+  /// The blockhash, by slot, of each block that was delivered and is not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
 
   /// The lowest slot that is not settled. Negative to start at the beginning of the chain.
   long nextSlot;
 
-  /// The number of ticks for which the cursor has been waiting for a missing block or for lookup
-  /// tables.
+  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) for which the cursor has been
+  /// waiting for a missing block or for address lookup tables.
   int waitedTicks;
 
+  /// Whether `waitedTicks` is counting.
   boolean isWaiting;
 
-  /// Lookup tables were requested for the blocks up to this slot.
+  /// The highest slot for whose block address lookup tables have been prefetched.
   long prefetchedSlot;
 
+  /// The latest prefetch of address lookup tables, which may still be running.
   CompletableFuture<Void> prefetch = CompletableFuture.completedFuture(null);
 
-  /// Where the search for the next unfinalized block begins.
+  /// The slot at which the search for the next unfinalized block begins.
   private long searchSlot;
 
-  private StoredBlocks.@Nullable Load load;
+  /// The ledger read that is in progress, or whose block has not been delivered yet.
+  private StoredBlocks.@Nullable Load currentLoad;
 
   Cursor(
       Position<S> position,
@@ -87,7 +97,7 @@ final class Cursor<S> {
   ///
   /// @throws CompletionException if the ledger cannot be read
   Step next() {
-    if (load != null && !load.result().isDone()) {
+    if (currentLoad != null && !currentLoad.result().isDone()) {
       return WAIT;
     }
     ChainEntry entry = stored.ledger().finality().from(nextSlot).orElse(null);
@@ -122,10 +132,12 @@ final class Cursor<S> {
     }
     return block == null
         ? notStored(ref.slot(), ref.slot(), stored.ledger().isBeingRepaired(ref.slot()))
-        : deliver(block, Optional.of(ref.id()));
+        : deliverOrMissing(block, Optional.of(ref.id()));
   }
 
-  private static Step deliver(StreamBlock block, Optional<Hash> finalizedId) {
+  /// Returns the step that delivers the block, or that reports it as missing if it cannot be
+  /// parsed.
+  private static Step deliverOrMissing(StreamBlock block, Optional<Hash> finalizedId) {
     return block.isUnreadable()
         ? new Step.Missing(
             new ChainEntry.Gap(block.slot(), block.slot(), ChainEntry.Reason.UNREADABLE),
@@ -135,8 +147,8 @@ final class Cursor<S> {
 
   /// Determines the next step among the blocks that are not on the recorded finalized chain.
   ///
-  /// @param chainSlot the slot at which the recorded chain begins, if that is ahead of the cursor;
-  ///   otherwise `Long.MAX_VALUE`
+  /// @param chainStartSlot the slot at which the recorded chain begins, if that is ahead of the
+  ///   cursor; otherwise `Long.MAX_VALUE`
   private Step nextUnfinalized(long chainSlot) {
     boolean isAtTip = chainSlot == Long.MAX_VALUE;
     for (long slot = ceiling(Math.max(nextSlot, searchSlot));
@@ -154,7 +166,7 @@ final class Cursor<S> {
         block = result.join().orElse(null);
       }
       if (block != null && isParentDelivered(block)) {
-        return deliver(block, Optional.empty());
+        return deliverOrMissing(block, Optional.empty());
       }
       if (block != null) {
         rewind(block.parent());
@@ -167,16 +179,19 @@ final class Cursor<S> {
     return canSwitchToLive() ? new Step.Live() : WAIT;
   }
 
+  /// Reads a slot's block from the ledger; the result is empty if the block is absent or
+  /// incomplete. A read that is already known to be empty does not replace `currentLoad`.
   private CompletableFuture<Optional<StreamBlock>> load(long slot) {
-    StoredBlocks.Load next = stored.load(slot, load);
-    if (next.result().state() != java.util.concurrent.Future.State.SUCCESS
-        || next.result().join().isPresent()) {
-      load = next;
+    StoredBlocks.Load newLoad = stored.load(slot, currentLoad);
+    if (newLoad.result().state() != java.util.concurrent.Future.State.SUCCESS
+        || newLoad.result().join().isPresent()) {
+      currentLoad = newLoad;
     }
-    return next.result();
+    return newLoad.result();
   }
 
-  /// The lowest slot at or above `slot` with a block in the ledger or a complete one in memory.
+  /// The lowest slot at or above `slot` that has a block in the ledger or a complete block in
+  /// memory; `Long.MAX_VALUE` if there is none.
   private long ceiling(long slot) {
     return Math.min(
         stored.ledger().ceilingSlot(slot).orElse(Long.MAX_VALUE),
@@ -188,6 +203,8 @@ final class Cursor<S> {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
+  /// Returns the step that reports as missing the slots from after the preceding delivered block up
+  /// to `lastSlot`.
   private Step missingUpTo(long lastSlot, boolean mayArrive) {
     Long before = delivered.lowerKey(lastSlot);
     return notStored(before == null ? nextSlot : before + 1, lastSlot, mayArrive);
@@ -198,8 +215,8 @@ final class Cursor<S> {
         new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED), mayArrive);
   }
 
-  /// Whether the live events continue exactly where the replay ends. Until they do, each new block
-  /// is replayed once it is complete.
+  /// Whether the live events continue exactly where the replay ends. Until they do, the replay goes
+  /// on and delivers each new block once that block is complete.
   private boolean canSwitchToLive() {
     boolean mayBeRepairedAgain =
         nextSlot <= stored.lastSlotAtStart()
@@ -220,12 +237,13 @@ final class Cursor<S> {
     return delivered.isEmpty() ? nextSlot - 1 : delivered.lastKey();
   }
 
-  /// Resumes the search for unfinalized blocks at `slot`, because the contents of that slot have
-  /// changed.
+  /// Moves the search for unfinalized blocks back to `slot` if it has passed that slot, so that the
+  /// slot is examined again.
   void rewind(long slot) {
     searchSlot = Math.min(searchSlot, slot);
   }
 
+  /// Records that an unfinalized block was delivered, and continues the search after it.
   void deliveredUnfinalized(StreamBlock block) {
     delivered.put(block.slot(), block.blockhash());
     searchSlot = block.slot() + 1;
@@ -245,6 +263,6 @@ final class Cursor<S> {
   private void clearWait() {
     waitedTicks = 0;
     isWaiting = false;
-    load = null;
+    currentLoad = null;
   }
 }

@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A ring buffer of the live events that some consumer has not received yet, addressed by sequence
-/// number. When the entry batches exceed a byte limit, the oldest ones are evicted: the event stays
-/// in the log, but its contents are dropped.
+/// number. When the entry batches exceed a byte limit, the oldest ones are evicted: each is
+/// replaced by a [StreamEvent.Evicted] event, which lacks the contents.
 final class EventLog {
   /// The maximum number of events: about 45 minutes of mainnet traffic.
   static final int CAPACITY = 1 << 18;
@@ -32,7 +32,7 @@ final class EventLog {
     }
   }
 
-  /// Removes the events before a sequence number.
+  /// Removes the events whose sequence number is below `sequence`.
   void trim(long sequence) {
     for (; first < sequence; first++) {
       bytes -= size(get(first));
@@ -45,6 +45,7 @@ final class EventLog {
     return Objects.requireNonNull(events[index(sequence)]);
   }
 
+  /// The sequence number of the oldest event in the log.
   long first() {
     return first;
   }

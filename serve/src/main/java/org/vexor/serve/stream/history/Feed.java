@@ -18,7 +18,8 @@ import org.vexor.turbine.store.ChainEntry;
 /// delivers at most one batch. If a batch cannot be read back, the consumer receives a gap in its
 /// place.
 public final class Feed<S> {
-  /// The period of [History#tick].
+  /// The interval between two calls of [History#tick], in milliseconds. Timeouts are counted in
+  /// these ticks.
   public static final int TICK_MS = 100;
 
   /// After a consumer has had no room for this many ticks, the batches that are kept in memory only
@@ -32,7 +33,10 @@ public final class Feed<S> {
   private final Output<S> output;
   private final Optional<Replays<S>> replays;
   private final LinkedHashMap<S, Position<S>> positions = new LinkedHashMap<>();
+
+  /// The consumers of the event that is being delivered; empty between deliveries.
   private final List<S> recipients = new ArrayList<>();
+
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
   Feed(History history, EventLog log, Output<S> output) {
@@ -53,8 +57,9 @@ public final class Feed<S> {
   /// Starts a consumer that replays blocks from the ledger. The node must have a ledger.
   ///
   /// @param fromSlot the first slot to deliver; empty for the slot after the last finalized one,
-  ///   and negative for the start of the chain
-  /// @param isFinalizedOnly false to continue with unfinalized blocks and then live events
+  ///   and negative for the start of the finalized chain
+  /// @param isFinalizedOnly true to deliver only finalized blocks; false to continue with
+  ///   unfinalized blocks and then live events
   public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
     replays.orElseThrow().start(add(consumer), fromSlot, isFinalizedOnly);
   }
@@ -69,7 +74,7 @@ public final class Feed<S> {
   /// Removes a consumer, if it is present.
   public void stop(S consumer) {
     positions.remove(consumer);
-    replays.ifPresent(replayer -> replayer.stop(consumer));
+    replays.ifPresent(activeReplays -> activeReplays.stop(consumer));
   }
 
   /// Schedules a turn, in which consumers that are behind continue. Thread-safe.
@@ -79,15 +84,17 @@ public final class Feed<S> {
     }
   }
 
-  /// How many slots the consumer's next event is behind the newest one that it could receive.
+  /// How many slots the consumer is behind the newest slot, or behind the last finalized slot if it
+  /// takes only finalized blocks.
   public long lagSlots(S consumer) {
     Position<S> position = positions.get(consumer);
     StreamEvent next = position == null ? null : position.peek(log);
     long live = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
-    return replays.flatMap(replayer -> replayer.lagSlots(consumer)).orElse(live);
+    return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(live);
   }
 
-  /// Whether the gap leaves a hole in the consumer's stream, rather than ending before its start.
+  /// Whether the gap leaves a hole in the consumer's stream. A gap that ends before the slot at
+  /// which the consumer joined does not.
   public boolean isAffected(S consumer, ChainEntry.Gap gap) {
     Position<S> position = positions.get(consumer);
     return position == null || gap.lastSlot() >= position.joinedSlot;
@@ -99,7 +106,8 @@ public final class Feed<S> {
     return position != null && position.backlog.isEmpty() && lagSlots(consumer) == 0;
   }
 
-  /// Delivers the event that was just appended to the log.
+  /// Delivers the event that was just appended to the log to the consumers that are up to date and
+  /// have room for it.
   void appended(StreamEvent event) {
     boolean isOrdered = output.isOrdered();
     for (Position<S> position : positions.values()) {
@@ -112,19 +120,19 @@ public final class Feed<S> {
         }
       }
     }
-    deliver(event);
-    replays.ifPresent(replayer -> replayer.appended(event));
+    deliverToRecipients(event);
+    replays.ifPresent(activeReplays -> activeReplays.appended(event));
   }
 
-  private void deliver(StreamEvent event) {
+  private void deliverToRecipients(StreamEvent event) {
     if (!recipients.isEmpty()) {
       output.deliver(recipients, event);
       recipients.clear();
     }
   }
 
-  /// Runs one turn. Each event goes to the consumer that has waited longest, and to all others
-  /// whose next event is the same. The turn ends after one batch.
+  /// Runs one turn, which ends after one batch or [#MAX_EVENTS_PER_TURN] events, and then schedules
+  /// the next turn. It ends without scheduling one if no event can be delivered.
   private void runTurn() {
     isScheduled.set(false);
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
@@ -139,12 +147,16 @@ public final class Feed<S> {
     wake();
   }
 
-  @SuppressWarnings("ReferenceEquality") // consumers at one position share the object
+  /// Delivers the next event of the least recently served consumer that can receive one, both to
+  /// that consumer and to all others with room whose next event is the same.
+  ///
+  /// @return the delivered event; null if none could be delivered
+  @SuppressWarnings("ReferenceEquality") // consumers at the same position share one event object
   private @Nullable StreamEvent deliverNext() {
     StreamEvent source = null;
     StreamEvent event = null;
     for (Position<S> position : List.copyOf(positions.values())) {
-      StreamEvent next = next(position);
+      StreamEvent next = nextDeliverable(position);
       if (next == null || (event != null && next != source)) {
         continue;
       }
@@ -159,14 +171,14 @@ public final class Feed<S> {
       }
     }
     if (event != null) {
-      deliver(event);
+      deliverToRecipients(event);
     }
     return event;
   }
 
-  /// The next event that the consumer accepts; null if no event is available or the consumer has no
-  /// capacity for it.
-  private @Nullable StreamEvent next(Position<S> position) {
+  /// Returns the next event that the consumer accepts, after skipping those that it does not; null
+  /// if no event is available or the consumer has no room.
+  private @Nullable StreamEvent nextDeliverable(Position<S> position) {
     StreamEvent next = position.peek(log);
     for (; next != null && !position.accepts(next, output.isOrdered()); next = position.peek(log)) {
       advance(position, next);
@@ -185,8 +197,9 @@ public final class Feed<S> {
     }
   }
 
-  /// Reads an evicted batch back from memory or the ledger. Returns null while the batch is being
-  /// read, or if it is no longer available, in which case this method handles the loss.
+  /// Reads an evicted batch back from a recent block in memory or from the ledger. Returns null
+  /// while the ledger is still reading or storing the block. Also returns null if the batch cannot
+  /// be read back, after skipping the batch, queuing a gap in its place, or removing the consumer.
   private @Nullable StreamEvent restore(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     Optional<byte[]> bytes = history.live().find(slot).flatMap(block -> block.contents(evicted));
@@ -219,17 +232,20 @@ public final class Feed<S> {
     return null;
   }
 
+  /// Skips an unavailable batch. No gap is needed, because a later event retracts the batch anyway.
   private void skipRetracted(Position<S> position, StreamEvent.Evicted evicted) {
     advance(position, evicted);
     position.withholdCompletion(evicted.header());
     wake();
   }
 
+  /// Retracts the block of an unavailable batch, skips the rest of that block, and queues a gap for
+  /// its slot.
   private void reportLostBatch(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     advance(position, evicted);
     recipients.add(position.consumer);
-    deliver(
+    deliverToRecipients(
         new StreamEvent.Dead(
             slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));
     position.skip(slot);
@@ -243,12 +259,13 @@ public final class Feed<S> {
     wake();
   }
 
+  /// Removes a consumer, and reports the failure to the output.
   void fail(Position<S> position, String reason) {
     stop(position.consumer);
     output.failed(position.consumer, reason);
   }
 
-  /// Advances the timeouts, and retries the deliveries that are waiting.
+  /// Advances the timeouts by one tick, and retries the deliveries that are waiting.
   void tick() {
     for (Position<S> position : List.copyOf(positions.values())) {
       position.ledgerTicks += position.awaitsLedger ? 1 : 0;
@@ -277,7 +294,8 @@ public final class Feed<S> {
   }
 
   /// Moves all consumers to at least `sequence`, so that the log can drop earlier events. A
-  /// consumer that would miss events is disconnected or receives a gap, as its output decides.
+  /// consumer that would miss events is disconnected or receives a gap, as [Output#overrun]
+  /// decides.
   void overrun(long sequence) {
     for (Position<S> position : List.copyOf(positions.values())) {
       if (position.sequence >= sequence) {

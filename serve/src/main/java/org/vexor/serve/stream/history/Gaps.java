@@ -9,13 +9,17 @@ import org.vexor.turbine.store.ChainEntry;
 /// The getters are thread-safe.
 public final class Gaps {
   private static final System.Logger LOG = System.getLogger(Gaps.class.getName());
+
+  /// One minute in timer ticks: how long a gap counts as recent, and how long similar gaps are not
+  /// logged.
   private static final int RECENT_TICKS = 60_000 / Feed.TICK_MS;
 
   private final AtomicLong count = new AtomicLong();
   private volatile Optional<ChainEntry.Gap> recent = Optional.empty();
   private int ticksSinceGap;
 
-  /// The ticks that must pass before another gap with the same reason is logged.
+  /// The remaining ticks during which a gap is not logged if it has the same reason as the previous
+  /// gap.
   private int logSuppressionTicks;
 
   void add(ChainEntry.Gap gap) {
@@ -29,6 +33,7 @@ public final class Gaps {
     ticksSinceGap = 0;
   }
 
+  /// Advances the timers. Call it every [Feed#TICK_MS] milliseconds.
   void tick() {
     logSuppressionTicks = Math.max(0, logSuppressionTicks - 1);
     if (recent.isPresent() && ++ticksSinceGap > RECENT_TICKS) {

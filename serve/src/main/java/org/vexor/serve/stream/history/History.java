@@ -10,8 +10,8 @@ import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.turbine.store.ChainEntry;
 
 /// The event history from which all stream outputs read. It keeps the recent live events in an
-/// in-memory log, and provides older blocks from the ledger. Confined to the stream thread unless
-/// noted.
+/// in-memory log, and provides older blocks from the ledger. Unless noted, it is confined to the
+/// stream thread, the single thread that delivers all events.
 public final class History {
   private final LiveBlocks live;
   private final EventLog log;
@@ -24,10 +24,11 @@ public final class History {
   /// Creates an empty history.
   ///
   /// @param stored the ledger's blocks; empty without a ledger
-  /// @param clusterSlot the upper bound for [#newestSlot]; must be thread-safe
-  /// @param memoryBytes the limit for the entry batches that are kept in memory for consumers that
-  ///   are behind
-  /// @param streamThread runs a task on the stream thread, after that thread's other tasks
+  /// @param clusterSlot supplies the cluster's current slot, which caps [LiveBlocks#newestSlot];
+  ///   must be thread-safe
+  /// @param memoryBytes the limit for the entry batches that the log keeps for consumers that are
+  ///   behind; recent complete blocks have a separate limit of half this size
+  /// @param streamThread runs a task on the stream thread, after the tasks that are already queued
   public History(
       Optional<StoredBlocks> stored,
       KnownTables tables,
@@ -50,6 +51,7 @@ public final class History {
   }
 
   private void append(StreamEvent event) {
+    // If the log is full, drop its oldest quarter, even if consumers still need those events.
     if (log.end() - log.first() == EventLog.CAPACITY) {
       long sequence = log.first() + EventLog.CAPACITY / 4;
       feeds.forEach(feed -> feed.overrun(sequence));
@@ -64,7 +66,7 @@ public final class History {
     }
   }
 
-  /// Counts and returns a gap that concerns a single consumer.
+  /// Creates a gap event for a single consumer, and records the gap in [#gaps].
   StreamEvent.Gap gap(long firstSlot, long lastSlot, ChainEntry.Reason reason) {
     var gap = new ChainEntry.Gap(firstSlot, lastSlot, reason);
     gaps.add(gap);
@@ -72,7 +74,7 @@ public final class History {
   }
 
   /// Advances the timeouts of all feeds, and drops the events that every consumer has received.
-  /// Call it every [Feed#TICK_MS] on the stream thread.
+  /// Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     long oldest = log.end();
     for (Feed<?> feed : feeds) {
@@ -84,6 +86,7 @@ public final class History {
     gaps.tick();
   }
 
+  /// The blocks that are arriving or were completed recently.
   public LiveBlocks live() {
     return live;
   }
@@ -93,6 +96,7 @@ public final class History {
     return stored;
   }
 
+  /// The cache of address lookup tables.
   public KnownTables tables() {
     return tables;
   }
@@ -112,8 +116,9 @@ public final class History {
     return streamThread;
   }
 
-  /// The value of [LiveBlocks#newestSlot]. Before the first block it is the finalized slot or,
-  /// without one, the ledger's last slot or 0. Thread-safe.
+  /// The newest received slot ([LiveBlocks#newestSlot]). Until the first block arrives, it falls
+  /// back to the finalized slot, then to the ledger's last slot at start-up, and then to 0.
+  /// Thread-safe.
   public long newestSlot() {
     long received = live.newestSlot();
     long slot = received >= 0 ? received : finalizedSlot();
@@ -131,7 +136,7 @@ public final class History {
   }
 
   /// The first slot of the finalized chain in the ledger or, if no chain is recorded, the first
-  /// stored slot. Empty without a ledger. Thread-safe.
+  /// stored slot. Empty if there is no ledger or the ledger is empty. Thread-safe.
   public OptionalLong firstSlot() {
     return stored
         .map(StoredBlocks::ledger)

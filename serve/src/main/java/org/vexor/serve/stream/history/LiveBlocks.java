@@ -19,20 +19,22 @@ import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Converts the entry batches of arriving blocks to [StreamEvent]s. It holds the open blocks, which
-/// are still arriving, and the last few complete ones.
+/// are still arriving, and the most recent complete blocks.
 public final class LiveBlocks implements EntryListener {
-  /// The reason in the `Dead` event of an abandoned block.
+  /// The `reason` of the [StreamEvent.Dead] event of an abandoned block.
   public static final String ABANDONED = "abandoned: the block is incomplete, invalid or skipped";
 
-  /// The start of the reason in the `Dead` event of a replaced block.
+  /// The prefix of the `reason` of the [StreamEvent.Dead] event of a replaced block.
   public static final String REPLACED = "validators agreed on another block, which comes next: ";
 
+  /// The maximum size of each of `complete`, `generations` and `invalidSlots`.
   private static final int MAX_SLOTS = 1_024;
+
   private static final int GENERATION_BITS = 8;
 
   private static final System.Logger LOG = System.getLogger(LiveBlocks.class.getName());
 
-  /// Slots between two warnings about unknown block markers; about an hour.
+  /// The minimum number of slots between two warnings about unknown block markers: about an hour.
   private static final int WARNING_SLOTS = 10_000;
 
   private final Consumer<StreamEvent> log;
@@ -41,8 +43,11 @@ public final class LiveBlocks implements EntryListener {
   private final AtomicLong unknownFormats = new AtomicLong();
   private final NavigableMap<Long, StreamBlock> open = new TreeMap<>();
   private final NavigableMap<Long, StreamBlock> complete = new TreeMap<>();
+
+  /// For each slot, the number of times that its block was replaced or changed its parent.
   private final NavigableMap<Long, Integer> generations = new TreeMap<>();
-  private final NavigableSet<Long> invalid = new java.util.concurrent.ConcurrentSkipListSet<>();
+
+  private final NavigableSet<Long> invalidSlots = new java.util.concurrent.ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
   private volatile long highestSlot = -1;
@@ -50,8 +55,8 @@ public final class LiveBlocks implements EntryListener {
 
   /// Creates an instance without blocks.
   ///
-  /// @param log receives each event
-  /// @param clusterSlot the upper bound for [#newestSlot]
+  /// @param eventSink receives each event
+  /// @param clusterSlot supplies the upper bound for [#newestSlot]
   /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
   ///   block until it is finalized
   LiveBlocks(Consumer<StreamEvent> log, LongSupplier clusterSlot, long maxBytes) {
@@ -62,9 +67,9 @@ public final class LiveBlocks implements EntryListener {
 
   /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
   public void invalid(long slot) {
-    invalid.add(slot);
-    if (invalid.size() > MAX_SLOTS) {
-      invalid.pollFirst();
+    invalidSlots.add(slot);
+    if (invalidSlots.size() > MAX_SLOTS) {
+      invalidSlots.pollFirst();
     }
   }
 
@@ -83,6 +88,7 @@ public final class LiveBlocks implements EntryListener {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
     int emittedCount = block.batches().size();
     StreamBlock.Batch batch = block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
+    // If an earlier batch is still missing, emit this batch now without its position in the block.
     if (block.batches().size() == emittedCount) {
       log.accept(event(block, batch, true));
     }
@@ -120,10 +126,10 @@ public final class LiveBlocks implements EntryListener {
     }
   }
 
-  /// Emits the block's ordered batches from index `from` on, whose position in the block has just
-  /// become known.
+  /// Emits an event for each batch whose position in the block has just become known.
   ///
-  /// @param arrivedShred the first shred index of the batch that has just arrived
+  /// @param fromIndex the index in [StreamBlock#batches] of the first such batch
+  /// @param arrivedFirstShred the first shred index of the batch or marker that has just arrived
   private void emitOrderedBatches(StreamBlock block, int from, int arrivedShred) {
     for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
       log.accept(event(block, batch, batch.firstShred() == arrivedShred));
@@ -159,7 +165,8 @@ public final class LiveBlocks implements EntryListener {
         open.isEmpty() ? slot + 1 : Math.min(slot + 1, open.firstKey()));
   }
 
-  /// The events that replay a block: all of a complete block, or what has arrived of an open one.
+  /// Returns the events that replay a block. For an open block, they cover the batches that have
+  /// arrived so far.
   List<StreamEvent> events(StreamBlock block) {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
@@ -179,7 +186,7 @@ public final class LiveBlocks implements EntryListener {
   public void finished(long slot, Optional<Hash> blockId) {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
     remove(slot);
-    block.complete(blockId, !invalid.remove(slot));
+    block.complete(blockId, !invalidSlots.remove(slot));
     complete.put(slot, block);
     completeBytes += block.bytes();
     while (complete.size() > 1 && (completeBytes > maxBytes || complete.size() > MAX_SLOTS)) {
@@ -207,7 +214,7 @@ public final class LiveBlocks implements EntryListener {
 
   private void dead(long slot, String reason, Optional<Hash> replacement) {
     remove(slot);
-    invalid.remove(slot);
+    invalidSlots.remove(slot);
     log.accept(new StreamEvent.Dead(slot, bankId(slot), reason, replacement));
   }
 
@@ -233,16 +240,18 @@ public final class LiveBlocks implements EntryListener {
     if (isFinalizedChainGap) {
       finalizedSlot = gap.lastSlot();
     }
-    // Counted here and not at the Refused batch, which may also be a mix of two valid blocks.
+    // Unreadable blocks are counted here rather than when `marker` receives a batch that cannot be
+    // parsed (`Refused`), because such a batch can also result from mixing the shreds of two valid
+    // blocks of one slot.
     if (gap.reason() == ChainEntry.Reason.UNREADABLE) {
       unknownFormats.incrementAndGet();
     }
     log.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
   }
 
-  /// The ID of the current version of a slot's block: the slot in the high bits, and in the low
-  /// [#GENERATION_BITS] bits the number of times that the block was replaced or changed its parent.
-  /// It is meaningful only within this process.
+  /// The ID of the current version of a slot's block. The high bits hold the slot, and the low
+  /// [#GENERATION_BITS] bits hold the number of times that the block was replaced or changed its
+  /// parent. It is meaningful only within this process.
   long bankId(long slot) {
     return (slot << GENERATION_BITS) + generations.getOrDefault(slot, 0);
   }
@@ -262,7 +271,8 @@ public final class LiveBlocks implements EntryListener {
     return Optional.ofNullable(open.getOrDefault(slot, complete.get(slot)));
   }
 
-  /// The events of a block that is complete and still in memory; empty otherwise.
+  /// Returns the events that replay the block with this slot and ID, if it is complete and still in
+  /// memory; otherwise an empty list.
   public List<StreamEvent> events(long slot, Hash blockId) {
     return find(slot).filter(block -> block.hasId(blockId)).map(this::events).orElse(List.of());
   }

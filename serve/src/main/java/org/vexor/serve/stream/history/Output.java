@@ -19,13 +19,14 @@ public interface Output<S> {
     return false;
   }
 
-  /// Sends an event to all consumers for which it is the next one, so that it is serialized only
-  /// once. The list is valid only during the call.
+  /// Sends an event to several consumers at once, so that it needs to be serialized only once. The
+  /// list is valid only during the call.
   void deliver(List<S> consumers, StreamEvent event);
 
   /// Called when the consumer is so far behind that its next events are no longer available.
   ///
-  /// @return true if the output disconnects the consumer, false to continue after a gap
+  /// @return true if this output has disconnected the consumer; false if the consumer should
+  ///   receive a gap and continue
   boolean overrun(S consumer);
 
   /// Called when the feed has removed the consumer because of a failure. Subscribing again may

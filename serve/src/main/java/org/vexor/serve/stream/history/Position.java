@@ -14,41 +14,46 @@ final class Position<S> {
   /// reads nothing from the live log.
   static final long REPLAYING = Long.MAX_VALUE;
 
+  /// The maximum size of `skippedSlots` and of `incompleteBankIds`; the lowest entry is dropped
+  /// first.
   private static final int MAX_SKIPPED = 4_096;
 
   final S consumer;
 
-  /// The events of a replayed block, or a gap.
+  /// The events to deliver before those of the live log: the events of replayed blocks, gaps and
+  /// retractions.
   final ArrayDeque<StreamEvent> backlog = new ArrayDeque<>();
 
+  /// The sequence number of the consumer's next event in the live log.
   long sequence = REPLAYING;
 
   /// Live events of slots below this one are skipped, because those slots were already replayed.
   long firstLiveSlot;
 
-  /// Gaps that end before this slot do not affect the consumer. It is the newest slot when live
-  /// delivery began, or the lowest slot of a block that has arrived since.
+  /// The slot at which the consumer's stream begins; gaps that end before it do not affect the
+  /// consumer. It starts as the newest slot when the consumer subscribed to live events (0 for a
+  /// replay), and is lowered if the consumer then reaches a block of a lower slot.
   long joinedSlot;
 
   /// The ledger read of the block that holds the consumer's next batch, if that batch was evicted
   /// from memory.
   StoredBlocks.@Nullable Load load;
 
-  /// The number of timer ticks ([Feed#TICK_MS] each) for which the consumer has had no room for
-  /// events.
+  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) for which the consumer has had no
+  /// room for events.
   int stalledTicks;
 
-  /// The number of timer ticks ([Feed#TICK_MS] each) spent waiting for the ledger to store a block.
+  /// The number of timer ticks spent waiting for the ledger to store a block.
   int ledgerTicks;
 
   /// Whether the consumer is waiting for the ledger to store a block.
   boolean awaitsLedger;
 
-  /// The slots of which this consumer lost a batch. Their further events are withheld until a
-  /// `Dead` event retracts the slot.
+  /// The slots in which this consumer lost events. Their further events, except gaps, are withheld
+  /// until a `Dead` event retracts the slot.
   private final NavigableSet<Long> skippedSlots = new TreeSet<>();
 
-  /// The bank IDs of the blocks whose `Completed` event is withheld; see [#withholdCompletion].
+  /// The bank IDs (block versions) whose `Completed` event is withheld; see [#withholdCompletion].
   private final NavigableSet<Long> incompleteBanks = new TreeSet<>();
 
   Position(S consumer) {
@@ -71,7 +76,7 @@ final class Position<S> {
     }
   }
 
-  /// Drops the contents of the batches that are kept in memory only for this consumer. They are
+  /// Drops the ledger read and the contents of the batches in the backlog, to free memory. They are
   /// read back when needed.
   void release() {
     load = null;
@@ -102,7 +107,7 @@ final class Position<S> {
     return backlog.isEmpty() && sequence < log.end() ? log.get(sequence) : backlog.peek();
   }
 
-  /// Moves past the next event.
+  /// Moves past the next event, which the caller passes as `event`.
   void advance(StreamEvent event) {
     if (backlog.poll() == null) {
       sequence++;

@@ -22,13 +22,15 @@ import org.vexor.turbine.store.StoreContent;
 final class Replays<S> {
   private static final int TABLE_TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
-  /// How long to wait for a missing block when the ledger records a finalized chain. Normally that
-  /// chain reports the block or a gap sooner.
+  /// How long to wait for a missing block when the ledger records a finalized chain: five minutes.
+  /// Normally the block or a gap is added to the chain sooner.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
 
-  /// How long to wait for a missing block when there is no finalized chain.
+  /// How long to wait for a missing block, which may just be arriving out of order, when there is
+  /// no finalized chain: five seconds.
   private static final int REORDER_TIMEOUT_TICKS = 5_000 / Feed.TICK_MS;
 
+  /// How many slots ahead address lookup tables are prefetched.
   private static final int PREFETCH_SLOTS = 64;
 
   private final History history;
@@ -48,6 +50,7 @@ final class Replays<S> {
     stored.subscribe(this::wake);
   }
 
+  /// Starts a replay; see [Feed#start(Object, OptionalLong, boolean)] for the parameters.
   void start(Position<S> position, OptionalLong fromSlot, boolean isFinalizedOnly) {
     StoreContent ledger = stored.ledger();
     long first =
@@ -83,6 +86,7 @@ final class Replays<S> {
     }
   }
 
+  /// Advances the cursors' timeouts and retries them. Call it every [Feed#TICK_MS] milliseconds.
   void tick() {
     for (Cursor<S> cursor : cursors.values()) {
       cursor.waitedTicks += cursor.isWaiting ? 1 : 0;
@@ -141,6 +145,8 @@ final class Replays<S> {
     return isResolved;
   }
 
+  /// Makes the cursor wait for the lookup tables of the block in `slot`, and fails the consumer
+  /// after a timeout. Does not block.
   private void awaitTables(Cursor<S> cursor, long slot) {
     cursor.isWaiting = true;
     if (cursor.waitedTicks > TABLE_TIMEOUT_TICKS) {
@@ -161,6 +167,8 @@ final class Replays<S> {
     }
   }
 
+  /// Makes the cursor wait for missing blocks, or skips them if they cannot arrive or the wait has
+  /// timed out. Does not block.
   private void awaitBlocks(Cursor<S> cursor, Cursor.Step.Missing step) {
     cursor.isWaiting = true;
     boolean hasChain = stored.ledger().finality().last().isPresent();
@@ -174,12 +182,15 @@ final class Replays<S> {
     }
   }
 
+  /// Queues a gap event for the consumer, and moves the cursor past the gap.
   private void skip(Cursor<S> cursor, ChainEntry.Gap gap) {
     cursor.position.backlog.add(new StreamEvent.Gap(gap, true));
     cursor.settle(gap.lastSlot());
     feed.wake();
   }
 
+  /// Queues a block's events for each cursor's consumer. A finalized block first retracts the
+  /// unfinalized blocks that were delivered for earlier slots, because the chain has skipped them.
   private void deliver(Cursor.Step.Deliver step, List<Cursor<S>> group) {
     StreamBlock block = step.block();
     long slot = block.slot();
@@ -205,7 +216,8 @@ final class Replays<S> {
     feed.wake();
   }
 
-  /// Whether the consumer still needs the block. Retracts a different one of the same slot.
+  /// Returns false if the consumer has already received this block. Otherwise it retracts any other
+  /// block that the consumer received for the same slot, and returns true.
   private boolean needsBlock(Cursor<S> cursor, StreamBlock block) {
     if (Objects.equals(block.blockhash(), cursor.delivered.get(block.slot()))) {
       return false;
@@ -214,6 +226,7 @@ final class Replays<S> {
     return true;
   }
 
+  /// Queues a `Dead` event if an unfinalized block was delivered for `slot`.
   private void retract(Cursor<S> cursor, long slot, String reason) {
     if (cursor.delivered.remove(slot) != null) {
       cursor.position.backlog.add(

@@ -20,21 +20,26 @@ import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// Reads blocks from the ledger on other threads, so that the stream thread does not block. A load
-/// reads a block for consumers, and is shared by those that need the same block. A refill reads
-/// back the shreds of a block that the live stream has dropped.
+/// Reads blocks from the ledger on other threads, so that the stream thread does not block. There
+/// are two kinds of read:
+///
+/// - A *load* reads a block for consumers that replay or have fallen behind. Consumers that need
+///   the same block share one load.
+/// - A *refill* reads the shreds of a block after the live stream has dropped some of them.
 public final class StoredBlocks implements EntryStream.Store {
-  /// Identifies the stored contents of a slot at one point in time. The number of shreds changes
-  /// with every write.
+  /// Identifies the stored contents of a slot at one point in time.
   ///
+  /// @param shreds the number of stored shreds, which changes with every write
   /// @param resets the value of [StoredBlocks#resets()] at that time
   record Version(long slot, int shreds, int resets) {}
 
+  /// A read of one version of a slot. The result is empty if the block is absent or incomplete.
   record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
 
   private record Refill(long slot, CompletableFuture<List<byte[]>> shreds) {}
 
-  /// The number of ticks that the ledger may take to store a block that has arrived.
+  /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) that the ledger may take to store
+  /// a block that has arrived.
   static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
 
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
@@ -46,7 +51,11 @@ public final class StoredBlocks implements EntryStream.Store {
   private final AtomicLong chainEnd = new AtomicLong(-1);
   private final AtomicInteger resets = new AtomicInteger();
   private final LinkedHashMap<Version, Load> loads = new LinkedHashMap<>();
+
+  /// The versions that were read and did not hold a complete block, so that they are not read
+  /// again.
   private final Set<Version> incomplete = ConcurrentHashMap.newKeySet();
+
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong reads = new AtomicLong();
 
@@ -56,14 +65,16 @@ public final class StoredBlocks implements EntryStream.Store {
   /// A refill whose block was not stored yet, to be retried on the next tick.
   private volatile @Nullable Refill pendingRetry;
 
-  /// The number of failed attempts since the last successful refill. The count is shared by all
-  /// refills, so a ledger that lacks many blocks delays the stream only once.
+  /// The number of failed refill attempts since the last successful one. At [#LAG_TICKS], refills
+  /// are no longer retried. The count is shared by all refills, so a ledger that lacks many blocks
+  /// delays the stream only once.
   private final AtomicInteger refillAttempts = new AtomicInteger();
 
   /// Creates a reader for `ledger`.
   ///
-  /// @param reader runs the loads for consumers, each of which has at most two tasks queued
-  /// @param refiller runs the refills for the live stream, which must not wait behind the loads
+  /// @param loadExecutor runs loads and scans; each consumer has at most two tasks queued
+  /// @param refillExecutor runs the refills for the live stream, which must not wait behind the
+  ///   loads
   public StoredBlocks(StoreContent ledger, Executor reader, Executor refiller) {
     this.reader = reader;
     this.refiller = refiller;
@@ -82,13 +93,14 @@ public final class StoredBlocks implements EntryStream.Store {
     notifyListeners();
   }
 
-  /// How often the finalized chain has restarted at a lower slot. A restart invalidates the
-  /// positions of all replaying consumers.
+  /// The number of times that the finalized chain has restarted at a lower slot. A restart
+  /// invalidates the positions of all replaying consumers.
   int resets() {
     return resets.get();
   }
 
-  /// Adds a listener, which runs on another thread when a load has finished or the chain has grown.
+  /// Adds a listener, which may run on any thread. It runs when a load has finished or an entry has
+  /// been appended to the finalized chain.
   void subscribe(Runnable listener) {
     listeners.add(listener);
   }
@@ -133,6 +145,8 @@ public final class StoredBlocks implements EntryStream.Store {
     }
   }
 
+  /// Starts a refill, which yields the shreds of the slot's block, or an empty list if they are not
+  /// available.
   @Override
   public CompletableFuture<List<byte[]>> block(long slot) {
     var refill = new Refill(slot, new CompletableFuture<>());
@@ -159,6 +173,7 @@ public final class StoredBlocks implements EntryStream.Store {
     refill.shreds().complete(shreds);
   }
 
+  /// Retries the refill that is waiting for the ledger, if any. Call it once per timer tick.
   void tick() {
     Refill refill = pendingRetry;
     if (refill != null) {
@@ -168,7 +183,7 @@ public final class StoredBlocks implements EntryStream.Store {
   }
 
   /// Reads the complete blocks of the slots `first` to `last`, inclusive, and passes them to
-  /// `visitor` on the reader's thread.
+  /// `visitor` on the executor that runs loads.
   CompletableFuture<Void> scan(long first, long last, Consumer<StreamBlock> visitor) {
     return CompletableFuture.runAsync(
         () -> {
@@ -184,7 +199,8 @@ public final class StoredBlocks implements EntryStream.Store {
     return ledger;
   }
 
-  /// The highest slot that the ledger held at start-up; negative if it was empty. Thread-safe.
+  /// The highest slot that the ledger held at start-up; negative if it was empty, or if the
+  /// finalized chain has restarted at a lower slot since. Thread-safe.
   public long lastSlotAtStart() {
     return lastSlotAtStart;
   }

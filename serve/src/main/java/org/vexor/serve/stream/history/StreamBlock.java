@@ -27,7 +27,7 @@ final class StreamBlock {
   ///   known yet
   /// @param firstTransaction the index of its first transaction in the block; negative if it is not
   ///   known yet
-  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
   record Batch(int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
 
   /// The empty contents that stand for a block marker, which occupies shreds but has no entries.
@@ -37,7 +37,10 @@ final class StreamBlock {
   private final List<Batch> ordered = new ArrayList<>();
   private final NavigableMap<Integer, Batch> outOfOrder = new TreeMap<>();
   private long parent;
+
+  /// The index of the first shred that does not belong to a batch or marker with a known position.
   private int nextShred;
+
   private int voidBefore;
   private int lastUnreadableShred = -1;
   private int entries;
@@ -89,6 +92,8 @@ final class StreamBlock {
     return block.isComplete ? Optional.of(block) : Optional.empty();
   }
 
+  /// Adds a block marker (such as a header, a footer or a change of parent), or shreds that could
+  /// not be parsed.
   void add(int first, int last, BlockComponent marker) {
     switch (marker) {
       case UpdateParent update -> {
@@ -101,7 +106,8 @@ final class StreamBlock {
         setParent(update.parentSlot());
       }
       case BlockComponent.Refused _ -> {
-        // The number of entries in these shreds is unknown, so later batches get no position.
+        // These shreds could not be parsed. The number of entries in them is unknown, so later
+        // batches get no position.
         lastUnreadableShred = Math.max(lastUnreadableShred, first);
         return;
       }
@@ -112,11 +118,14 @@ final class StreamBlock {
     var _ = add(first, last, MARKER);
   }
 
+  /// Sets the parent slot, unless the value is invalid.
   private void setParent(long parentSlot) {
     parent = parentSlot >= 0 && parentSlot < slot ? parentSlot : parent;
   }
 
-  /// Adds a batch, and returns it without its position in the block.
+  /// Adds a batch that spans the shred indexes `firstShred` to `lastShred`, inclusive. The returned
+  /// batch never has a position; the copy that has one appears in [#batches] once all earlier
+  /// batches are present.
   Batch add(int first, int last, byte[] contents) {
     bytes += contents.length;
     var added = new Batch(first, last, contents, -1, -1);
@@ -165,7 +174,8 @@ final class StreamBlock {
     return lastUnreadableShred >= voidBefore;
   }
 
-  /// The contents of an evicted batch, if this block has it.
+  /// Returns the contents of a batch that was evicted from the event log, if this block has a batch
+  /// with the same first shred and checksum.
   Optional<byte[]> contents(StreamEvent.Evicted evicted) {
     return Stream.concat(ordered.stream(), outOfOrder.values().stream())
         .filter(batch -> batch.firstShred() == evicted.header().firstShred())
@@ -174,6 +184,7 @@ final class StreamBlock {
         .findFirst();
   }
 
+  /// The total size of all batches that were added, including retracted ones.
   long bytes() {
     return bytes;
   }
@@ -186,7 +197,7 @@ final class StreamBlock {
     return parent;
   }
 
-  /// The batches up to the first missing one.
+  /// The batches that have a position, in block order: all those before the first missing batch.
   List<Batch> batches() {
     return ordered;
   }
@@ -202,10 +213,12 @@ final class StreamBlock {
     return voidBefore;
   }
 
+  /// The number of entries in [#batches].
   int entries() {
     return entries;
   }
 
+  /// The number of transactions in [#batches].
   int transactions() {
     return transactions;
   }

@@ -26,7 +26,7 @@ public sealed interface StreamEvent {
   /// @param firstTransaction the index of its first transaction in the block; negative if it is not
   ///   known yet
   /// @param bytes the serialized batch, a u64 entry count followed by the entries; never modified
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Batch(
       long slot,
       long bankId,
@@ -53,6 +53,7 @@ public sealed interface StreamEvent {
   /// A batch that is no longer in memory. A [Feed] reads it back before an output sees it.
   ///
   /// @param header the batch without its contents
+  /// @param checksum the CRC-32C of the contents, which identifies them when they are read back
   record Evicted(Batch header, int checksum) implements StreamEvent {
     private static final byte[] EMPTY = {};
 
@@ -75,14 +76,17 @@ public sealed interface StreamEvent {
       long slot, long clearedBankId, long bankId, long parent, int firstShred, UpdateParent marker)
       implements StreamEvent {}
 
-  /// All batches of the block were delivered.
+  /// The block is complete: all its batches have been emitted.
   ///
-  /// @param id the block ID; empty for a block from the ledger, and under Tower consensus
+  /// @param id the block ID; empty for a block read from the ledger, and under Tower consensus
+  /// @param batches the number of entry batches
+  /// @param entries the number of entries
+  /// @param transactions the number of transactions
   /// @param voidBefore the shred index before which an `UpdateParent` marker has retracted all
   ///   batches; 0 without such a marker
   /// @param isValid false if the block failed verification, for example of its proof of history
-  /// @param resumeSlot the slot from which a consumer can resume without missing a block: the
-  ///   lowest slot that was still arriving, or else the next slot
+  /// @param resumeSlot the slot from which a consumer can resume without missing a block: `slot +
+  ///   1`, or the lowest slot whose block was still arriving if that is lower
   record Completed(
       long slot,
       long bankId,
@@ -100,7 +104,7 @@ public sealed interface StreamEvent {
 
   /// Everything that was delivered for the slot is retracted.
   ///
-  /// @param replacement the id of the block that follows instead, if it is known
+  /// @param replacement the ID of the block that replaces the retracted one, if it is known
   record Dead(long slot, long bankId, String reason, Optional<Hash> replacement)
       implements StreamEvent {}
 

@@ -1,9 +1,10 @@
-/// Ordered delivery and replay, shared by all outputs.
+/// Ordered delivery and replay of events, shared by all stream outputs.
 ///
 /// [History] is one log of [StreamEvent]s, which keeps recent batches in memory and reads older
 /// ones from the ledger. A [Feed] keeps the position of each consumer of an [Output]. A consumer
 /// receives every event from its position on, or a gap or an error in place of what is missing.
-/// Confined to the stream thread unless noted; other threads read the ledger.
+/// Unless noted, the classes are confined to the stream thread, the single thread that delivers all
+/// events. Blocks are read from the ledger on other threads.
 @NullMarked
 package org.vexor.serve.stream.history;
 

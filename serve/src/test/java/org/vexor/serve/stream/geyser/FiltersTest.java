@@ -79,6 +79,8 @@ final class FiltersTest {
         assertThrows(StatusRuntimeException.class, () -> Filters.of(request)).getMessage());
   }
 
+  /// Each expected digit is the number of a [SlotStatus]: 0 processed, 1 confirmed, 2 finalized, 3
+  /// first shred received, 4 completed, 5 created bank, and 6 dead.
   @ParameterizedTest
   @CsvSource({
     "'', 01246",
@@ -99,12 +101,12 @@ final class FiltersTest {
   @Property(tries = 1_000)
   void theIndexFindsExactlyTheMatches(@ForAll long seed) {
     var random = new Random(seed);
-    List<String> transactionAccounts = keys(random, 5);
-    List<String> include = keys(random, random.nextInt(4));
-    List<String> exclude = keys(random, random.nextInt(2));
-    List<String> required = keys(random, random.nextInt(3));
-    // For `signature` and `vote`: 0 sets a condition that matches, 1 sets a condition that does
-    // not match, and any other value sets no condition.
+    List<String> transactionAccounts = randomKeys(random, 5);
+    List<String> include = randomKeys(random, random.nextInt(4));
+    List<String> exclude = randomKeys(random, random.nextInt(2));
+    List<String> required = randomKeys(random, random.nextInt(3));
+    // For `signatureCondition` and `voteCondition`: 0 sets a condition that matches, 1 sets a
+    // condition that does not match, and any other value sets no condition.
     int signature = random.nextInt(8);
     int vote = random.nextInt(8);
     var filter =
@@ -149,10 +151,11 @@ final class FiltersTest {
     assertEquals(List.of(filters.get(7)), found);
   }
 
-  private static List<String> keys(Random random, int count) {
+  private static List<String> randomKeys(Random random, int count) {
     return random.ints(count, 0, 8).mapToObj(i -> TestBlock.key(i).toString()).toList();
   }
 
+  /// Returns a parsed non-vote transaction with these accounts and an all-zero signature.
   private static TransactionView view(List<String> keys) {
     byte[] bytes =
         new Transaction(
@@ -210,7 +213,7 @@ final class FiltersTest {
         INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
         assertTrue(filters.count() + filters.accounts() <= bytes.length);
       } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
-        assertTrue(String.valueOf(e.getMessage()).length() < 1_000, "must fit in a trailer");
+        assertTrue(String.valueOf(e.getMessage()).length() < 1_000, "the error message must be short enough for a gRPC trailer");
       }
     }
   }

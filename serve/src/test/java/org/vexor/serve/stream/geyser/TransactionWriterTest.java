@@ -70,6 +70,8 @@ final class TransactionWriterTest {
       assertEquals(List.of(TestBlock.key(5)), keys(meta.getLoadedWritableAddressesList()));
       assertEquals(List.of(TestBlock.key(4)), keys(meta.getLoadedReadonlyAddressesList()));
 
+      // In a version 1 transaction's config mask, 16 selects only the heap size, and 31 selects all
+      // values. The priority fee takes two 32-bit words, the low one first.
       var expected = StorageProto.TransactionConfig.newBuilder().setHeapSize(5);
       assertEquals(
           expected.build(),
@@ -95,6 +97,8 @@ final class TransactionWriterTest {
     return keys.stream().map(key -> Pubkey.of(key.toByteArray())).toList();
   }
 
+  /// Serializes a transaction as both kinds of update, parses them, and records their fields.
+  /// Returns the transaction of the `SubscribeUpdate`.
   private SubscribeUpdateTransactionInfo write(
       KnownTables tables, int version, List<AddressLookup> lookups, TransactionConfig config)
       throws Exception {
@@ -123,8 +127,8 @@ final class TransactionWriterTest {
     return update.getTransaction().getTransaction();
   }
 
-  /// Recursively records the declared and the written fields of a message, and fails on unknown
-  /// ones.
+  /// Recursively adds the fields of a message, or of a list of messages, to `declaredFields` and
+  /// `writtenFields`. Fails if a message has a field that the schema does not declare.
   private void visit(Object value) {
     if (value instanceof List<?> list) {
       list.forEach(this::visit);

@@ -28,7 +28,11 @@ import org.vexor.serve.stream.access.StreamLimits;
 /// Tests how [Outbox] queues messages, applies the memory budget and ends a call.
 final class OutboxTest {
   private final QueueBudget budget = new QueueBudget(1 << 20, 1 << 20);
+
+  /// What the outboxes passed to the transport: messages and final status codes, in order.
   private final List<Object> sent = new ArrayList<>();
+
+  /// Whether the fake transport accepts messages.
   private boolean isReady;
 
   private Outbox outbox(AccessControl access) {
@@ -114,6 +118,8 @@ final class OutboxTest {
     AccessControl access = access(1);
     Outbox outbox = outbox(access);
     outbox.send(message(1));
+    // Until the stall timeout of 120 seconds has passed, the call holds the only permit, so no
+    // second call is admitted.
     for (int second = 0; second <= 120; second++) {
       assertThrows(StatusRuntimeException.class, () -> outbox(access));
       outbox.checkStallTimeout();
