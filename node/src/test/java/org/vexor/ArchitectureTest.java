@@ -89,10 +89,11 @@ final class ArchitectureTest {
       Map.of(
           "PacketPortContract.java", "a contract is one class that each implementation inherits");
 
-  /// Facade classes in a module's root package. A facade uses the module's subpackages, so those
-  /// must not use the facade.
+  /// Facade classes in a module's root package. A facade uses the module's subpackages, so library
+  /// code must not use the facade. Facades are exempt from the check for package cycles.
   private static final Set<String> FACADES = Set.of("org.vexor.packet.UdpPort");
 
+  /// Matches the names of the methods and constructors that open an outbound connection.
   private static final Pattern OPENS_TCP =
       Pattern.compile(
           String.join(
@@ -118,7 +119,7 @@ final class ArchitectureTest {
           // Servers that connect on behalf of their clients.
           "org.vexor.masque.proxy.outbound.TcpDialer",
           "org.vexor.gossip.bootstrap.IpEchoServer",
-          // A Unix socket.
+          // Connects only to a Unix socket.
           "org.vexor.node.status.StatusClient");
 
   private static JavaClasses vexor;
@@ -129,7 +130,7 @@ final class ArchitectureTest {
     vexor =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("/org/vexor/proto/")) // generated
+            .withImportOption(location -> !location.contains("/org/vexor/proto/")) // generated code
             .importPackages("org.vexor");
     root = Path.of("").toAbsolutePath();
     while (!Files.exists(root.resolve("vexor"))) {
@@ -166,7 +167,7 @@ final class ArchitectureTest {
     // The examples may depend on every module, and only some builds put them on the class path.
     modules.remove("examples");
     assertEquals(Set.of(), modules, "packages missing from DEPENDENCIES");
-    assertTrue(vexor.contain("org.vexor.node.Main"), "the importer saw the program");
+    assertTrue(vexor.contain("org.vexor.node.Main"), "the imported classes must include Main");
   }
 
   @Test
@@ -205,7 +206,7 @@ final class ArchitectureTest {
             .forEach(call -> violations.add(call.getDescription()));
       }
     }
-    assertEquals(Set.of(), violations, "use org.vexor.base.net.Connector");
+    assertEquals(Set.of(), violations, "outbound TCP must use org.vexor.base.net.Connector");
   }
 
   @Test
@@ -237,8 +238,8 @@ final class ArchitectureTest {
         .check(vexor);
   }
 
-  /// These Agrona types need `--add-opens` for `jdk.internal.misc`, which every user of the
-  /// libraries would have to pass.
+  /// The forbidden Agrona types need `--add-opens` for `jdk.internal.misc`, which every user of the
+  /// libraries would then have to pass.
   @Test
   void noCodeNeedsAddOpens() {
     noClasses()
@@ -267,7 +268,7 @@ final class ArchitectureTest {
             .filter(access -> access.getTarget().getFullName().matches(readers))
             .map(access -> access.getDescription())
             .toList(),
-        "read a user's file with org.vexor.base.text.UserFile");
+        "user-supplied files must be read with org.vexor.base.text.UserFile");
   }
 
   @Test
@@ -276,7 +277,7 @@ final class ArchitectureTest {
         vexor.stream()
             .map(JavaClass::getPackage)
             .distinct()
-            .filter(type -> !type.isAnnotatedWith(NullMarked.class))
+            .filter(javaPackage -> !javaPackage.isAnnotatedWith(NullMarked.class))
             .map(JavaPackage::getName)
             .toList();
     assertEquals(List.of(), unmarked, "packages without a @NullMarked package-info.java");
@@ -296,7 +297,7 @@ final class ArchitectureTest {
                         "org.vexor.examples..")))
             .map(JavaClass::getPackage)
             .distinct()
-            .filter(type -> !type.isAnnotatedWith(API.class))
+            .filter(javaPackage -> !javaPackage.isAnnotatedWith(API.class))
             .map(JavaPackage::getName)
             .toList();
     assertEquals(List.of(), unmarked, "library packages without @API in package-info.java");

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.gossip.crds.ClientVersion;
 import org.vexor.serve.version.BuildInfo;
 
-/// Checks the places that repeat a version because they cannot inherit it from the root POM.
+/// Checks the code, POM and documentation that repeat a version number because they cannot inherit
+/// it from the root POM.
 final class ReleaseVersionTest {
   private static final String VERSION = BuildInfo.CURRENT.version();
 

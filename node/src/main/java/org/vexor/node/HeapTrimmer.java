@@ -4,9 +4,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Keeps the heap proportional to its live data under the serial collector, which otherwise grows
-/// the old generation to the maximum heap size before it collects it. Short-lived tunnels would
-/// then look like a memory leak. Not thread-safe.
+/// Keeps the heap proportional to its live data under the serial collector. That collector
+/// otherwise grows the old generation to the maximum heap size before collecting it, so the garbage
+/// of short-lived tunnels would look like a memory leak. Not thread-safe.
 final class HeapTrimmer {
   /// The system property that enables trimming. The launcher sets it when it selects the serial
   /// collector.
@@ -37,7 +37,8 @@ final class HeapTrimmer {
     }
   }
 
-  /// Runs a full collection once usage exceeds twice the last live size plus the headroom.
+  /// Runs a full collection if heap usage exceeds twice the usage after the previous full
+  /// collection, plus [#HEADROOM_BYTES].
   void check() {
     if (usedBytes.getAsLong() > 2 * liveBytes + HEADROOM_BYTES) {
       collect.run();

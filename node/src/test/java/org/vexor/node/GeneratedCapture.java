@@ -12,12 +12,13 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.shredder.Shredder;
 
-/// A generated capture file for `shreds replay`, which contains shreds with u32 length prefixes.
+/// A generated capture file for `shreds replay`. Each shred in the file is preceded by its length
+/// as a little-endian u32.
 ///
 /// @param shreds the number of shreds in the file
 /// @param leader the public key that signed the shreds, in base58
 public record GeneratedCapture(Path file, long shreds, String leader) {
-  /// The shred version.
+  /// The shred version of the generated shreds.
   public static final int VERSION = 7;
 
   /// The number of empty entries per slot, chosen to fill three FEC sets.

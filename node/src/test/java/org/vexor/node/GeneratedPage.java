@@ -17,6 +17,7 @@ public final class GeneratedPage {
 
   private final StringBuilder text = new StringBuilder();
 
+  /// Appends a Markdown paragraph or heading.
   public void paragraph(String markdown) {
     text.append('\n').append(markdown).append('\n');
   }

@@ -21,11 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.testkit.Fixtures;
 
-/// Runs `vexor` as a process and lists the names that users depend on (flags, configuration keys,
-/// JSON fields and metrics), one per line.
+/// Runs `vexor` as a process and lists the names that users depend on: flags, configuration keys,
+/// JSON fields and metrics.
 ///
-/// To record a release, run [#main] with that release's jars on the class path, and remove the
-/// lines that depend on the host or on timing.
+/// To record the names of a release for [ReleasedInterfaceTest], run [#main] with that release's
+/// jars on the class path, and remove the lines that depend on the host or on timing.
 final class InterfaceProbe {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern SUBCOMMAND =
@@ -41,7 +41,8 @@ final class InterfaceProbe {
     this.directory = directory;
   }
 
-  /// The argument is an empty directory that only its owner can access.
+  /// Prints the names, one per line. The argument is an empty directory that only its owner can
+  /// access.
   public static void main(String[] arguments) throws Exception {
     observe(Path.of(arguments[0])).forEach(System.out::println);
   }
@@ -59,7 +60,7 @@ final class InterfaceProbe {
             "--json",
             Fixtures.solana("alpenglow/certificates.shreds.gz").toString()));
     probe.cluster();
-    probe.proxy();
+    probe.probeProxy();
     return probe.names;
   }
 
@@ -101,7 +102,7 @@ final class InterfaceProbe {
     try (var localnet =
         start("localnet", "--json", "--nodes=2", "--tps=10", "--slot-ms=500", "--rpc=" + rpcPort)) {
       String entrypoint = "--entrypoint=" + awaitField(localnet, "gossip_entrypoint");
-      node(entrypoint, "--rpc=" + awaitField(localnet, "http"));
+      probeNode(entrypoint, "--rpc=" + awaitField(localnet, "http"));
       json("spy", run("spy", entrypoint, "--json", "--until=2", "--seconds=60"));
       metrics("localnet", rpcPort);
       localnet.terminate();
@@ -109,7 +110,7 @@ final class InterfaceProbe {
     }
   }
 
-  private void node(String entrypoint, String rpc) throws Exception {
+  private void probeNode(String entrypoint, String rpc) throws Exception {
     int http = freePort();
     int grpc = freePort();
     String socket = "--status-socket=" + directory.resolve("node.sock");
@@ -141,7 +142,7 @@ final class InterfaceProbe {
     json("ledger-info", run("ledger", "info", "--json", ledger));
   }
 
-  private void proxy() throws Exception {
+  private void probeProxy() throws Exception {
     int http = freePort();
     String socket = "--status-socket=" + directory.resolve("proxy.sock");
     try (var proxy =
@@ -203,6 +204,7 @@ final class InterfaceProbe {
     }
   }
 
+  /// Waits for a JSON line on standard output that has `field`, and returns the value.
   static String awaitField(VexorProcess process, String field) throws IOException {
     Predicate<String> hasField = line -> line.contains('"' + field + "\":");
     process.await(() -> process.out().stream().anyMatch(hasField));
@@ -223,8 +225,8 @@ final class InterfaceProbe {
   }
 
   static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+    try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return listener.getLocalPort();
     }
   }
 }

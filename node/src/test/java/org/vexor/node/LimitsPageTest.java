@@ -19,8 +19,8 @@ import org.vexor.serve.http.Refusals;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Checks that the table in docs/limits.md has a row for every listener, kind of file and HTTP
-/// limit.
+/// Checks that the table in docs/limits.md has a row for every listening port or socket, every kind
+/// of input file and every HTTP limit.
 final class LimitsPageTest {
   /// Options that look like listeners, but whose port is on another host.
   private static final Set<String> REMOTE_PORT_OPTIONS =
@@ -50,7 +50,7 @@ final class LimitsPageTest {
         }
       }
     }
-    assertEquals(Set.of(), missing, "add these to docs/limits.md");
+    assertEquals(Set.of(), missing, "options that are missing from docs/limits.md");
   }
 
   private static boolean isListener(String name, String label) {

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.serve.metrics.Metric;
 import org.vexor.serve.metrics.MetricCatalog;
 
-/// Checks and regenerates the tables of metrics, by scraping a node, a proxy and a tunnel.
+/// Checks that the tables in docs/metrics.md match [MetricCatalog] and the metrics scraped from a
+/// node, a proxy and a tunnel. See [GeneratedPage] for how to regenerate the tables.
 final class MetricsReferenceTest {
   private static final Pattern FAMILY = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
   private static final List<String> HEADER = List.of("Metric", "Type", "Description");
@@ -30,7 +31,7 @@ final class MetricsReferenceTest {
 
   @Test
   void metrics(@TempDir Path directory) throws Exception {
-    List<List<String>> node = node(directory);
+    List<List<String>> nodeRows = scrapeNode(directory);
     int http = freePort();
     try (var process =
         start(
@@ -41,10 +42,10 @@ final class MetricsReferenceTest {
             "--metrics=" + http,
             NO_SOCKET)) {
       String address = awaitField(process, "listen");
-      List<List<String>> proxy = scrape(http);
-      List<List<String>> tunnel = tunnel(address, directory.resolve("ca.pem"));
-      addScrapedSection("All commands", node.stream().filter(proxy::contains).toList());
-      addScrapedSection("Node", node.stream().filter(row -> !proxy.contains(row)).toList());
+      List<List<String>> proxyRows = scrape(http);
+      List<List<String>> tunnelRows = scrapeTunnel(address, directory.resolve("ca.pem"));
+      addScrapedSection("All commands", nodeRows.stream().filter(proxyRows::contains).toList());
+      addScrapedSection("Node", nodeRows.stream().filter(row -> !proxyRows.contains(row)).toList());
       addCatalogSection(
           "Proxy",
           MetricCatalog.ofCommand("proxy").stream()
@@ -63,17 +64,17 @@ final class MetricsReferenceTest {
                           .map(each -> row(each.componentName(component.getKey()), each))));
       assertEquals(
           List.of(),
-          Stream.of(node, proxy, tunnel)
+          Stream.of(nodeRows, proxyRows, tunnelRows)
               .flatMap(List::stream)
               .filter(row -> row.getLast().equals(MetricCatalog.UNDECLARED))
               .map(List::getFirst)
               .toList(),
-          "declare these in MetricCatalog");
+          "metrics that MetricCatalog does not declare");
     }
     page.verify("metrics.md", getClass());
   }
 
-  private static List<List<String>> node(Path directory) throws IOException {
+  private static List<List<String>> scrapeNode(Path directory) throws IOException {
     int http = freePort();
     try (var localnet =
             start(
@@ -106,7 +107,7 @@ final class MetricsReferenceTest {
     }
   }
 
-  private static List<List<String>> tunnel(String proxy, Path ca) throws Exception {
+  private static List<List<String>> scrapeTunnel(String proxy, Path ca) throws Exception {
     int http = freePort();
     try (var tunnel =
         start(
@@ -124,6 +125,8 @@ final class MetricsReferenceTest {
     }
   }
 
+  /// Adds a table of scraped metrics. Component metrics other than the state are omitted, because
+  /// they have their own section.
   private void addScrapedSection(String title, List<List<String>> rows) {
     page.paragraph("## " + title);
     page.table(
@@ -142,6 +145,7 @@ final class MetricsReferenceTest {
     return List.of("`" + name + "`", metric.type().name().toLowerCase(Locale.ROOT), metric.help());
   }
 
+  /// Returns a table row (name, type, description) for each metric that is served on `port`.
   private static List<List<String>> scrape(int port) throws IOException {
     try (InputStream in =
         URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {

@@ -15,9 +15,10 @@ import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine.Model.CommandSpec;
 
+/// Checks that the flags, configuration keys, JSON fields and metrics of past releases still exist.
 class ReleasedInterfaceTest {
-  /// The commits of past releases. Each has a file in `src/test/resources/released` that lists the
-  /// names it added.
+  /// The commit IDs of past releases. For each, a file in `src/test/resources/released` lists the
+  /// names that the release added.
   private static final List<String> RELEASES = List.of("c46e6e7", "760deec1");
 
   @Test

@@ -46,7 +46,7 @@ public final class VexorProcess implements AutoCloseable {
     return start(prefix, Main.class, Map.of(), arguments);
   }
 
-  /// Starts another class of this build through a wrapper command.
+  /// Starts another main class of this build through a wrapper command.
   public static VexorProcess startWithWrapper(
       List<String> prefix, Class<?> main, List<String> arguments) throws IOException {
     return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
@@ -110,12 +110,12 @@ public final class VexorProcess implements AutoCloseable {
   }
 
   /// Waits for a matching line on standard error, and returns it.
-  public String awaitErr(Predicate<String> line) {
-    await(() -> err.stream().anyMatch(line) || readers.stream().noneMatch(Thread::isAlive));
+  public String awaitErr(Predicate<String> matcher) {
+    await(() -> err.stream().anyMatch(matcher) || readers.stream().noneMatch(Thread::isAlive));
     return err.stream()
-        .filter(line)
+        .filter(matcher)
         .findFirst()
-        .orElseThrow(() -> new AssertionError("the process exited without that line: " + err));
+        .orElseThrow(() -> new AssertionError("the process exited without printing a matching line: " + err));
   }
 
   /// Polls until the condition holds.
@@ -133,7 +133,7 @@ public final class VexorProcess implements AutoCloseable {
   ///
   /// @return its exit code
   public int terminate() throws InterruptedException {
-    process.toHandle().destroy(); // Process.destroy would close the output streams
+    process.toHandle().destroy(); // Process.destroy() would also close the output streams.
     return awaitExit();
   }
 

@@ -15,7 +15,7 @@ public final class EscapingWriter extends Writer {
     this.out = out;
   }
 
-  /// A writer that passes escaped text to `target`, and flushes it after every `println`.
+  /// Returns a writer that passes escaped text to `target`, and flushes after every `println`.
   public static PrintWriter to(PrintWriter target) {
     return new PrintWriter(new EscapingWriter(target), true) {
       @Override

@@ -36,16 +36,21 @@ public final class LineOutput implements AutoCloseable {
   private static final int CAPACITY_CHARS = 4 << 20;
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+
+  /// How long lines may be pending without progress before the status is degraded.
   private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+  /// How long the status stays degraded after a line was dropped.
   private static final long DROP_REPORT_PERIOD_NS = TimeUnit.MINUTES.toNanos(1);
 
   /// All open outputs. They are reopened for log rotation and flushed when the process exits.
   private static final List<LineOutput> OPEN_OUTPUTS = new CopyOnWriteArrayList<>();
 
-  /// Receives write errors.
+  /// The log that receives warnings about failed writes and dropped lines.
   static volatile NodeLog errorLog = NodeLog.system().named("output");
 
-  /// Opens the destination; a standard stream returns the same channel every time.
+  /// A file or standard stream to write to. Opening a standard stream returns the same channel
+  /// every time.
   interface Destination {
     WritableByteChannel open() throws IOException;
   }
@@ -60,10 +65,10 @@ public final class LineOutput implements AutoCloseable {
   private volatile String writeError = "";
   private volatile String reopenError = "";
 
-  /// Used by the writer thread only.
+  /// The open destination. After construction, only the writer thread uses it.
   private WritableByteChannel channel;
 
-  // Guarded by this, which is never held during I/O.
+  // This field and those below are guarded by `this`. The lock is never held during I/O.
   private StringBuilder queue = new StringBuilder();
 
   /// The number of lines offered so far, including dropped lines.
@@ -79,7 +84,7 @@ public final class LineOutput implements AutoCloseable {
   private long lastDropNs;
   private long lastProgressNs;
 
-  /// The value of `offered` when a flush last timed out.
+  /// The value of `offeredLines` when a flush last timed out.
   private long offeredAtFlushTimeout;
 
   LineOutput(
@@ -99,10 +104,10 @@ public final class LineOutput implements AutoCloseable {
     Thread.ofPlatform().daemon().name("write-" + name).start(this::run);
   }
 
-  /// Appends to a file.
+  /// Creates an output that appends to a file.
   ///
   /// @param name identifies the output in messages and metrics
-  /// @param marker formats the line that replaces a number of dropped lines
+  /// @param markerFormatter formats the marker line for a given number of dropped lines
   public static LineOutput file(String name, Path file, LongFunction<String> marker)
       throws IOException {
     return new LineOutput(
@@ -113,7 +118,7 @@ public final class LineOutput implements AutoCloseable {
         CAPACITY_CHARS);
   }
 
-  /// Writes to standard output.
+  /// Creates an output that writes to standard output.
   public static LineOutput stdout(LongFunction<String> marker) throws IOException {
     return new LineOutput(
         "stdout",
@@ -123,11 +128,13 @@ public final class LineOutput implements AutoCloseable {
         CAPACITY_CHARS);
   }
 
+  /// Creates the output named `log`, which writes to standard error.
   static LineOutput stderr(LongFunction<String> marker) throws IOException {
     return new LineOutput(
         "log", new StandardStream(FileDescriptor.err), false, marker, CAPACITY_CHARS);
   }
 
+  /// The component is named `open` so that its accessor implements [Destination#open].
   private record StandardStream(WritableByteChannel open) implements Destination {
     StandardStream(FileDescriptor descriptor) {
       this(new FileOutputStream(descriptor).getChannel());
@@ -156,13 +163,14 @@ public final class LineOutput implements AutoCloseable {
     OPEN_OUTPUTS.forEach(LineOutput::reopen);
   }
 
-  /// Waits briefly until every output has written its lines; called before the process exits. The
-  /// outputs are flushed in reverse order of opening, so the log is flushed last.
+  /// Waits briefly until every output has written its lines. Call this before the process exits.
+  /// The outputs are flushed in reverse order of opening, so that the log, which is opened first,
+  /// is flushed last.
   public static void flushAll() {
     List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::drain);
   }
 
-  /// A status row for every output.
+  /// Returns the status of every open output.
   public static List<ComponentStatus> statusOfAll() {
     return OPEN_OUTPUTS.stream().map(LineOutput::status).toList();
   }
@@ -173,12 +181,13 @@ public final class LineOutput implements AutoCloseable {
   }
 
   /// Returns a new writer whose `flush` waits up to a second for the lines to be written, if the
-  /// destination is a regular file. After a timeout, `flush` does not wait again until those lines
-  /// are written.
+  /// destination is a regular file. After such a wait has timed out, `flush` returns immediately
+  /// until the lines that were pending then have been written.
   public PrintWriter flushingWriter() {
     return isRegularFile ? new PrintWriter(new LineSplitter(this::offer, this::flush)) : writer();
   }
 
+  /// Queues a line without blocking, or drops it if the queue is full.
   synchronized void offer(String line) {
     if (offered++ == completed) {
       lastProgressNs = System.nanoTime();
@@ -193,6 +202,7 @@ public final class LineOutput implements AutoCloseable {
     }
   }
 
+  /// Asks the writer thread to reopen the file. Has no effect on a standard stream.
   synchronized void reopen() {
     isReopenRequested = !(destination instanceof StandardStream);
     notifyAll();
@@ -219,6 +229,8 @@ public final class LineOutput implements AutoCloseable {
     return Math.max(0, target - completed);
   }
 
+  /// The lines that the writer thread took from the queue, the number of lines dropped after them,
+  /// and the value of `offeredLines` at that time.
   private record Batch(StringBuilder text, long lost, long offeredCount) {}
 
   private synchronized Batch take() throws InterruptedException {
@@ -299,7 +311,7 @@ public final class LineOutput implements AutoCloseable {
   private void warn(String problem) {
     String message = "output " + name + ": " + problem;
     if (name.equals("log")) {
-      System.err.println("warning: " + message); // the log cannot report its own failure
+      System.err.println("warning: " + message); // The log cannot report its own failure.
     } else {
       errorLog.warn(message);
     }
@@ -327,7 +339,7 @@ public final class LineOutput implements AutoCloseable {
 
   private void drain() {
     long pending = awaitWritten(FLUSH_TIMEOUT);
-    // The log gets no warning, because standard error may be the blocked output.
+    // The log itself gets no warning: that would go to standard error, which may be blocked.
     if (pending > 0 && !name.equals("log")) {
       warn("up to " + pending + " lines were not written before exit");
     }

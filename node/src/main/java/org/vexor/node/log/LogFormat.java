@@ -12,18 +12,23 @@ import org.vexor.base.text.Printable;
 
 /// The formats of a log line.
 public enum LogFormat {
+  /// The message, with a prefix at levels other than info.
   PLAIN,
+
+  /// A timestamp, the level and the message.
   TIME,
+
+  /// A JSON object with the time, level, component and message.
   JSON;
 
-  /// Formats one log record. The result is a single line, except that a stack trace continues on
-  /// indented lines.
+  /// Formats one log record. The result is a single line, except that in the text formats a stack
+  /// trace continues on indented lines.
   ///
   /// @param component the name of the logging component; empty for a command's own messages
   String line(Level level, String component, String message, @Nullable Throwable thrown) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     String levelName = LogLevels.name(level);
-    String text = Printable.line(message) + (thrown == null ? "" : trace(thrown));
+    String text = Printable.line(message) + (thrown == null ? "" : formatStackTrace(thrown));
     return switch (this) {
       case PLAIN ->
           switch (levelName) {
@@ -43,7 +48,7 @@ public enum LogFormat {
     };
   }
 
-  private static String trace(Throwable thrown) {
+  private static String formatStackTrace(Throwable thrown) {
     var trace = new StringWriter();
     thrown.printStackTrace(new PrintWriter(trace));
     return trace

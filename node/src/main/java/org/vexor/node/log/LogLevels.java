@@ -57,8 +57,8 @@ public record LogLevels(Level base, Map<String, Level> components) {
     return name;
   }
 
-  /// Returns the threshold of the longest configured prefix of `component`, or the base level if
-  /// there is none.
+  /// Returns the threshold configured for `component` or for its nearest parent in the
+  /// dot-separated hierarchy, or the base level if there is none.
   Level threshold(String component) {
     for (String name = component.toLowerCase(Locale.ROOT);
         !name.isEmpty();
@@ -71,6 +71,7 @@ public record LogLevels(Level base, Map<String, Level> components) {
     return base;
   }
 
+  /// Returns the name under which `level` appears in the log: error, warning, info or debug.
   static String name(Level level) {
     if (level.intValue() >= Level.WARNING.intValue()) {
       return level.intValue() >= Level.SEVERE.intValue() ? "error" : "warning";

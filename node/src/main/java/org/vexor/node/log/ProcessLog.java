@@ -38,9 +38,9 @@ public final class ProcessLog extends Handler {
     setFormatter(new SimpleFormatter());
   }
 
-  /// Replaces the console handler, and returns the writer for the command's own messages. That
-  /// writer logs lines that start with `vexor: ` as errors, and lines that start with `warning: `
-  /// as warnings.
+  /// Installs this log in place of the JDK's console handler, and returns the writer for the
+  /// command's own messages. That writer logs lines that start with `vexor: ` as errors, lines that
+  /// start with `warning: ` as warnings, and all others at the info level.
   ///
   /// @param file the log file; empty for standard error
   public static PrintWriter install(Optional<Path> file, LogFormat format, LogLevels levels)
@@ -77,6 +77,7 @@ public final class ProcessLog extends Handler {
         : NodeLog.to(messages);
   }
 
+  /// Returns a new writer for the command's own messages, which logs each line.
   PrintWriter messages() {
     return new Messages(this);
   }
@@ -86,8 +87,8 @@ public final class ProcessLog extends Handler {
     configured.getLast().setLevel(level);
   }
 
-  /// The log of one component. It bypasses the JDK's loggers, because the JDK resets them on
-  /// SIGINT, before a command prints its summary.
+  /// The log of one component. It bypasses the JDK's loggers, because on SIGINT the JDK's shutdown
+  /// hook resets them before a command has printed its summary.
   private record Component(ProcessLog log, String name) implements NodeLog {
     @Override
     public void log(System.Logger.Level level, String message) {
@@ -118,8 +119,8 @@ public final class ProcessLog extends Handler {
       this.log = log;
     }
 
-    /// Escapes line breaks, so that each call produces one record even if the line contains text
-    /// from a remote peer.
+    /// Escapes control characters, including line breaks, so that each call produces one record
+    /// even if the line contains text from a remote peer.
     @Override
     public void println(String line) {
       super.println(Printable.line(line));
@@ -129,7 +130,7 @@ public final class ProcessLog extends Handler {
   private void logMessageLine(String line) {
     if (line.startsWith("vexor: ")) {
       write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
-      if (isFile) { // the reason for an exit also belongs in the terminal or journal
+      if (isFile) { // An error explains why the process exits, so also show it in the terminal or journal.
         System.err.println(Printable.line(line));
       }
     } else if (line.startsWith("warning: ")) {
@@ -162,7 +163,7 @@ public final class ProcessLog extends Handler {
   @Override
   public void flush() {}
 
-  /// The output stays open until the process exits.
+  /// Does nothing, because the output stays open until the process exits.
   @Override
   public void close() {}
 }

@@ -1,4 +1,5 @@
-/// The log and the output files of long-running commands: asynchronous, bounded and reopenable.
+/// The log and the output files of long-running commands. Lines are written asynchronously through
+/// a bounded queue ([LineOutput]), and files can be reopened for log rotation.
 @NullMarked
 package org.vexor.node.log;
 

@@ -10,13 +10,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Queries the command model for the help, man pages and completions.
+/// Queries picocli's model of the commands and options, for generating the help, man pages and
+/// shell completions.
 public final class CommandTree {
   private static final String EXAMPLE = "Example: ";
 
   private CommandTree() {}
 
-  /// A command and all its descendants, in pre-order.
+  /// Returns `root` and all its visible descendants, in pre-order.
   public static List<CommandSpec> all(CommandSpec root) {
     var all = new ArrayList<CommandSpec>();
     all.add(root);
@@ -43,7 +44,8 @@ public final class CommandTree {
         .toList();
   }
 
-  /// An option's documented name: its first long one. Later long names are hidden aliases.
+  /// Returns an option's documented name, which is its first long name. Further long names are
+  /// undocumented aliases.
   public static String name(OptionSpec option) {
     return Arrays.stream(option.names())
         .filter(name -> name.startsWith("--"))
@@ -51,19 +53,20 @@ public final class CommandTree {
         .orElseThrow();
   }
 
-  /// The documented name and any one-letter name, separated by a comma.
+  /// Returns an option's short names and its documented long name, separated by commas.
   public static String names(OptionSpec option) {
     return Arrays.stream(option.names())
         .filter(name -> !name.startsWith("--") || name.equals(name(option)))
         .collect(Collectors.joining(", "));
   }
 
-  /// The first paragraph of the description, without its period.
+  /// Returns the first paragraph of the command's description, without the final period.
   public static String summary(CommandSpec command) {
     return command.usageMessage().description()[0].replaceFirst("\\.$", "");
   }
 
-  /// The command lines in the paragraphs of the description that start with `Example: `.
+  /// Returns the example command lines. Each is a paragraph of the description that starts with
+  /// `Example: `; the prefix is removed.
   public static List<String> examples(CommandSpec command) {
     return Arrays.stream(command.usageMessage().description())
         .filter(each -> each.startsWith(EXAMPLE))
@@ -71,7 +74,7 @@ public final class CommandTree {
         .toList();
   }
 
-  /// The paragraphs of the description other than summary and examples.
+  /// Returns the paragraphs of the description other than the summary and the examples.
   public static List<String> details(CommandSpec command) {
     return Arrays.stream(command.usageMessage().description())
         .skip(1)

@@ -10,22 +10,22 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class FishCompletion {
   private FishCompletion() {}
 
-  /// The script for a command and its subcommands.
+  /// Returns the completion script for `root` and all its subcommands.
   public static String of(CommandSpec root) {
     var lines = new ArrayList<String>();
     for (CommandSpec command : CommandTree.all(root)) {
       String commandCondition = condition(command);
-      for (CommandSpec below : CommandTree.subcommands(command)) {
+      for (CommandSpec subcommand : CommandTree.subcommands(command)) {
         lines.add(
             "complete -c %s -f %s -a %s -d %s"
                 .formatted(
                     root.name(),
                     commandCondition,
-                    below.name(),
-                    quoted(CommandTree.summary(below))));
+                    subcommand.name(),
+                    quoted(CommandTree.summary(subcommand))));
       }
       for (OptionSpec option : CommandTree.options(command)) {
-        lines.add("complete -c " + root.name() + " " + commandCondition + option(option));
+        lines.add("complete -c " + root.name() + " " + commandCondition + optionArguments(option));
       }
     }
     return String.join("\n", lines) + "\n";
@@ -39,16 +39,17 @@ public final class FishCompletion {
       conditions.addFirst("__fish_seen_subcommand_from " + each.name());
       each = each.parent();
     }
-    List<CommandSpec> below = CommandTree.subcommands(command);
-    if (!below.isEmpty()) {
+    List<CommandSpec> subcommands = CommandTree.subcommands(command);
+    if (!subcommands.isEmpty()) {
       conditions.add(
           "not __fish_seen_subcommand_from "
-              + below.stream().map(CommandSpec::name).collect(Collectors.joining(" ")));
+              + subcommands.stream().map(CommandSpec::name).collect(Collectors.joining(" ")));
     }
     return conditions.isEmpty() ? "" : "-n " + quoted(String.join("; and ", conditions));
   }
 
-  private static String option(OptionSpec option) {
+  /// Returns the arguments of fish's `complete` command that describe an option.
+  private static String optionArguments(OptionSpec option) {
     var text = new StringBuilder();
     for (String name : CommandTree.names(option).split(", ", -1)) {
       text.append(name.startsWith("--") ? " -l " + name.substring(2) : " -s " + name.substring(1));

@@ -21,7 +21,7 @@ public final class ManPage {
     this.version = version;
   }
 
-  /// The file name, such as `vexor-tpu-serve.1`.
+  /// Returns the file name of a command's man page, such as `vexor-tpu-serve.1`.
   public static String fileName(CommandSpec command) {
     return name(command) + ".1";
   }
@@ -30,7 +30,7 @@ public final class ManPage {
     return command.qualifiedName("-");
   }
 
-  /// The roff source.
+  /// Returns the roff source of a command's man page.
   public static String of(CommandSpec command, String version) {
     return new ManPage(command, version).write();
   }
@@ -54,17 +54,17 @@ public final class ManPage {
             + positionalLabels
             + (subcommands.isEmpty() ? "" : " COMMAND"));
     section("DESCRIPTION", command.usageMessage().description());
-    entries(
+    appendListSection(
         "ARGUMENTS",
         command.positionalParameters().stream()
-            .map(each -> new Entry(each.paramLabel(), text(each.description())))
+            .map(each -> new Entry(each.paramLabel(), joinParagraphs(each.description())))
             .toList());
-    entries(
+    appendListSection(
         "OPTIONS",
         CommandTree.options(command).stream()
-            .map(option -> new Entry(signature(option), text(option.description())))
+            .map(option -> new Entry(signature(option), joinParagraphs(option.description())))
             .toList());
-    entries(
+    appendListSection(
         "COMMANDS",
         subcommands.stream()
             .map(each -> new Entry(each.name(), CommandTree.summary(each)))
@@ -79,7 +79,7 @@ public final class ManPage {
                     code,
                     meaning,
                     (general, own) -> general.equals(own) ? own : general + ". " + own));
-    entries(
+    appendListSection(
         "EXIT STATUS",
         statuses.entrySet().stream()
             .map(each -> new Entry(each.getKey(), each.getValue()))
@@ -97,12 +97,13 @@ public final class ManPage {
     return String.join(", ", pages);
   }
 
-  private static String text(String... paragraphs) {
+  private static String joinParagraphs(String... paragraphs) {
     return String.join(" ", paragraphs);
   }
 
   private record Entry(String term, String description) {}
 
+  /// Returns an option's names and the label of its value, such as `--log FILE`.
   static String signature(OptionSpec option) {
     String names = CommandTree.names(option);
     return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
@@ -116,7 +117,7 @@ public final class ManPage {
     }
   }
 
-  private void entries(String title, List<Entry> entries) {
+  private void appendListSection(String title, List<Entry> entries) {
     if (!entries.isEmpty()) {
       text.append(".SH ").append(title).append('\n');
       for (Entry entry : entries) {

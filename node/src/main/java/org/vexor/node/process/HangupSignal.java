@@ -6,7 +6,8 @@ import org.vexor.node.log.LineOutput;
 public final class HangupSignal {
   private HangupSignal() {}
 
-  /// Sets the reload action, which runs on a JVM signal thread.
+  /// Installs the SIGHUP handler. On each signal, it reopens the output files and then runs
+  /// `reload`, on a thread of the JVM.
   public static void on(Runnable reload) {
     SystemSignal.on(
         "HUP",

@@ -17,9 +17,9 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// Logs persistent changes of component state, and notifies systemd's watchdog as long as no thread
-/// is stalled. The watchdog is notified even if the node is not ready, since a restart would not
-/// help. Not thread-safe.
+/// Logs when a component stays unhealthy and when it recovers, and notifies systemd's watchdog as
+/// long as no supervised thread is stalled or has failed. The watchdog is notified even if the node
+/// is not ready, since a restart would not help. Not thread-safe.
 public final class HealthMonitor {
   private static final int CHECK_INTERVAL_SECONDS = 5;
 
@@ -31,20 +31,25 @@ public final class HealthMonitor {
   private final Supervisor supervisor;
   private final NodeLog log;
   private final Consumer<String> systemd;
+
+  /// The number of consecutive failed checks of each component, by component name.
   private final Map<String, Integer> failedChecks = new HashMap<>();
+
   private final long notifyIntervalSeconds;
   private long elapsedSeconds;
 
   /// Creates a monitor.
   ///
-  /// @param watchdog the systemd unit's `WatchdogSec`; zero if the unit has no watchdog
+  /// @param systemdNotifier sends an sd_notify(3) message
+  /// @param watchdogTimeout the systemd unit's `WatchdogSec`; zero if the unit has no watchdog
   HealthMonitor(
       MonitoringSources program,
       Supervisor supervisor,
       NodeLog log,
       Consumer<String> systemd,
       Duration watchdog) {
-    // Half of the timeout, as sd_watchdog_enabled(3) recommends.
+    // Notify at half of the timeout, as sd_watchdog_enabled(3) recommends, but at most once a
+    // second and at least once per check interval.
     notifyIntervalSeconds =
         watchdog.isZero()
             ? CHECK_INTERVAL_SECONDS
@@ -59,7 +64,7 @@ public final class HealthMonitor {
     this.systemd = systemd;
   }
 
-  /// Schedules the monitoring of `program` on the supervisor. Monitoring begins when the supervisor
+  /// Schedules the monitoring of `sources` on the supervisor. Monitoring begins when the supervisor
   /// starts.
   public static void attach(MonitoringSources program, Supervisor supervisor, NodeLog log) {
     Optional<NotifySocket> socket =
@@ -79,6 +84,7 @@ public final class HealthMonitor {
             ::tick);
   }
 
+  /// Checks the components and notifies systemd when either is due. Call this once a second.
   void tick() {
     long second = elapsedSeconds++;
     if (second % CHECK_INTERVAL_SECONDS == 0) {

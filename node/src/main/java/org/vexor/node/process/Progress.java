@@ -31,10 +31,10 @@ public final class Progress implements AutoCloseable {
     shownNs = startNs;
   }
 
-  /// Starts counting.
+  /// Creates a progress display that starts at zero.
   ///
   /// @param unit what is counted, such as `slots exported`
-  /// @param total 0 if it is unknown
+  /// @param total the expected number of items; 0 if it is unknown
   public static Progress of(String unit, long total) {
     return new Progress(
         unit,
@@ -54,7 +54,7 @@ public final class Progress implements AutoCloseable {
     }
   }
 
-  /// Counts completed items.
+  /// Adds `items` to the count of completed items, and updates the line at most once a second.
   public void add(long items) {
     count += items;
     long nowNs = clockNs.getAsLong();

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.node.log.LineOutput;
 
 /// Turns SIGINT and SIGTERM into a stop request, and delays the JVM's exit until the command has
-/// finished. After SIGTERM the exit status is the command's own, normally 0, as service managers
-/// expect. After SIGINT it is 130.
+/// finished or the shutdown timeout expires. If the command finishes in time after SIGTERM, the
+/// exit status is the command's own, normally 0, as service managers expect. After SIGINT the exit
+/// status is 130.
 public final class StopSignal {
   /// The default shutdown timeout. It is short enough that SIGTERM ends the process in under a
   /// second.
@@ -17,26 +18,31 @@ public final class StopSignal {
   /// The exit status of a process killed by SIGTERM.
   private static final int TERMINATED = 143;
 
-  private final CountDownLatch finished = new CountDownLatch(1);
+  private final CountDownLatch finishedLatch = new CountDownLatch(1);
   private final long timeoutMs;
+
+  /// The `System.nanoTime` at which the shutdown times out; 0 until the first signal.
   private final AtomicLong deadlineNs = new AtomicLong();
+
   private volatile boolean requested;
 
   private StopSignal(long timeoutMs) {
     this.timeoutMs = timeoutMs;
   }
 
-  /// Installs the handlers with the default timeout.
+  /// Installs the signal handlers with the default shutdown timeout.
   ///
-  /// @param wakeup called once on a signal, on another thread
+  /// @param wakeup wakes the command so that it sees the stop request; called once, on another
+  ///   thread
   public static StopSignal install(Runnable wakeup) {
     return install(wakeup, Duration.ZERO);
   }
 
-  /// Installs the handlers.
+  /// Installs the signal handlers.
   ///
-  /// @param wakeup called once on a signal, on another thread
-  /// @param extraTime added to the shutdown timeout
+  /// @param wakeup wakes the command so that it sees the stop request; called once, on another
+  ///   thread
+  /// @param extraTime added to the default shutdown timeout
   public static StopSignal install(Runnable wakeup, Duration extraTime) {
     var signal = new StopSignal(DEFAULT_TIMEOUT_MS + extraTime.toMillis());
     Runtime.getRuntime()
@@ -51,7 +57,7 @@ public final class StopSignal {
     SystemSignal.on(
         "TERM",
         () -> {
-          if (signal.finished.getCount() == 0 || !signal.stop(wakeup)) {
+          if (signal.finishedLatch.getCount() == 0 || !signal.stop(wakeup)) {
             System.exit(TERMINATED);
           }
         });
@@ -81,12 +87,12 @@ public final class StopSignal {
 
   /// Marks the command as finished, which lets the JVM exit.
   public void finished() {
-    finished.countDown();
+    finishedLatch.countDown();
   }
 
   private boolean awaitFinished(long timeoutNs) {
     try {
-      if (finished.await(timeoutNs, TimeUnit.NANOSECONDS)) {
+      if (finishedLatch.await(timeoutNs, TimeUnit.NANOSECONDS)) {
         return true;
       }
       System.err.println("vexor: shutdown timed out");

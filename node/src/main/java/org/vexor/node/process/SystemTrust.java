@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the operating system's CA bundle, or `SSL_CERT_FILE`, to the JVM's default trust store. The
-/// bundled runtime would otherwise know only the CAs that it was built with.
+/// A security provider that adds the operating system's CA bundle, or the file named by
+/// `SSL_CERT_FILE`, to the JVM's default trust store. The Java runtime that ships with Vexor would
+/// otherwise trust only the CAs that it was built with.
 public final class SystemTrust extends Provider {
   private static final String TYPE = "VexorSystemTrust";
   private static final List<String> BUNDLES =

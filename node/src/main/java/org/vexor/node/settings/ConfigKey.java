@@ -6,9 +6,11 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// A key of the configuration file and its description.
 ///
-/// @param sample the value shown in the template: the default, or an upper-case placeholder
+/// @param sample the value that the generated configuration template shows: the default, or an
+///   upper-case placeholder
 public record ConfigKey(String name, String sample, String description) {
-  /// The keys that are not derived from a command-line option, by table name.
+  /// The keys that are described here instead of being derived from a command-line option, by table
+  /// name.
   public static final Map<String, List<ConfigKey>> WITHOUT_OPTION =
       Map.of(
           "masque",
@@ -105,6 +107,7 @@ public record ConfigKey(String name, String sample, String description) {
                   "300",
                   "Idle timeout of UDP tunnels and HTTP/2 connections in seconds, at least 120")));
 
+  /// Creates the key `name` with the description and the default value of `option`.
   static ConfigKey of(String name, OptionSpec option) {
     return new ConfigKey(name, sample(option), String.join(" ", option.description()).strip());
   }

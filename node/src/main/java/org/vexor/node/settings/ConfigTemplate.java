@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Generates a `vexor.toml` with every key described and commented out.
+/// Generates a `vexor.toml` in which every documented key is described and commented out.
 public final class ConfigTemplate {
   private static final int COLUMNS = 80;
 
   private ConfigTemplate() {}
 
-  /// The template for a command tree.
+  /// Returns the template for `root` and all its subcommands.
   public static String of(CommandSpec root) {
     var tables = new LinkedHashMap<String, List<ConfigKey>>();
     tables.put("run", List.of()); // Insert [run] now, so that it comes first in the file.
@@ -38,11 +38,11 @@ public final class ConfigTemplate {
     comment(
         text,
         "Vexor configuration: one table per command, one key per option. Uncomment a key to set it; upper-case values are placeholders. The command line overrides the environment (VEXOR_RUN_TVU_BIND for tvu_bind in [run]), which overrides this file. Validate it with 'vexor config check FILE'.");
-    tables.forEach((name, keys) -> table(text, name, keys));
+    tables.forEach((name, keys) -> appendTable(text, name, keys));
     return text.toString();
   }
 
-  private static void table(StringBuilder text, String name, List<ConfigKey> keys) {
+  private static void appendTable(StringBuilder text, String name, List<ConfigKey> keys) {
     text.append("\n[").append(name).append("]\n");
     for (ConfigKey key : keys) {
       text.append('\n');

@@ -12,7 +12,8 @@ import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The table of a command in `vexor.toml`, with a key for each option.
+/// The table of a command in `vexor.toml`, which maps keys to the command's options. The MASQUE
+/// client options are not included, because they belong to the `[masque]` table.
 ///
 /// @param name the table name, such as `run` or `tpu.serve`
 /// @param options the command's options by key, such as `tvu_bind` for `--tvu-bind`
@@ -21,14 +22,15 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// the file and the environment.
   public static final String FILE = "--config";
 
-  /// Options that have no key.
+  /// Options that cannot be set in the configuration file.
   private static final Set<String> WITHOUT_KEY = Set.of("--help", "--version", FILE);
 
-  /// Maps a key derived from an option name to the key that `[proxy]` uses instead.
+  /// The keys of `[proxy]` that are not named after their option. Maps the key derived from the
+  /// option's name to the actual key.
   private static final Map<String, String> PROXY_KEYS =
       Map.of("cert_name", "names", "ip_route", "ip_routes");
 
-  /// The table of a command.
+  /// Returns the table of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
@@ -41,6 +43,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return new OptionTable(path.substring(path.indexOf('.') + 1), command, options);
   }
 
+  /// Returns the key for an option's documented name, such as `tvu_bind` for `--tvu-bind`.
   static String key(OptionSpec option) {
     return key(CommandTree.name(option));
   }
@@ -49,7 +52,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return name.substring(2).replace('-', '_');
   }
 
-  /// The keys of all long names of an option, the documented one first.
+  /// Returns the keys for all long names of an option, starting with the documented name.
   static List<String> keys(OptionSpec option) {
     return Arrays.stream(option.names())
         .filter(name -> name.startsWith("--"))
@@ -76,14 +79,14 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         : Optional.empty();
   }
 
-  /// The key of [ProxyConfig] that an option of `vexor proxy` sets.
+  /// Returns the [ProxyConfig] key that an option of `vexor proxy` sets, or empty if it sets none.
   static Optional<String> proxyKey(OptionSpec option) {
     String key = key(option);
     return Optional.of(PROXY_KEYS.getOrDefault(key, key)).filter(ProxyConfig.KEYS::contains);
   }
 
-  /// The options by environment variable, such as `VEXOR_RUN_TVU_BIND` and
-  /// `VEXOR_MASQUE_PROXY_HOST`.
+  /// Returns the options by the name of their environment variable, such as `VEXOR_RUN_TVU_BIND`
+  /// and `VEXOR_MASQUE_PROXY_HOST`.
   Map<String, OptionSpec> variables() {
     var variables = new TreeMap<String, OptionSpec>();
     acceptedKeys()
@@ -100,8 +103,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
 
-  /// Whether a command has a table. `config show` has none, although it takes `--config` to name
-  /// the file to inspect.
+  /// Whether a command has a table. The subcommands of `vexor config` have none: their `--config`
+  /// names the file to inspect.
   public static boolean exists(CommandSpec command) {
     return command.optionsMap().containsKey(FILE) && !command.parent().name().equals("config");
   }
@@ -111,7 +114,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return CommandTree.all(root).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
   }
 
-  /// Whether this key belongs to [ProxyConfig], and is therefore read again by a reload.
+  /// Whether this is the `[proxy]` table and `key` belongs to [ProxyConfig]. Such keys are read
+  /// again when the configuration is reloaded.
   boolean isReloadable(String key) {
     return name.equals(VexorToml.PROXY) && ProxyConfig.KEYS.contains(key);
   }

@@ -1,6 +1,6 @@
 package org.vexor.node.settings;
 
-/// Rewrites picocli's error messages without Java type names.
+/// Rewrites picocli's error messages so that they are shorter and contain no Java type names.
 public final class PlainWords {
   private PlainWords() {}
 

@@ -3,7 +3,8 @@ package org.vexor.node.settings;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A short `vexor.toml` for one role.
+/// A short `vexor.toml` table with the essential keys for one role of a host: node, MASQUE proxy or
+/// aggregator.
 public enum RoleTemplate {
   NODE(
       """

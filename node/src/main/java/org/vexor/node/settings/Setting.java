@@ -19,9 +19,10 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     values = List.copyOf(values);
   }
 
-  /// Creates a setting.
+  /// Creates a setting after validating its values.
   ///
-  /// @throws ConfigException if a flag is not a boolean, or the number of values is wrong
+  /// @throws ConfigException if the value of a flag is not `true` or `false`, or if an option that
+  ///   is not repeatable does not have exactly one value
   static Setting of(OptionSpec option, List<String> values, String source) throws ConfigException {
     if (isFlag(option) && !(values.equals(List.of("true")) || values.equals(List.of("false")))) {
       throw new ConfigException(source + " is not true or false");
@@ -32,15 +33,16 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     return new Setting(option, values, source);
   }
 
-  /// The setting of an option that the parser has matched.
+  /// Returns the setting of an option that picocli has matched on the command line.
   static Setting matched(OptionSpec option) {
     List<String> values =
         isFlag(option) ? List.of(String.valueOf(option.<Object>getValue())) : option.stringValues();
     return new Setting(option, values, CommandTree.name(option));
   }
 
-  /// Returns the value converted to its TOML type. Call it only after picocli has validated the
-  /// value.
+  /// Returns the value as a TOML value: a list for a repeatable option, a `Boolean` for a flag, a
+  /// `Long` for an `Integer` option, and otherwise a string. Call this only after picocli has
+  /// validated the value.
   Object tomlValue() {
     if (option.isMultiValue()) {
       return values;
@@ -52,11 +54,12 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     return option.type() == Integer.class ? Long.valueOf(value) : value;
   }
 
+  /// Whether `option` takes no value.
   static boolean isFlag(OptionSpec option) {
     return option.arity().max() == 0;
   }
 
-  /// The equivalent command-line arguments.
+  /// Returns the command-line arguments that are equivalent to this setting.
   public List<String> arguments() {
     if (isFlag(option)) {
       return values.getFirst().equals("true") ? List.of(option.longestName()) : List.of();
@@ -64,8 +67,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     return values.stream().map(value -> option.longestName() + "=" + value).toList();
   }
 
-  /// The values without credentials. URLs keep only scheme, host and port, since providers put API
-  /// keys in any other part.
+  /// Returns the values, separated by spaces, with credentials replaced by `***`. A URL keeps only
+  /// its scheme, host and port, since RPC providers may put an API key in any other part.
   public String redacted() {
     boolean isSecret =
         option.longestName().matches(".*(auth|token|password|secret|header).*")
@@ -84,7 +87,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   /// Returns an option's default value, taken from its declaration or else from a numeric default
-  /// in its description. Returns empty if there is neither.
+  /// in its description. A declared default of -1 stands for "not set" and is ignored. Returns
+  /// empty if there is no default.
   public static Optional<String> defaultOf(OptionSpec option) {
     if (isFlag(option)) {
       return Optional.of("false");

@@ -29,7 +29,8 @@ public final class Settings {
   /// The environment variable that holds the path of the configuration file.
   public static final String FILE_VARIABLE = "VEXOR_CONFIG";
 
-  /// A root command line that has read the settings of the command that it executes.
+  /// Implemented by a root picocli command line that has already read the settings of the command
+  /// that it executes.
   public interface Holder {
     /// Returns the settings, or empty if neither a configuration file nor environment variables
     /// apply to the command.
@@ -45,6 +46,8 @@ public final class Settings {
   private record Entry(Setting setting, Origin origin) {}
 
   private final OptionTable table;
+
+  /// The top-level table of the configuration file; empty if there is no file.
   private final TomlTable root;
 
   /// The setting with the highest precedence for each key.
@@ -56,9 +59,9 @@ public final class Settings {
     this.entries = new TreeMap<>(entries);
   }
 
-  /// The settings of a parsed command, including its command line.
+  /// Returns the settings of a parsed command, including the options on its command line.
   ///
-  /// @throws ConfigException if its file is invalid
+  /// @throws ConfigException if the configuration file is invalid
   public static Settings of(CommandSpec command) throws ConfigException {
     ParseResult parsed = command.commandLine().getParseResult();
     if (command.root().commandLine() instanceof Holder holder && holder.settings().isPresent()) {
@@ -68,7 +71,7 @@ public final class Settings {
     return of(OptionTable.of(command), file, Map.of()).withCommandLine(parsed);
   }
 
-  /// Reads the file and the environment.
+  /// Reads a command's settings from the configuration file and the environment.
   ///
   /// @throws ConfigException if the file is unreadable, or a key or variable is unknown
   public static Settings of(OptionTable table, Optional<Path> file, Map<String, String> environment)
@@ -76,7 +79,7 @@ public final class Settings {
     return of(table, file.isPresent() ? TomlTable.read(file.get()) : TomlTable.EMPTY, environment);
   }
 
-  /// Like [#of(OptionTable, Optional, Map)], for a file that has been read.
+  /// Like [#of(OptionTable, Optional, Map)], for a file that is already parsed.
   public static Settings of(OptionTable table, TomlTable root, Map<String, String> environment)
       throws ConfigException {
     var settings = new Settings(table, root, Map.of());
@@ -96,8 +99,9 @@ public final class Settings {
     return settings;
   }
 
-  /// Whether `variable` is a Kubernetes service link. Kubernetes sets these in every pod, and for a
-  /// Service with a name such as `vexor-proxy` they start with Vexor's own prefix.
+  /// Whether `variable` is a Kubernetes service link. Kubernetes sets these variables in every pod
+  /// for each Service. For a Service with a name such as `vexor-proxy`, they have the same prefix
+  /// as Vexor's own variables.
   private static boolean isServiceLink(Map.Entry<String, String> variable) {
     return isServiceUrl(variable)
         || variable
@@ -105,6 +109,8 @@ public final class Settings {
             .matches(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.+)?)");
   }
 
+  /// Whether `variable` is a Kubernetes service link of the form `NAME_PORT=tcp://HOST:PORT`. Its
+  /// name may equal that of a real Vexor variable, so only the value tells them apart.
   private static boolean isServiceUrl(Map.Entry<String, String> variable) {
     return variable.getKey().endsWith("_PORT")
         && variable.getValue().matches("(tcp|udp|sctp)://.*");
@@ -127,25 +133,27 @@ public final class Settings {
 
   private void addFile() throws ConfigException {
     TomlTable commandTable = ownTable();
-    for (Map.Entry<String, OptionSpec> option : table.acceptedKeys().entrySet()) {
-      String keyInFile = option.getKey();
-      String key = OptionTable.key(option.getValue());
+    for (Map.Entry<String, OptionSpec> accepted : table.acceptedKeys().entrySet()) {
+      String keyInFile = accepted.getKey();
+      String key = OptionTable.key(accepted.getValue());
       Optional<List<String>> values = commandTable.arguments(keyInFile);
-      // In [proxy], "name" is a separate key, and must not be read as the option alias --name.
+      // Skip an option's alias if [proxy] has a key of its own with that spelling: the key "name"
+      // is unrelated to --name, which is an alias of --cert-name.
       if (values.isPresent() && (keyInFile.equals(key) || !table.isReloadable(keyInFile))) {
         String source = root.file() + ": " + table.name() + "." + keyInFile;
         if (entries.containsKey(key)) {
           throw new ConfigException(
               source
                   + " is set twice, as "
-                  + String.join(" and ", OptionTable.keys(option.getValue()))
+                  + String.join(" and ", OptionTable.keys(accepted.getValue()))
                   + "; remove one");
         }
-        add(Setting.of(option.getValue(), values.get(), source), Origin.FILE);
+        add(Setting.of(accepted.getValue(), values.get(), source), Origin.FILE);
       }
     }
   }
 
+  /// Returns this command's table of the file, after checking it for unknown keys.
   private TomlTable ownTable() throws ConfigException {
     Set<String> knownKeys = new TreeSet<>(table.acceptedKeys().keySet());
     if (table.name().equals(VexorToml.PROXY)) {
@@ -191,10 +199,10 @@ public final class Settings {
         : new Settings(table, TomlTable.read(root.file()), entries);
   }
 
-  /// Reports a parse error against the setting that caused it.
+  /// Reports the first parse error that one of these settings caused, if there is one.
   ///
   /// @param errors the errors from parsing a command line that includes [#arguments]
-  /// @throws ConfigException if a setting caused one of the errors; the message names its source
+  /// @throws ConfigException for that error; the message says where the setting came from
   public void attributeErrors(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
       if (error instanceof ParameterException invalid
@@ -217,8 +225,9 @@ public final class Settings {
             Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> each.getValue().setting()));
   }
 
-  /// Returns the arguments to prepend to the command line. Reloadable keys from the file are
-  /// omitted, because as arguments their old values would override a reload.
+  /// Returns the settings from the file and the environment as arguments to prepend to the command
+  /// line. Reloadable keys from the file are omitted, because as arguments their old values would
+  /// override the reloaded ones.
   public List<String> arguments() {
     return entries.entrySet().stream()
         .filter(
@@ -254,8 +263,10 @@ public final class Settings {
     return entry != null && entry.setting().tomlValue().equals(true);
   }
 
-  private TomlTable withOverrides(TomlTable file, Function<OptionSpec, Optional<String>> keyOf) {
-    TomlTable values = file;
+  /// Returns `fileValues` with the settings from the environment and the command line applied.
+  /// `keyOf` maps an option to its key in that table, or to empty if it has none.
+  private TomlTable withOverrides(TomlTable fileValues, Function<OptionSpec, Optional<String>> keyOf) {
+    TomlTable values = fileValues;
     for (Entry entry : entries.values()) {
       Setting setting = entry.setting();
       Optional<String> key = keyOf.apply(setting.option());

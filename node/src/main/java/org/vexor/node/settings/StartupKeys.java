@@ -14,6 +14,7 @@ public final class StartupKeys {
   private final Optional<Path> file;
   private final Map<String, Setting> initialSettings;
 
+  /// Records the current settings in the command's table of `file`, for later comparison.
   public StartupKeys(OptionTable table, Optional<Path> file) throws ConfigException {
     this.table = table;
     this.file = file.filter(Files::isRegularFile);
@@ -24,8 +25,8 @@ public final class StartupKeys {
     return Settings.of(table, file, Map.of()).byKey();
   }
 
-  /// Returns text to append to the reload message, which lists the changed keys that need a
-  /// restart. Returns an empty string if there are none.
+  /// Returns text to append to the log message of a reload. The text lists the changed keys that
+  /// need a restart, or warns that the file is now invalid. It is empty if no such key has changed.
   public String changes() {
     try {
       Map<String, Setting> current = read();

@@ -54,7 +54,8 @@ public final class VexorToml {
   }
 
   /// Returns the table `name`, which is empty if the file has none. A misspelled table or a key
-  /// outside any table is an error for every command, since it would otherwise be ignored silently.
+  /// outside any table is an error regardless of which table is requested, since it would otherwise
+  /// be ignored silently.
   ///
   /// @param keys the keys that the table may have
   /// @throws ConfigException if the file has an unknown table or key

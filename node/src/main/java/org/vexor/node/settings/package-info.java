@@ -1,8 +1,8 @@
-/// Settings from `vexor.toml` and environment variables, for every option of every command.
+/// Reads the values of command-line options from `vexor.toml` and from environment variables.
 ///
 /// [Settings] alone decides precedence: the command line overrides the environment, which overrides
 /// the file. It turns the result into arguments for picocli, and into the typed configurations of
-/// `[proxy]` and `[masque]`. [ConfigTemplate] generates the file of `vexor config init`.
+/// `[proxy]` and `[masque]`. [ConfigTemplate] generates the file that `vexor config init` writes.
 @NullMarked
 package org.vexor.node.settings;
 

@@ -25,9 +25,9 @@ public final class StatusClient {
 
   private StatusClient() {}
 
-  /// The socket of this user's only running node.
+  /// Returns the status socket of this user's only running node.
   ///
-  /// @throws StatusException if there is none, or more than one
+  /// @throws StatusException if no node is running, or more than one
   public static Path find() throws StatusException {
     StatusDirectory userDirectory = StatusDirectory.ofThisUser();
     return find(userDirectory, StatusDirectory.alternatives());
@@ -49,7 +49,7 @@ public final class StatusClient {
       }
     }
     if (alive.size() > 1) {
-      // A socket that is not named after a PID may be stale, which only a query reveals.
+      // Some of the sockets may be stale, which only a query reveals.
       alive = alive.stream().filter(StatusClient::responds).toList();
     }
     if (alive.isEmpty()) {
@@ -76,7 +76,8 @@ public final class StatusClient {
 
   /// Fetches the status document.
   ///
-  /// @throws StatusException if the connection fails or takes more than five seconds
+  /// @throws StatusException if the connection fails, the response is invalid, or it takes more
+  ///   than five seconds
   public static JsonNode query(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       byte[] response = read(channel, socket);

@@ -34,8 +34,9 @@ final class StatusDirectory {
     return new StatusDirectory(locate(uid(), System.getenv(), Path.of("/")));
   }
 
-  /// The other directories in which a node may have its socket: a process started with `--user` has
-  /// no `XDG_RUNTIME_DIR`, and root may query the nodes of all users.
+  /// Returns the other directories in which a node may have its socket. A node may have been
+  /// started with a different `XDG_RUNTIME_DIR` or none (as with `--user`), and root may query the
+  /// nodes of all users.
   static List<StatusDirectory> alternatives() {
     return alternatives(uid(), Path.of("/"));
   }
@@ -52,13 +53,13 @@ final class StatusDirectory {
   }
 
   private static List<Path> list(Path directory, String glob) {
-    var found = new ArrayList<Path>();
+    var paths = new ArrayList<Path>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
-      entries.forEach(found::add);
+      entries.forEach(paths::add);
     } catch (IOException | DirectoryIteratorException _) {
       return List.of(); // The directory does not exist on this host, or is unreadable.
     }
-    return found;
+    return paths;
   }
 
   /// Returns the path of the socket directory for a user.
@@ -87,7 +88,7 @@ final class StatusDirectory {
     return directory;
   }
 
-  /// The socket of a process.
+  /// Returns the path of the status socket of the process `pid`.
   Path socket(long pid) {
     return directory.resolve(pid + SUFFIX);
   }
@@ -111,10 +112,10 @@ final class StatusDirectory {
   /// @throws StatusException if it has another owner or a mode other than 0700
   static void requirePrivate(Path directory) throws StatusException {
     try {
-      PosixFileAttributes found =
+      PosixFileAttributes attributes =
           Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      boolean isOwnedByThisUser = found.owner().equals(Files.getOwner(Path.of("/proc/self")));
-      if (!found.isDirectory() || !isOwnedByThisUser || !found.permissions().equals(OWNER_ONLY)) {
+      boolean isOwnedByThisUser = attributes.owner().equals(Files.getOwner(Path.of("/proc/self")));
+      if (!attributes.isDirectory() || !isOwnedByThisUser || !attributes.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
             "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
                 .formatted(directory, directory));
@@ -125,7 +126,8 @@ final class StatusDirectory {
     }
   }
 
-  /// The sockets that may be in use: those named after a live PID, and those with another name.
+  /// Returns the sockets that may be in use: those named after a running process, and those whose
+  /// name is not a PID.
   ///
   /// @throws StatusException if the directory is unreadable
   List<Path> alive() throws StatusException {
@@ -152,15 +154,15 @@ final class StatusDirectory {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    List<Path> found = new ArrayList<>();
+    List<Path> paths = new ArrayList<>();
     try (DirectoryStream<Path> sockets = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-      sockets.forEach(found::add);
+      sockets.forEach(paths::add);
     } catch (IOException | DirectoryIteratorException e) {
       throw new StatusException(
           "cannot list the status socket directory " + directory + ": " + e, e);
     }
-    found.sort(null);
-    return found;
+    paths.sort(null);
+    return paths;
   }
 
   private static boolean isStale(Path socket) {

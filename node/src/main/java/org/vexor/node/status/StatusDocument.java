@@ -13,7 +13,8 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.json.StatusJson;
 
-/// The response of the status socket: the process, a row for each component, and the packet engine.
+/// Generates the JSON response of the status socket. It describes the process, the status of each
+/// component, and the packet engine.
 public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;
@@ -26,7 +27,7 @@ public final class StatusDocument implements Supplier<String> {
 
   /// Creates the document of a process that may have no packet engine yet.
   ///
-  /// @param engine empty while a node is starting
+  /// @param engine supplies the packet engine's status; empty while a node is starting
   public StatusDocument(
       String version, Components components, Optional<Supplier<EngineStatus>> engine) {
     this.version = version;

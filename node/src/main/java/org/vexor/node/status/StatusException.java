@@ -1,6 +1,7 @@
 package org.vexor.node.status;
 
-/// The status socket cannot be opened or queried. The message includes the fix.
+/// Thrown if the status socket cannot be opened or queried. The message is meant for the user, and
+/// suggests a fix where one is known.
 public final class StatusException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -18,9 +18,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
-/// Writes a document to each client of a Unix socket, and closes the connection. Only this
-/// process's user and root are served. A single thread serves one client at a time and spends at
-/// most a second writing to it, so that a slow client cannot tie up the server.
+/// Serves the status socket: writes the status document to each client of a Unix socket, and closes
+/// the connection. Only this process's user and root are served. A single thread serves one client
+/// at a time and spends at most a second writing to it, so that a slow client cannot tie up the
+/// server.
 public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
@@ -41,10 +42,10 @@ public final class StatusServer implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("vexor-status").unstarted(this::serve);
   }
 
-  /// Listens on `PID.sock` in this user's directory.
+  /// Starts a server on `PID.sock` in this user's [StatusDirectory].
   ///
-  /// @param document called on the server's thread for each connection
-  /// @throws StatusException if the directory is not private
+  /// @param document supplies the response; called on the server's thread for each connection
+  /// @throws StatusException if the directory is not private, or binding fails
   public static StatusServer start(Supplier<String> document) throws StatusException {
     StatusDirectory directory = StatusDirectory.ofThisUser();
     directory.prepare();
@@ -52,18 +53,18 @@ public final class StatusServer implements AutoCloseable {
     return start(directory.socket(ProcessHandle.current().pid()), document);
   }
 
-  /// Listens on a path.
+  /// Starts a server on the path `socket`.
   ///
-  /// @throws StatusException if its directory is not private, or binding fails
+  /// @throws StatusException if the socket's directory is not private, or binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
     Path directory = socket.toAbsolutePath().getParent();
     StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory);
     try {
-      // An existing socket was left by an earlier process.
+      // Assume that an existing socket file was left behind by an earlier process.
       Files.deleteIfExists(socket);
       ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       try {
-        server.bind(UnixDomainSocketAddress.of(socket), 4);
+        server.bind(UnixDomainSocketAddress.of(socket), /* backlog= */ 4);
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
       } catch (IOException | RuntimeException e) {
         server.close();
@@ -89,11 +90,11 @@ public final class StatusServer implements AutoCloseable {
           respond(client);
         }
       } catch (AsynchronousCloseException e) {
-        return; // closed by close()
+        return; // The server was closed.
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | RuntimeException e) {
-        // The client disconnected, or a component's status threw. Continue with the next client.
+        // The client disconnected, or generating the document failed. Serve the next client.
         LOG.log(System.Logger.Level.WARNING, "a status request failed: " + e);
       }
     }

@@ -6,19 +6,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.vexor.base.text.Printable;
 
-/// Formats a status document as a table of 120 columns.
+/// Formats a status document as a text table that is 120 characters wide.
 public final class StatusTable {
   private static final int WIDTH = 120;
 
-  /// The maximum width of the name column. A longer name, such as the URL of a source, gets a line
-  /// of its own.
+  /// The maximum width of the name column. A longer name, such as the URL of a shred source, gets a
+  /// line of its own.
   private static final int MAX_NAME_WIDTH = 30;
 
   private static final int STATE_WIDTH = "degraded".length();
 
   private StatusTable() {}
 
-  /// A row for each component, followed by the action that it requires, if any.
+  /// Returns the table. It has a row for each component, followed by the action that the operator
+  /// should take, if any.
   public static String of(JsonNode status) {
     JsonNode components = status.path("components");
     int nameWidth =
@@ -39,15 +40,15 @@ public final class StatusTable {
     for (JsonNode row : components) {
       addRow(lines, nameWidth, field(row, "component"), field(row, "state"), details(row));
       if (!field(row, "action").isEmpty()) {
-        // Not wrapped, so that a command in it can be copied.
+        // The action is not wrapped, so that a shell command in it can be copied.
         lines.add("  action required: " + field(row, "action"));
       }
     }
     return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  /// Joins a row's performance text and the reason for its state. The reason comes first unless the
-  /// component is ready.
+  /// Joins a component's performance summary and the reason for its state. The reason comes first
+  /// unless the component is ready.
   private static String details(JsonNode row) {
     List<String> parts = List.of(field(row, "performance"), field(row, "why"));
     return (field(row, "state").equals("ready") ? parts : parts.reversed())

@@ -1,7 +1,7 @@
 /// The status socket behind `vexor status`: [StatusServer] sends a [StatusDocument], [StatusClient]
 /// fetches it, and [StatusTable] formats it.
 ///
-/// A request never blocks a packet thread.
+/// A status request never blocks a thread that processes packets.
 @NullMarked
 package org.vexor.node.status;
 

@@ -33,7 +33,7 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Verifies that tunnels neither break their host's networking nor leak its traffic. In the
-/// [NetworkLab], `laptop` runs the tunnel client and `gate` is the proxy host.
+/// [NetworkLab], `laptop` runs the tunnel client and `proxyHost` runs the proxy.
 @RequiresRoot
 final class HostIntegrityTest {
   /// The prefix of the proxy host's IPv4 addresses, which are the source of tunneled traffic.
@@ -57,25 +57,28 @@ final class HostIntegrityTest {
     }
   }
 
+  /// Waits until TCP and UDP from the laptop and its container go through the proxy.
   private void awaitTunneled() {
     for (Host host : List.of(lab.laptop, lab.container)) {
-      await("TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(PROXY_PREFIX));
-      await("TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
-      await("UDP from " + host, () -> udp(host, SITE, 64).startsWith(PROXY_PREFIX));
-      await("UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
+      await("tunneled TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(PROXY_PREFIX));
+      await("tunneled TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
+      await("tunneled UDP from " + host, () -> udp(host, SITE, 64).startsWith(PROXY_PREFIX));
+      await("tunneled UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
     }
   }
 
+  /// Asserts that the laptop's inbound connections, LAN and container bridge still work, and that
+  /// both hosts keep the default route from IPv6 router advertisements.
   private void assertHostWorks(List<Socket> sessions) throws IOException {
     for (Socket session : sessions) {
       assertEquals(session.getLocalAddress().getHostAddress(), sourceAddressSeen(session));
     }
-    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new login");
-    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 8080), "a published port");
-    assertEquals("192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN");
+    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new inbound connection must work");
+    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 8080), "the container's published port must be reachable");
+    assertEquals("192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN must be reached directly");
     assertEquals(
-        "192.0.2.2", lab.tcp(lab.container, "192.0.2.50", 631), "the LAN from a container");
-    assertEquals("172.17.0.1", lab.tcp(lab.laptop, "172.17.0.2", 80), "the bridge");
+        "192.0.2.2", lab.tcp(lab.container, "192.0.2.50", 631), "the container must reach the LAN directly");
+    assertEquals("172.17.0.1", lab.tcp(lab.laptop, "172.17.0.2", 80), "the container must be reachable over the bridge");
     assertTrue(hasAdvertisedRoute(lab.laptop) && hasAdvertisedRoute(lab.gate));
   }
 
@@ -109,12 +112,12 @@ final class HostIntegrityTest {
     String before = state(lab.laptop) + state(lab.gate);
     VexorProcess proxy = lab.proxy("198.51.100.2", 99);
     kill(lab.tunnel(mode));
-    await("direct after a kill", () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
+    await("traffic goes direct after the tunnel is killed", () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
     VexorProcess tunnel = lab.tunnel(mode);
     var _ =
         lab.spawn(
             lab.router, "capture", "tcpdump -i lan -nlA --immediate-mode port 8001 or port 53");
-    await("tcpdump", () -> capture().contains("listening on"));
+    await("tcpdump is listening", () -> capture().contains("listening on"));
     for (Host host : List.of(lab.laptop, lab.container)) {
       lab.probe(host, SITE, PORT);
       lab.probe(host, SITE6, PORT);
@@ -125,7 +128,7 @@ final class HostIntegrityTest {
     awaitTunneled();
     assertHostWorks(sessions);
 
-    // Roam to a new source address, on a network that blocks QUIC.
+    // Roam to a new source address, on a network that blocks QUIC (UDP port 443).
     Socket tunneledConnection = lab.connect(lab.laptop, SITE, PORT);
     sh(
         lab.router,
@@ -140,15 +143,16 @@ final class HostIntegrityTest {
     assertHostWorks(sessions);
     assertTrue(
         !isIpTunnel || sourceAddressSeen(tunneledConnection).startsWith(PROXY_PREFIX),
-        "connections survive in an IP tunnel");
+        "connections through an IP tunnel must survive roaming");
 
     kill(proxy);
     assertHostWorks(sessions);
     proxy = lab.proxy("198.51.100.3", 99);
     awaitTunneled();
     assertHostWorks(sessions);
+    // The leak probes send "secret". Neither they nor other traffic to port 8001 may appear.
     assertFalse(capture().contains("secret") || capture().contains(".8001:"), this::capture);
-    assertTrue(capture().contains("proxy.test"), "only the proxy's name is resolved outside");
+    assertTrue(capture().contains("proxy.test"), "the proxy's name must be resolved outside the tunnel");
 
     assertEquals(0, tunnel.terminate());
     assertEquals(0, proxy.terminate());
@@ -168,8 +172,8 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertNotEquals("192.0.2.2", udp(lab.laptop, SITE, 64));
     awaitTunneled();
-    await("fragments", () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
-    await("IPv6 fragments", () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
+    await("fragmented IPv4 datagrams are tunneled", () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
+    await("fragmented IPv6 datagrams are tunneled", () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
   }
 
   /// Puts the container on a private network behind the proxy host, and adds routes to that network
@@ -190,7 +194,7 @@ final class HostIntegrityTest {
         "ip route add 10.5.0.0/24 via 198.51.100.2; ip route add fd05::/64 via "
             + udp(lab.gate, SITE6, 64));
     lab.serve(lab.container, "::", 80);
-    await("the private network", () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
+    await("the private network is reachable", () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
   }
 
   private boolean proxyHostForwardsTo(String address) {
@@ -207,10 +211,10 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
     sh(lab.gate, "nft flush ruleset");
-    await("the filter is restored", () -> state(lab.gate).contains("vexor_forwarding"));
+    await("the proxy restores its forwarding filter", () -> state(lab.gate).contains("vexor_forwarding"));
     assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
     sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
-    await("forwarding for others", () -> proxyHostForwardsTo("10.5.0.2"));
+    await("traffic from outside the pool is forwarded", () -> proxyHostForwardsTo("10.5.0.2"));
     assertEquals(0, second.terminate());
     assertTrue(proxyHostForwardsTo("10.5.0.2"));
     assertEquals("", sh(lab.gate, "nft list ruleset"));

@@ -43,7 +43,7 @@ final class HostNatTest {
     external.run("ip", "link", "set", "in", "up");
   }
 
-  private VexorProcess proxy(VirtualHosts.Host host) throws Exception {
+  private VexorProcess startProxy(VirtualHosts.Host host) throws Exception {
     VexorProcess proxy =
         startOn(
             host,
@@ -64,7 +64,7 @@ final class HostNatTest {
     return proxy;
   }
 
-  private VexorProcess client(VirtualHosts.Host host, VirtualHosts.Host proxy) throws Exception {
+  private VexorProcess startClient(VirtualHosts.Host host, VirtualHosts.Host proxy) throws Exception {
     return startOn(
         host,
         "tunnel",
@@ -83,8 +83,8 @@ final class HostNatTest {
         VirtualHosts external = VirtualHosts.create("vxout")) {
       connect(hosts.right(), external.left());
       for (boolean killed : new boolean[] {true, false}) {
-        try (VexorProcess proxy = proxy(hosts.right());
-            VexorProcess client = client(hosts.left(), hosts.right())) {
+        try (VexorProcess proxy = startProxy(hosts.right());
+            VexorProcess client = startClient(hosts.left(), hosts.right())) {
           client.await(
               () ->
                   hosts

@@ -35,6 +35,8 @@ final class HostStateTest {
   /// refreshes its neighbour entries.
   private static final long TRAFFIC_SECONDS = 33;
 
+  /// Adds state that stands for other programs. Some of it uses the routing table numbers, rule
+  /// priorities and interface names that Vexor would otherwise choose.
   private static void addStaticEntries(Host host) {
     sh(
         host,
@@ -85,8 +87,9 @@ final class HostStateTest {
     VexorProcess proxy = lab.proxy("198.51.100.2", 99);
     for (String mode : List.of("ip", "transparent")) {
       VexorProcess tunnel = lab.tunnel(mode);
-      await("the tunnel", () -> isTunneled(lab));
+      await("traffic is tunneled", () -> isTunneled(lab));
       assertTrue(sh(lab.laptop, "ip route show table 30400").startsWith("blackhole default"));
+      // Break the tunnel's interfaces or routing rules, and expect Vexor to repair them.
       if (mode.equals("ip")) {
         assertWildcardUdpServerRepliesDirectly(lab);
         sh(lab.gate, "ip link set vexor-ip0 down");
@@ -94,7 +97,7 @@ final class HostStateTest {
       } else {
         sh(lab.laptop, "ip rule del pref 30329; ip -6 route flush table 30328");
       }
-      await("recovery of " + mode, () -> isTunneled(lab));
+      await("traffic is tunneled again in mode " + mode, () -> isTunneled(lab));
       assertEquals(0, tunnel.terminate());
       assertEquals(laptopBefore, state(lab.laptop), mode);
     }
@@ -107,7 +110,9 @@ final class HostStateTest {
         && lab.tcp(lab.laptop, NetworkLab.SITE6, NetworkLab.PORT).startsWith("2001:db8:2:");
   }
 
-  /// The client's socket is connected, so it accepts only replies from the address that it queried.
+  /// Asserts that a UDP server on the tunnel client's host, bound to the wildcard address, replies
+  /// outside the tunnel. The querying socket is connected, so it accepts only replies from the
+  /// address that it queried.
   private static void assertWildcardUdpServerRepliesDirectly(NetworkLab lab) {
     lab.serve(lab.laptop, "::", NetworkLab.PORT);
     sh(lab.laptop, "ip addr add 2001:db8:1::2/64 dev eth0 nodad noprefixroute");

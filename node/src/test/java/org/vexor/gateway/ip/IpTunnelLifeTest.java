@@ -37,7 +37,8 @@ final class IpTunnelLifeTest {
     hosts.close();
   }
 
-  /// Returns the host's addresses, routes and routing rules.
+  /// Returns the client host's addresses, routes and routing rules, except the addresses and routes
+  /// of its veth interface `v0`.
   private String state() {
     return hosts
         .left()
@@ -53,7 +54,7 @@ final class IpTunnelLifeTest {
         List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
-  private VexorProcess proxy() throws IOException {
+  private VexorProcess startProxy() throws IOException {
     VexorProcess proxy =
         start(
             hosts.right(),
@@ -73,7 +74,7 @@ final class IpTunnelLifeTest {
     return proxy;
   }
 
-  private VexorProcess client(String name) throws IOException {
+  private VexorProcess startClient(String name) throws IOException {
     return start(
         hosts.left(),
         "tunnel",
@@ -104,7 +105,9 @@ final class IpTunnelLifeTest {
         .anyMatch(line -> line.startsWith(device) && line.contains("198.18.0.2/32"));
   }
 
-  /// Returns whether an unfragmented ping of this size succeeds.
+  /// Returns whether an unfragmented ping through the tunnel succeeds.
+  ///
+  /// @param packetBytes the size of the IP packet, including 28 bytes of IPv4 and ICMP headers
   private boolean pings(int bytes) {
     String ping = "ping -c 1 -W 1 -M do -s " + (bytes - 28) + " 198.18.0.1 || true";
     return hosts.left().run("sh", "-c", ping).contains(" 0% packet loss");
@@ -118,13 +121,13 @@ final class IpTunnelLifeTest {
 
   @Test
   void survivesAProxyRestartALinkFlapAndAnMtuChange() throws Exception {
-    try (VexorProcess first = proxy();
-        VexorProcess client = client("alice")) {
+    try (VexorProcess first = startProxy();
+        VexorProcess client = startClient("alice")) {
       client.await(() -> hasTunnelAddress("alice") && pings(1_400));
       assertTrue(kill(first));
       awaitLine(client, "lost");
-      assertTrue(hasTunnelAddress("alice"), "the interface stays while the tunnel is down");
-      try (VexorProcess _ = proxy()) {
+      assertTrue(hasTunnelAddress("alice"), "the interface must keep its address while the tunnel is down");
+      try (VexorProcess _ = startProxy()) {
         client.await(() -> pings(100));
         hosts.cut();
         assertTrue(!pings(100));
@@ -144,10 +147,10 @@ final class IpTunnelLifeTest {
 
   @Test
   void aKilledClientsAddressIsReassignedAndItsRulesAreRemoved() throws Exception {
-    try (VexorProcess _ = proxy();
-        VexorProcess alice = client("alice")) {
+    try (VexorProcess _ = startProxy();
+        VexorProcess alice = startClient("alice")) {
       alice.await(() -> hasTunnelAddress("alice"));
-      try (VexorProcess bob = client("bob")) {
+      try (VexorProcess bob = startClient("bob")) {
         awaitLine(bob, "pool is exhausted");
         assertTrue(kill(alice));
         bob.await(() -> hasTunnelAddress("bob") && pings(1_400));

@@ -32,14 +32,14 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Four network namespaces. The router also hosts the site, a LAN printer, DNS and router
-/// advertisements.
+/// A test network of four namespaces. The router also hosts the test server, DNS and a LAN printer
+/// (192.0.2.50), and sends IPv6 router advertisements.
 ///
 /// ```
-/// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ gate
+/// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ proxyHost
 /// ```
 final class NetworkLab implements AutoCloseable {
-  /// The address of the remote test server, which the router hosts.
+  /// The address of the test server, which stands for a site on the Internet.
   static final String SITE = "203.0.113.80";
 
   static final String SITE6 = "2001:db8:80::80";
@@ -64,8 +64,8 @@ final class NetworkLab implements AutoCloseable {
       Assumptions.assumeTrue(Files.isExecutable(Path.of(program)), program + " is not installed");
     }
     this.directory = directory;
-    VirtualHosts clientHosts = hosts();
-    VirtualHosts serverHosts = hosts();
+    VirtualHosts clientHosts = createHostPair();
+    VirtualHosts serverHosts = createHostPair();
     laptop = clientHosts.left();
     container = clientHosts.right();
     router = serverHosts.left();
@@ -128,7 +128,7 @@ final class NetworkLab implements AutoCloseable {
     serve(router, SITE6, PORT);
   }
 
-  private VirtualHosts hosts() {
+  private VirtualHosts createHostPair() {
     VirtualHosts hosts = VirtualHosts.create("vxlab");
     resources.push(hosts::close);
     hosts.cut();
@@ -140,6 +140,7 @@ final class NetworkLab implements AutoCloseable {
     return hosts;
   }
 
+  /// Whether `host` has an IPv6 default route from a router advertisement.
   static boolean hasAdvertisedRoute(Host host) {
     return host.ip("-6", "route", "show", "default").contains("proto ra");
   }
@@ -192,7 +193,7 @@ final class NetworkLab implements AutoCloseable {
 
   /// Starts a proxy with NAT egress on the proxy host, and points the DNS name `proxy.test` at it.
   ///
-  /// @param pool the number N that selects the address pools `10.N.0.0/24` and `fdN::/64`
+  /// @param poolNumber the N in the proxy's address pools `10.N.0.0/24` and `fdN::/64`
   VexorProcess proxy(String address, int pool) throws IOException {
     Files.writeString(directory.resolve("names"), address + " proxy.test\n");
     sh(router, "kill -HUP " + dnsmasq.pid());
@@ -205,6 +206,7 @@ final class NetworkLab implements AutoCloseable {
         "IP tunnels");
   }
 
+  /// Starts `vexor tunnel` on the laptop, and waits until it is ready.
   VexorProcess tunnel(String arguments) throws IOException {
     return vexor(
         laptop,
@@ -253,20 +255,20 @@ final class NetworkLab implements AutoCloseable {
     return result;
   }
 
-  /// Serves TCP and UDP: each byte or datagram is answered with the sender's address.
+  /// Starts TCP and UDP servers that reply to each byte or datagram with the sender's address.
   void serve(Host host, String address, int port) {
-    ServerSocket tcp =
+    ServerSocket tcpServer =
         on(host, () -> new ServerSocket(port, 50, InetAddress.ofLiteral(address))).join();
-    DatagramSocket udp =
+    DatagramSocket udpServer =
         on(host, () -> new DatagramSocket(port, InetAddress.ofLiteral(address))).join();
-    resources.push(tcp);
-    resources.push(udp);
+    resources.push(tcpServer);
+    resources.push(udpServer);
     var _ =
         on(
             host,
             () -> {
               while (true) {
-                Socket accepted = tcp.accept();
+                Socket accepted = tcpServer.accept();
                 resources.push(accepted);
                 var _ = on(host, () -> answer(accepted));
               }
@@ -277,12 +279,12 @@ final class NetworkLab implements AutoCloseable {
             () -> {
               while (true) {
                 var packet = new DatagramPacket(new byte[4_096], 4_096);
-                udp.receive(packet);
+                udpServer.receive(packet);
                 packet.setData(
                     Arrays.copyOf(
                         packet.getAddress().getHostAddress().getBytes(StandardCharsets.UTF_8),
                         packet.getLength()));
-                udp.send(packet);
+                udpServer.send(packet);
               }
             });
   }
@@ -297,7 +299,7 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// Opens a connection; the router connects from the site's address.
+  /// Opens a TCP connection from `host`. The router uses [#SITE] or [#SITE6] as its source.
   Socket connect(Host host, String address, int port) {
     return on(
             host,
@@ -352,7 +354,7 @@ final class NetworkLab implements AutoCloseable {
         .join();
   }
 
-  /// Sends the text `secret` every 20 ms until the lab closes.
+  /// Sends the text `secret` over UDP every 20 ms until the lab closes, to detect leaks.
   void probe(Host host, String address, int port) {
     DatagramSocket socket = on(host, () -> new DatagramSocket()).join();
     resources.push(socket);

@@ -23,9 +23,9 @@ import org.vexor.node.status.StatusTable;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests the setup of docs/firewall.md. The node's host (`office`) may send only to one proxy. The
-/// other host (`server`) runs the proxies, a localnet and an aggregator, and only that host can
-/// resolve their names.
+/// Tests the setup that docs/firewall.md describes. A firewall allows the node's host (`office`) to
+/// send only to one proxy. The other host (`server`) runs the proxies, a localnet and an
+/// aggregator. The node's host cannot resolve their names.
 @RequiresRoot
 final class EgressFirewallTest {
   private static final String SERVER = "10.77.0.2";
@@ -184,7 +184,7 @@ final class EgressFirewallTest {
         .toList();
   }
 
-  /// Waits for output that matches, and returns the first group.
+  /// Waits until the process's output matches `regex`, and returns the first capturing group.
   private static String awaitMatch(VexorProcess process, String regex) {
     Pattern pattern = Pattern.compile(regex);
     process.await(() -> pattern.matcher(process.out() + " " + process.err()).find());

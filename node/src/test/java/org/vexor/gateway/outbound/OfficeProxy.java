@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A corporate HTTP/1.1 proxy with Basic authentication, which maps every host to loopback.
+/// A fake corporate HTTP/1.1 proxy that requires Basic authentication, and resolves every host name
+/// to loopback.
 final class OfficeProxy implements AutoCloseable {
   private static final String AUTHORIZATION =
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
@@ -43,11 +44,12 @@ final class OfficeProxy implements AutoCloseable {
     Thread.startVirtualThread(this::accept);
   }
 
+  /// Returns the proxy's URL with the percent-encoded credentials `NAME:PASSWORD`.
   String url(String login) {
     return "http://" + login + "@127.0.0.1:" + listener.getLocalPort();
   }
 
-  /// The request lines of the authenticated requests.
+  /// Returns the request line of each authenticated request so far.
   List<String> served() {
     return served;
   }
@@ -66,7 +68,7 @@ final class OfficeProxy implements AutoCloseable {
 
   private void serve(Socket client) {
     try (client) {
-      List<String> head = head(client.getInputStream());
+      List<String> head = readHead(client.getInputStream());
       if (!head.contains("proxy-authorization: " + AUTHORIZATION)) {
         respond(
             client, "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"a\"");
@@ -90,7 +92,7 @@ final class OfficeProxy implements AutoCloseable {
         uploadThread.join();
       }
     } catch (IOException _) {
-      // one side has closed
+      // The client or the upstream server closed the connection.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -117,17 +119,17 @@ final class OfficeProxy implements AutoCloseable {
       from.getInputStream().transferTo(to.getOutputStream());
       to.shutdownOutput();
     } catch (IOException _) {
-      // one side has closed
+      // The client or the upstream server closed the connection.
     }
   }
 
   /// Reads the request line and the headers, with header names in lower case.
-  private static List<String> head(InputStream in) throws IOException {
+  private static List<String> readHead(InputStream in) throws IOException {
     var bytes = new ByteArrayOutputStream();
     while (!bytes.toString(StandardCharsets.UTF_8).endsWith("\r\n\r\n")) {
       int next = in.read();
       if (next < 0) {
-        throw new IOException("ended within its head");
+        throw new IOException("connection closed before the end of the request headers");
       }
       bytes.write(next);
     }

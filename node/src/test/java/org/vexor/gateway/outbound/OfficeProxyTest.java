@@ -35,7 +35,7 @@ final class OfficeProxyTest {
 
   @TempDir private Path directory;
 
-  /// Makes an RPC call and opens a WebSocket.
+  /// A main class that makes an RPC call and opens a WebSocket to the `HOST:PORT` in its argument.
   static final class RpcCaller {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -36,7 +36,10 @@ import org.vexor.solana.rpc.WebSockets;
 /// process-wide.
 final class OutboundClients {
   static final String HOST = "server.example";
+
+  /// A host name that the servers' certificate does not cover.
   static final String WRONG_HOST = "other.example";
+
   static final String OK = "ok";
   static final List<String> TLS_KINDS = List.of("https", "wss", "report", "nats", "shredstream");
   static final List<String> PLAIN_KINDS = List.of("http", "ws", "ip-echo");
@@ -51,7 +54,8 @@ final class OutboundClients {
     void use() throws Exception;
   }
 
-  /// The arguments are the test's directory, and the ports of HTTP, HTTPS, IP echo, NATS and gRPC.
+  /// Runs the clients. The arguments are the test's directory, followed by the ports of the HTTP,
+  /// HTTPS, IP echo, NATS and gRPC servers.
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
     SystemTrust.install();
@@ -84,6 +88,7 @@ final class OutboundClients {
     Thread.sleep(LIFETIME);
   }
 
+  /// Connects repeatedly, and prints each new result. Stops once host name verification fails.
   private static void run(String kind, Client client) {
     String last = "";
     try {
@@ -125,8 +130,8 @@ final class OutboundClients {
             .abort();
   }
 
-  /// Returns an IP echo client. The router connects to loopback directly unless a tunnel is
-  /// required, so to exercise the HTTP proxy the client uses the wildcard address instead. A direct
+  /// Returns an IP echo client. [OutboundRouter] bypasses an HTTP proxy for loopback addresses, so
+  /// if `ALL_PROXY` is set, the client connects to the wildcard address instead. A direct
   /// connection to that address would fail, because the JDK would look up the local host name,
   /// which is not in the test's hosts file.
   private static Client ipEcho(String port, boolean hasTunnel) {

@@ -85,6 +85,7 @@ final class OutboundRoutesTest {
     pki.save(directory.resolve("pki"));
     int proxyPort = freePort();
     VexorProcess clients = startClients(route, proxyPort, startServers(pki));
+    // In each round the proxy is first down and then started. DIRECT has no proxy to restart.
     for (int outage = 0; outage < (route == Route.DIRECT ? 1 : 2); outage++) {
       if (route != Route.DIRECT) {
         awaitAll(clients, result -> !result.equals(OK));
@@ -110,6 +111,7 @@ final class OutboundRoutesTest {
         .forEach(kind -> await(clients, kind, result));
   }
 
+  /// Waits until the latest result that the client process printed for `kind` matches.
   private static void await(VexorProcess clients, String kind, Predicate<String> result) {
     clients.await(
         () ->

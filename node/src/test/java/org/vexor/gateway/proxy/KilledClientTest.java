@@ -23,10 +23,12 @@ import org.vexor.node.VexorProcess;
 import org.vexor.quic.CloseReason;
 import org.vexor.testkit.ProxyFiles;
 
+/// Tests that the proxy quickly closes the tunnel and connection of a client that was killed.
 @EnabledOnOs(OS.LINUX)
 final class KilledClientTest {
-  /// How long the proxy may take to notice that the client was killed. It is well below the
-  /// keep-alive and idle timeouts, so only an ICMP port unreachable can end the connection in time.
+  /// How long the proxy may take to notice that the client was killed. This is well below the
+  /// keep-alive and idle timeouts, so only an ICMP Port Unreachable message can end the connection
+  /// in time.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final int MAX_ATTEMPTS = 100;
@@ -49,7 +51,8 @@ final class KilledClientTest {
     return Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
   }
 
-  /// Retries until an echo returns, which shows that the tunnel is open.
+  /// Sends a datagram to the tunnel's local `port` and echoes it from `target`. Retries until the
+  /// echo returns, which shows that the tunnel is open.
   private static void echo(int port, DatagramSocket target) throws IOException {
     target.setSoTimeout(200);
     try (var socket = new DatagramSocket()) {

@@ -9,7 +9,7 @@ import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.testkit.ProxyFiles;
 
-/// Starts in-process proxies from a generated configuration file.
+/// Starts MASQUE proxies in the test's own process, from a generated configuration file.
 public final class LocalProxy {
   private LocalProxy() {}
 

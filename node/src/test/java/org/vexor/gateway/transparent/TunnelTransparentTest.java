@@ -75,7 +75,8 @@ final class TunnelTransparentTest {
     return socket;
   }
 
-  /// Replies after the client's half-close with the client's address and a large body.
+  /// Starts a TCP server that reads until the client half-closes. It then replies with the client's
+  /// address, followed by [#RESPONSE_BYTES] plus as many bytes as it received.
   private static ServerSocket tcpServer(String address) throws IOException {
     var server = new ServerSocket(PORT, 5, InetAddress.getByName(address));
     Thread.ofPlatform()
@@ -110,7 +111,7 @@ final class TunnelTransparentTest {
         }
       }
     }
-    throw new AssertionError("no answer from " + address);
+    throw new AssertionError("no response from " + address);
   }
 
   private static InetAddress sourceSeenOverTcp(String address) throws IOException {
@@ -123,7 +124,7 @@ final class TunnelTransparentTest {
     }
   }
 
-  private VexorProcess tunnel(VirtualHosts hosts, int proxyPort) throws IOException {
+  private VexorProcess startTunnel(VirtualHosts hosts, int proxyPort) throws IOException {
     VexorProcess tunnel =
         VexorProcess.startWithWrapper(
             List.of("ip", "netns", "exec", hosts.right().namespace()),
@@ -175,7 +176,7 @@ final class TunnelTransparentTest {
         assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
         int port = proxy.localAddress().getPort();
 
-        try (VexorProcess tunnel = tunnel(hosts, port)) {
+        try (VexorProcess tunnel = startTunnel(hosts, port)) {
           for (String address : SERVERS) {
             // The source is the server's own address, because the proxy runs on its host.
             InetAddress server = InetAddress.getByName(address);
@@ -187,7 +188,7 @@ final class TunnelTransparentTest {
         }
         assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
 
-        try (VexorProcess tunnel = tunnel(hosts, port)) {
+        try (VexorProcess tunnel = startTunnel(hosts, port)) {
           assertFalse(direct.equals(on(clientHost, () -> sourceSeenOverTcp(SERVERS.getFirst()))));
           assertEquals(0, tunnel.terminate(), () -> tunnel.err().toString());
         }

@@ -19,7 +19,7 @@ final class LineOutputTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   @TempDir private Path directory;
 
-  /// A fake disk that accepts one byte per write, and fails once it holds `size` bytes.
+  /// A fake disk that accepts one byte per write, and fails once it holds `capacityBytes` bytes.
   private static final class Disk implements WritableByteChannel {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
     private volatile int size = 3;
@@ -54,7 +54,7 @@ final class LineOutputTest {
       }
       for (int i = 0; i < 1_000; i++) {
         writer.println(i);
-        writer.flush(); // must not wait again
+        writer.flush(); // Returns at once, because the first flush has timed out.
       }
       disk.size = Integer.MAX_VALUE;
       assertEquals(0, output.awaitWritten(TIMEOUT));

@@ -22,12 +22,14 @@ import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 
 final class ProcessLogTest {
+  /// Text from a malicious peer, which tries to forge a log line and to clear the terminal.
   private static final String REMOTE = "a\r\nwarning: forged\033[2J";
+
   private static final String ESCAPED = "a\\r\\nwarning: forged\\u001b[2J";
 
   @TempDir private Path directory;
 
-  private List<String> log(LogFormat format, String levels, Consumer<ProcessLog> use)
+  private List<String> captureLog(LogFormat format, String levels, Consumer<ProcessLog> use)
       throws IOException {
     Path file = directory.resolve("log");
     try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
@@ -43,7 +45,7 @@ final class ProcessLogTest {
     entry.setLoggerName("org.vexor.quic");
     assertEquals(
         List.of(ESCAPED, ESCAPED, "quic: " + ESCAPED),
-        log(
+        captureLog(
             LogFormat.PLAIN,
             "info",
             log -> {
@@ -56,7 +58,7 @@ final class ProcessLogTest {
   @Test
   void levelsAndJsonUseTheComponent() throws IOException {
     List<String> lines =
-        log(
+        captureLog(
             LogFormat.JSON,
             "warn,gossip=debug",
             log -> {

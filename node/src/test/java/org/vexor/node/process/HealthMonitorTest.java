@@ -45,6 +45,7 @@ final class HealthMonitorTest {
       }
       assertEquals("READY=1\nWATCHDOG=1\nSTATUS=not ready: no shreds", sent.getLast());
       state = State.READY;
+      // Advance the clock, so that the supervisor appears stalled.
       nowNs = TimeUnit.MINUTES.toNanos(10);
       monitor.tick();
       assertEquals("STATUS=not ready: no shreds", sent.getLast());
@@ -69,6 +70,6 @@ final class HealthMonitorTest {
         monitor.tick();
       }
     }
-    assertEquals(perMinute, sent.stream().filter(state -> state.contains("WATCHDOG=1")).count());
+    assertEquals(perMinute, sent.stream().filter(message -> message.contains("WATCHDOG=1")).count());
   }
 }

@@ -22,8 +22,9 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 
+/// Tests the status rows that `vexor status` shows for the packet I/O backends.
 final class BackendRowsTest {
-  private static EngineStatus status(Backend inUse, Attempt... attempts) {
+  private static EngineStatus engineStatus(Backend inUse, Attempt... attempts) {
     return new EngineStatus(
         List.of(Endpoint.loopback(9004)),
         new BackendReport(
@@ -48,7 +49,7 @@ final class BackendRowsTest {
   void theActiveBackendIsReadyAndSlowerOnesAreOff() {
     List<ComponentStatus> rows =
         rows(
-            status(
+            engineStatus(
                 Backend.AF_XDP,
                 Attempt.inUse(Backend.AF_XDP),
                 new Attempt(Backend.IO_URING, "switched off", "sysctl -w x=0")));
@@ -66,12 +67,13 @@ final class BackendRowsTest {
 
   @Test
   void theActiveBackendIsDegradedWhilePacketsBypassIt() {
-    EngineStatus current = status(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
+    EngineStatus current = engineStatus(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     BackendReport report = current.backend();
     var notes =
         List.of(
             new BackendReport.Note("generic mode", "half the channels"),
-            new BackendReport.Note("most come by the kernel", "", true));
+            new BackendReport.Note("most packets arrive through the kernel", "", true));
+    // Only the second note says that packets bypass the backend, so only it degrades the state.
     for (int count = 1; count <= 2; count++) {
       var reportWithNotes =
           new BackendReport(
@@ -101,7 +103,7 @@ final class BackendRowsTest {
   void anUnavailableBackendShowsItsReasonAndFix() {
     List<ComponentStatus> rows =
         rows(
-            status(
+            engineStatus(
                 Backend.UDP,
                 new Attempt(Backend.AF_XDP, "lacks CAP_NET_RAW", "sudo setcap ..."),
                 new Attempt(Backend.IO_URING, "too old", ""),
@@ -116,7 +118,7 @@ final class BackendRowsTest {
   @Test
   void jsonAndTableAgree() throws Exception {
     EngineStatus status =
-        status(
+        engineStatus(
             Backend.IO_URING,
             new Attempt(Backend.AF_XDP, "interface v0 is down", "ip link set dev v0 up"),
             Attempt.inUse(Backend.IO_URING));
@@ -145,6 +147,7 @@ final class BackendRowsTest {
             List.of(
                 new ComponentStatus(
                     "x".repeat(50), State.READY, "a\n\033 ".repeat(99), "b".repeat(300), "")));
+    // Long values and control characters must still give printable lines of at most 120 columns.
     StatusTable.of(
             new ObjectMapper().readTree(new StatusDocument("1.2", components, () -> status).get()))
         .lines()

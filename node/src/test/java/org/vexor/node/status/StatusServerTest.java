@@ -35,9 +35,9 @@ final class StatusServerTest {
     var requests = new AtomicInteger();
     Path socket = directory.resolve("1.sock");
     try (var server =
-        StatusServer.start(socket, () -> "{\"asked\":" + requests.incrementAndGet() + "}")) {
+        StatusServer.start(socket, () -> "{\"requests\":" + requests.incrementAndGet() + "}")) {
       for (int i = 1; i <= 3; i++) {
-        assertEquals(i, StatusClient.query(server.socket()).path("asked").asInt());
+        assertEquals(i, StatusClient.query(server.socket()).path("requests").asInt());
       }
       assertEquals("rw-------", permissions(socket));
     }
@@ -66,7 +66,7 @@ final class StatusServerTest {
             socket,
             () -> {
               if (requests.incrementAndGet() == 1) {
-                throw new IllegalStateException("no answer from a component");
+                throw new IllegalStateException("a component failed");
               }
               return "{}";
             })) {
@@ -93,12 +93,12 @@ final class StatusServerTest {
     var sockets = new StatusDirectory(directory);
     String none = message(() -> StatusClient.find(sockets));
     assertTrue(none.contains("no node of this user is running"), none);
-    Path dead = sockets.socket(999_999_999L); // above the kernel's largest process id
+    Path dead = sockets.socket(999_999_999L); // above the kernel's largest PID
     createStaleSocket(dead);
     Path alive = sockets.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(alive, () -> "{}")) {
       assertEquals(server.socket(), StatusClient.find(sockets));
-      // The stale socket of a process that is alive but does not listen.
+      // A stale socket named after a running process (PID 1) that does not listen on it.
       createStaleSocket(sockets.socket(1));
       assertEquals(server.socket(), StatusClient.find(sockets));
     }
@@ -110,11 +110,11 @@ final class StatusServerTest {
         assertTrue(several.contains("--socket") && several.contains(named.toString()), several);
       }
     }
-    assertTrue(Files.exists(dead), "who asks deletes nothing");
+    assertTrue(Files.exists(dead), "a client must not delete stale sockets");
     createStaleSocket(directory.resolve("status.sock"));
     sockets.clean();
     assertFalse(Files.exists(dead));
-    assertTrue(Files.exists(directory.resolve("status.sock")), "not ours to delete");
+    assertTrue(Files.exists(directory.resolve("status.sock")), "a socket that is not named after a PID must be kept");
   }
 
   /// A stale socket remains when a node was killed. A new node with the same process ID must

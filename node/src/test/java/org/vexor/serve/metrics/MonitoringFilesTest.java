@@ -21,13 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 
-/// The packaged Grafana dashboard and alert rules query only metrics that Vexor exports.
+/// Checks that the packaged Grafana dashboard and alert rules are valid, and query only metrics
+/// that Vexor exports.
 final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
   private static final Pattern COMPONENT_METRIC = Pattern.compile("metrics.put\\(\"([a-z_]+)\"");
   private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
+  /// Returns the last group of each match, or the whole match if `pattern` has no group.
   private static Set<String> names(Pattern pattern, String text) {
     return pattern
         .matcher(text)
@@ -49,6 +51,7 @@ final class MonitoringFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
   void everyQueriedMetricIsExported(String file) throws IOException {
+    // Start with all queried metrics, and remove those that Vexor exports. None may remain.
     Set<String> queried = names(METRIC_NAME, Files.readString(DIRECTORY.resolve(file)));
     for (String name : names(LITERAL, sources())) {
       queried.remove(name);
@@ -57,8 +60,8 @@ final class MonitoringFilesTest {
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(queried::remove);
-    queried.remove("vexor_component_finality_behind_slots"); // a metric of FinalityRow
-    queried.remove("vexor_component_ledger_blocks_lost"); // a metric of Ledger
+    queried.remove("vexor_component_finality_behind_slots"); // from runtime's FinalityRow
+    queried.remove("vexor_component_ledger_blocks_lost"); // from runtime's Ledger
     for (String figure : names(COMPONENT_METRIC, sources())) {
       Stream.of("streams", "nats")
           .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));

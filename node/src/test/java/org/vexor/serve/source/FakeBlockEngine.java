@@ -23,8 +23,8 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 
-/// A fake Jito block engine that authenticates one approved key and accepts its ShredStream
-/// heartbeats.
+/// A fake Jito block engine that authenticates one approved key and accepts ShredStream heartbeats
+/// from its holder.
 final class FakeBlockEngine
     implements AutoCloseable,
         AuthServiceGrpc.AsyncService,
@@ -33,7 +33,7 @@ final class FakeBlockEngine
   /// The heartbeat requests received so far, each as `ADDR:PORT [regions]`.
   final List<String> heartbeats = new CopyOnWriteArrayList<>();
 
-  /// The responses that were withheld because authentication failed.
+  /// The responses that were not sent because the request failed authentication.
   final List<String> refused = new CopyOnWriteArrayList<>();
 
   private final Pubkey approved;
@@ -72,6 +72,7 @@ final class FakeBlockEngine
   @Override
   public void generateAuthChallenge(
       AuthProto.ChallengeRequest request, StreamObserver<AuthProto.ChallengeResponse> out) {
+    // Role 3 is SHREDSTREAM_SUBSCRIBER in Jito's auth.proto.
     respond(
         request.getRole() == 3 && approved.matches(request.getPubkey().toByteArray(), 0),
         out,

@@ -13,7 +13,7 @@ import org.vexor.solana.crypto.Keypair;
 public final class ShredstreamProbe implements AutoCloseable {
   private final FakeBlockEngine engine;
 
-  /// Starts a block engine that approves `client`.
+  /// Starts a fake block engine that accepts logins with the key `client`.
   public ShredstreamProbe(Keypair client, Path certificate, Path key) throws IOException {
     engine =
         new FakeBlockEngine(

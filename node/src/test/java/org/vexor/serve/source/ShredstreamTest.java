@@ -16,7 +16,7 @@ import org.vexor.node.VexorProcess;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 
-/// `--source shredstream://…` against a fake block engine.
+/// Tests `--source shredstream://…` against a fake block engine.
 final class ShredstreamTest {
   @Test
   void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {

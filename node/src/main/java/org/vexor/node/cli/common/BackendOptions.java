@@ -28,7 +28,7 @@ public final class BackendOptions {
       paramLabel = "IF",
       description =
           "Network interface for AF_XDP (default: that of the bind address or the default"
-              + " route), and for multicast sources that name none")
+              + " route), and for multicast sources that do not specify an interface")
   private @Nullable String networkInterface;
 
   @Option(
@@ -36,8 +36,8 @@ public final class BackendOptions {
       paramLabel = "MODE",
       defaultValue = "auto",
       description =
-          "XDP mode: generic, native, zero-copy, or auto for native on proven drivers and"
-              + " generic on others (default ${DEFAULT-VALUE})")
+          "XDP mode: generic, native, zero-copy, or auto for native on drivers known to"
+              + " work and generic on others (default ${DEFAULT-VALUE})")
   private String xdpMode = "auto";
 
   @Option(
@@ -62,6 +62,7 @@ public final class BackendOptions {
     return confirmSeconds;
   }
 
+  /// Whether `--backend` is `auto` or `af_xdp`.
   public boolean mayUseXdp() {
     return backend.equals(Wanted.AUTO.word()) || backend.equals(Wanted.AF_XDP.word());
   }
@@ -70,19 +71,20 @@ public final class BackendOptions {
     return Optional.ofNullable(networkInterface);
   }
 
-  /// Returns the backend selection for a port that is bound to `bind`.
+  /// Returns the backend selection that these options specify, for a port that is bound to `bind`.
   public Selection selection(Endpoint bind, EngineOptions engine) throws UserException {
     Selection selection =
         Selection.automatic(bind)
             .withWanted(word("--backend", backend, Wanted.values(), Wanted::word))
             .withXdpMode(word("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
-            .withQueues(queues())
+            .withQueues(parseQueues())
             .withConfirmation(validatedConfirmSeconds())
             .withEngine(engine);
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
   }
 
-  /// Whether `selection` leaves the backend, XDP mode, interface and bind address unspecified.
+  /// Whether `selection` has an automatic backend and XDP mode, no explicit interface, and a
+  /// wildcard bind address.
   public static boolean isAutomatic(Selection selection) {
     return selection.wanted() == Wanted.AUTO
         && selection.xdpMode() == DeviceMode.AUTO
@@ -97,7 +99,7 @@ public final class BackendOptions {
     return confirmSeconds;
   }
 
-  private QueueChoice queues() throws UserException {
+  private QueueChoice parseQueues() throws UserException {
     try {
       return QueueChoice.parse(queues);
     } catch (IllegalArgumentException e) {
@@ -105,11 +107,14 @@ public final class BackendOptions {
     }
   }
 
-  /// Parses an option whose value is one of a fixed set of words.
-  public static <T> T word(String option, String text, T[] values, Function<T, String> word)
+  /// Parses the value of an option that has a fixed set of choices.
+  ///
+  /// @param option the option's name, for the error message
+  /// @param nameOf returns the name by which the user selects a choice
+  public static <T> T word(String option, String text, T[] values, Function<T, String> nameOf)
       throws UserException {
     try {
-      return Choice.of(option, text, values, word);
+      return Choice.of(option, text, values, nameOf);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.IVersionProvider;
 
-/// The output of `vexor version`.
+/// Provides the output of `vexor version`: the versions of Vexor, Java and the operating system.
 public final class BuildVersion implements IVersionProvider {
 
   @Override

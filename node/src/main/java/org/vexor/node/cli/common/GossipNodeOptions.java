@@ -11,8 +11,8 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options for a node's gossip identity and its contacts file, and parsers for gossip
-/// addresses.
+/// The options for a node's gossip identity and its file of known peers. This class also parses
+/// gossip addresses.
 public final class GossipNodeOptions {
   private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
 
@@ -29,6 +29,7 @@ public final class GossipNodeOptions {
     return identity.keypair();
   }
 
+  /// Returns the keypair of `--identity`, or empty if that option is not set.
   public Optional<Keypair> configuredKeypair() throws UserException {
     return identity.isGiven() ? Optional.of(identity.keypair()) : Optional.empty();
   }
@@ -37,8 +38,8 @@ public final class GossipNodeOptions {
     return Optional.ofNullable(contacts);
   }
 
-  /// Resolves the entrypoints. Names that do not resolve are logged as warnings, unless none
-  /// resolves.
+  /// Resolves the values of `--entrypoint`. If at least one resolves, each of the others is skipped
+  /// with a logged warning.
   ///
   /// @throws UserException if an entrypoint is malformed or none resolves
   public static List<Endpoint> entrypoints(List<String> texts) throws UserException {
@@ -58,7 +59,7 @@ public final class GossipNodeOptions {
     return endpoints;
   }
 
-  /// Parses the values of `--entrypoint`.
+  /// Checks the syntax of the values of `--entrypoint`, without resolving them.
   public static Entrypoints entrypointNames(List<String> texts) throws UserException {
     try {
       return new Entrypoints(texts);
@@ -67,6 +68,7 @@ public final class GossipNodeOptions {
     }
   }
 
+  /// Parses and resolves `HOST:PORT`. An error message starts with the name `option`.
   public static Endpoint endpoint(String option, String text) throws UserException {
     try {
       return Endpoint.parse(text);

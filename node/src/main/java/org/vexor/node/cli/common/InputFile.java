@@ -8,7 +8,8 @@ import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// Converts the path of an input file, and fails early if the file is missing or unreadable.
+/// A picocli converter for the path of an input file. It fails during argument parsing if the file
+/// is missing or unreadable.
 public final class InputFile implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {

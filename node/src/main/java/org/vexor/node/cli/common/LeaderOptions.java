@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /// The options that set the slot leaders explicitly: a single leader or a leader schedule file.
 public final class LeaderOptions implements Validated {
-  /// Slots in an epoch of the public clusters.
+  /// The number of slots in an epoch on the public clusters.
   private static final int EPOCH_SLOTS = 432_000;
 
   /// The two mutually exclusive ways to specify the leaders.
@@ -47,7 +47,8 @@ public final class LeaderOptions implements Validated {
     return leaders != null;
   }
 
-  /// The configured leaders, if any.
+  /// Returns the leaders that `--leader` or `--leader-schedule` specifies, or empty if neither is
+  /// set.
   public Optional<SlotLeaders> slotLeaders() throws UserException {
     if (leaders == null) {
       return Optional.empty();
@@ -59,10 +60,10 @@ public final class LeaderOptions implements Validated {
         throw new UserException("--leader: " + e.getMessage(), e);
       }
     }
-    return Optional.of(schedule(leaders.schedule == null ? Path.of("") : leaders.schedule));
+    return Optional.of(readSchedule(leaders.schedule == null ? Path.of("") : leaders.schedule));
   }
 
-  private SlotLeaders schedule(Path file) throws UserException {
+  private SlotLeaders readSchedule(Path file) throws UserException {
     try {
       return SlotLeaders.of(
           epochStart == null

@@ -24,13 +24,16 @@ import picocli.CommandLine.TypeConversionException;
 /// The logging options of commands that run until they are stopped.
 public final class LogOptions {
   private static final String MIXIN_NAME = "log";
+
+  /// Commands that typically run as a system service.
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
-  /// Commands whose control characters are not escaped, because they color or redraw the terminal.
+  /// Commands whose output is not escaped, because they use control characters to color or redraw
+  /// the terminal.
   private static final Set<String> UNESCAPED_COMMANDS = Set.of("help", "spy");
 
-  /// Commands that also write log lines to standard output. `run` is not listed because it sets up
-  /// its standard output itself.
+  /// Commands that write status lines to standard output, which is therefore made asynchronous and
+  /// escaped. `run` is not listed because it sets up its standard output itself.
   private static final Set<String> LOGS_TO_STDOUT =
       Set.of("proxy", "ip", "socks", "transparent", "udp");
 
@@ -92,7 +95,8 @@ public final class LogOptions {
         .map(mixin -> (LogOptions) mixin.userObject());
   }
 
-  /// Whether `--quiet` or `--log-format json` is set, which suppresses the text line for each slot.
+  /// Whether `--quiet` or `--log-format json` is set. Either one suppresses the line of text that
+  /// `vexor run` prints for each slot.
   public static boolean isTerse(CommandSpec command) {
     return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
@@ -103,8 +107,9 @@ public final class LogOptions {
     return of(command).filter(log -> log.file != null).isPresent();
   }
 
-  /// Redirects the standard streams of the main program: to the log if `command` has these options,
-  /// and otherwise through a writer that escapes control characters.
+  /// Redirects the output of `rootCommandLine`. If `command` has the logging options, standard
+  /// error is redirected to the log. Otherwise both standard streams escape control characters,
+  /// unless the command is one of [#UNESCAPED_COMMANDS].
   ///
   /// @throws UserException if the log file cannot be opened
   public static void redirectOutput(CommandLine program, CommandSpec command) throws UserException {
@@ -118,7 +123,7 @@ public final class LogOptions {
     }
   }
 
-  private void install(CommandLine line, String command) throws UserException {
+  private void install(CommandLine line, String commandName) throws UserException {
     Optional<Path> path =
         file == null || file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
     try {
@@ -128,16 +133,17 @@ public final class LogOptions {
               Objects.requireNonNullElse(
                   format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
               Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
-      if (LOGS_TO_STDOUT.contains(command)) {
+      if (LOGS_TO_STDOUT.contains(commandName)) {
         line.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
       }
     } catch (IOException e) {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    // Installing a SIGHUP handler makes the signal reopen the outputs. No handler is installed when
-    // logging to a terminal, since closing the terminal must still stop the command.
-    if (path.isPresent() || (SERVICES.contains(command) && !Progress.isTerminal())) {
+    // Make SIGHUP reopen the outputs instead of ending the process. Without a log file, this
+    // applies only to services that are not attached to a terminal, because closing the terminal
+    // must still stop a command.
+    if (path.isPresent() || (SERVICES.contains(commandName) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }
   }

@@ -28,10 +28,10 @@ import picocli.CommandLine.Spec;
 
 /// The MASQUE client options. Each option overrides the corresponding key in the `[masque]` table
 /// of the configuration file.
-@SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
+@SuppressWarnings("UnusedVariable") // Settings reads the values from picocli, not the fields.
 public final class MasqueOptions implements Validated {
-  /// How long to wait for an optional proxy. It is long enough for most handshakes and the health
-  /// check.
+  /// How long to wait for an optional proxy. This is long enough for most handshakes and the first
+  /// health check.
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   /// How long to wait for a required proxy. It exceeds the handshake timeout, so that the cause of
@@ -104,17 +104,21 @@ public final class MasqueOptions implements Validated {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  /// The `[masque]` table, overridden by the options.
+  /// Returns the configuration from the `[masque]` table, overridden by these options.
   public MasqueConfig config() throws ConfigException {
     return Settings.of(command).masque();
   }
 
-  /// Whether the options, rather than the file, select a proxy.
+  /// Whether `--enable-masque` or `--masque-proxy-host` is set, as opposed to a proxy that only the
+  /// configuration file selects.
   public boolean isOnCommandLine() {
     return enabled || host != null;
   }
 
-  /// A command's outbound routes and the proxy client that they use.
+  /// The outbound connectivity of a command. Closing it closes the proxy client.
+  ///
+  /// @param egress the routes for outbound traffic
+  /// @param proxy the MASQUE client; empty if no proxy is enabled
   public record Outbound(Egress egress, Optional<ProxyUse> proxy) implements AutoCloseable {
     @Override
     public void close() {
@@ -122,7 +126,8 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts the proxy client for a short-lived command, and waits for its first health check.
+  /// Starts the MASQUE client for a short-lived command, and waits for the first health check. If
+  /// no proxy is enabled, returns direct connectivity.
   ///
   /// @throws UserException if a setting is invalid, or a required proxy is unavailable
   public Outbound open(PrintWriter messages) throws UserException {
@@ -149,7 +154,10 @@ public final class MasqueOptions implements Validated {
     return new Outbound(proxy.egress(), Optional.of(proxy));
   }
 
-  /// Rejects the command's options whose traffic would bypass a required proxy.
+  /// Checks that no option of the command would send traffic around a proxy that is required by
+  /// `--masque-policy require`.
+  ///
+  /// @throws UserException if such an option is set
   public void requireNoBypass() throws UserException {
     if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
       return;
@@ -189,9 +197,9 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// The configuration, if the proxy is enabled.
+  /// Returns the configuration, or empty if the proxy is not enabled.
   ///
-  /// @throws UserException if it is invalid
+  /// @throws UserException if the configuration is invalid
   public Optional<MasqueConfig> enabledConfig() throws UserException {
     try {
       return Optional.of(config()).filter(MasqueConfig::enabled);
@@ -200,10 +208,11 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts the client, which logs each change of the proxy's health.
+  /// Starts the MASQUE client, which logs each change of the proxy's health.
   ///
-  /// @param identity the client certificate's key, if the proxy requests one
-  /// @param callerReportsFailure while true, a failure is not logged
+  /// @param identity the key for the client certificate, in case the proxy requests one
+  /// @param callerReportsFailure while this returns true, an unusable proxy is not logged, because
+  ///   the caller reports the error itself
   /// @throws UserException if a setting is invalid
   static ProxyUse start(
       MasqueConfig config,

@@ -28,29 +28,32 @@ public class MetricsOption implements Validated {
           "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
   private @Nullable String metrics;
 
-  /// Returns the configured listen addresses, keyed by option name.
+  /// Returns the configured HTTP listen addresses, keyed by option name.
   public Map<String, String> given() {
     return metrics == null ? Map.of() : Map.of("--metrics", metrics);
   }
 
   @Override
   public List<?> validate() throws UserException {
-    for (Map.Entry<String, String> given : given().entrySet()) {
-      var _ = address(given.getKey(), given.getValue());
+    for (Map.Entry<String, String> entry : given().entrySet()) {
+      var _ = address(entry.getKey(), entry.getValue());
     }
     return List.of();
   }
 
-  /// Monitors a program under a new supervisor, whose failure ends the process.
+  /// Starts monitoring a command that has no event loops to supervise. See
+  /// [#serve(MonitoringSources, PrintWriter, Components, Map)].
   public final StatusOptions.ServiceHandle serve(MonitoringSources program, PrintWriter messages)
       throws UserException {
     return serve(program, messages, new Components(), Map.of());
   }
 
-  /// Monitors a program with event loops under a new supervisor. The program is not ready while one
-  /// of the loops is stalled.
+  /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
+  /// command is reported as not ready while one of its event loops is stalled, and a failure of the
+  /// supervisor ends the process.
   ///
-  /// @param components receives the status row of the threads
+  /// @param components the status registry, to which the supervisor is added
+  /// @param loops the event loop groups to supervise, by name
   public final StatusOptions.ServiceHandle serve(
       MonitoringSources program,
       PrintWriter messages,
@@ -83,10 +86,10 @@ public class MetricsOption implements Validated {
     };
   }
 
-  /// Monitors a program, and opens the configured HTTP ports.
+  /// Starts monitoring a command under an existing supervisor, and opens the configured HTTP ports.
   ///
-  /// @param program the program to monitor; closing the returned handle also closes its dashboard
-  ///   feed
+  /// @param sources the data to serve; closing the returned handle also closes its dashboard feed
+  /// @param messages receives the URLs of the dashboard and the metrics, and health warnings
   /// @param supervisor must be closed before the returned handle
   public StatusOptions.ServiceHandle serve(
       MonitoringSources program, PrintWriter messages, Supervisor supervisor) throws UserException {
@@ -97,12 +100,12 @@ public class MetricsOption implements Validated {
           ports.forEach(HttpPort::close);
           program.feed().close();
         };
-    for (Map.Entry<String, String> given : given().entrySet()) {
+    for (Map.Entry<String, String> entry : given().entrySet()) {
       try {
-        ports.add(HttpPort.start(program.site(), address(given.getValue())));
+        ports.add(HttpPort.start(program.site(), address(entry.getValue())));
       } catch (IOException e) {
         served.close();
-        throw new UserException(given.getKey() + " " + given.getValue() + ": " + e.getMessage(), e);
+        throw new UserException(entry.getKey() + " " + entry.getValue() + ": " + e.getMessage(), e);
       }
       supervisor.watch("vexor-http", ports.getLast().executor());
       Endpoint endpoint = Endpoint.of(ports.getLast().address());
@@ -116,12 +119,10 @@ public class MetricsOption implements Validated {
 
   /// Creates the dashboard feed, and adds the status of the process's log and event outputs to
   /// `components`.
-  ///
-  /// @param program the name of the command
-  public static PageFeed feed(String program, Components components) throws UserException {
+  public static PageFeed feed(String commandName, Components components) throws UserException {
     components.add(LineOutput::statusOfAll);
     try {
-      return new PageFeed(program, BuildVersion.version(), components);
+      return new PageFeed(commandName, BuildVersion.version(), components);
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -132,6 +133,7 @@ public class MetricsOption implements Validated {
     return Endpoint.parse(text.contains(":") ? text : "127.0.0.1:" + text).toSocketAddress();
   }
 
+  /// Like [#address(String)], but reports a malformed address as a usage error of `option`.
   public static InetSocketAddress address(String option, String text) throws UserException {
     try {
       return address(text);

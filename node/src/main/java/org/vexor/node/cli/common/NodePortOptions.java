@@ -56,7 +56,7 @@ public final class NodePortOptions {
   @Option(
       names = "--advertise-shared-tvu",
       description =
-          "Advertise the TVU even if another node has one on the same public IP address; turbine then serves only one of them")
+          "Advertise the TVU even if another node advertises a TVU on the same public IP address; Turbine then sends shreds to only one of the nodes")
   private boolean advertiseSharedTvu;
 
   /// Returns the dynamic port range and the addresses to advertise.
@@ -64,7 +64,7 @@ public final class NodePortOptions {
     Optional<Endpoint> host =
         publicAddress == null
             ? Optional.empty()
-            : Optional.of(host("--public-address", publicAddress));
+            : Optional.of(parseHost("--public-address", publicAddress));
     Optional<Endpoint> tvu =
         publicTvu == null
             ? Optional.empty()
@@ -85,13 +85,15 @@ public final class NodePortOptions {
     if (tvuBind != null) {
       return GossipNodeOptions.endpoint("--tvu-bind", tvuBind);
     }
-    Endpoint host = host("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
+    Endpoint host = parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
     int gossip =
         gossipPort != null ? gossipPort : cluster.gossipBind().map(Endpoint::port).orElse(0);
     return firstFree(host, gossip).orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
   /// Returns `cluster` with the gossip bind address that these options select.
+  ///
+  /// @param tvu the TVU's bind address, whose IP address gossip shares
   public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {
@@ -109,9 +111,9 @@ public final class NodePortOptions {
         gossipPort == null ? firstFree(tvu, tvu.port()) : Optional.of(tvu.withPort(gossipPort)));
   }
 
-  /// Returns the first free port of `--dynamic-port-range` other than `reserved`, or empty if no
-  /// range is set. If no port is free, returns the first port of the range, so that the attempt to
-  /// bind it reports the error.
+  /// Returns `host` with the first free port of `--dynamic-port-range` other than `reservedPort`,
+  /// or empty if no range is set. If no port is free, the first port of the range is used, so that
+  /// the attempt to bind it reports the error.
   private Optional<Endpoint> firstFree(Endpoint host, int reserved) throws UserException {
     return range()
         .map(
@@ -128,7 +130,9 @@ public final class NodePortOptions {
     return range("--dynamic-port-range", range);
   }
 
-  /// Parses `MIN-MAX`, if it is given.
+  /// Parses a port range of the form `MIN-MAX`. Returns empty if `range` is null.
+  ///
+  /// @param option the option's name, for the error message
   public static Optional<PortConfig.Range> range(String option, @Nullable String range)
       throws UserException {
     if (range == null) {
@@ -146,7 +150,8 @@ public final class NodePortOptions {
     }
   }
 
-  private static Endpoint host(String option, String text) throws UserException {
+  /// Parses a host without a port into an endpoint with port 0. An IPv6 address needs no brackets.
+  private static Endpoint parseHost(String option, String text) throws UserException {
     return GossipNodeOptions.endpoint(
         option, (text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text) + ":0");
   }

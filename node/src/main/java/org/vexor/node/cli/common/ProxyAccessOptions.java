@@ -58,6 +58,7 @@ public final class ProxyAccessOptions implements Validated {
       description = "Allowed HTTP versions: 3, 2, 1.1 (default: all, newest first)")
   private List<String> http = List.of();
 
+  /// Returns the proxy's address, trust settings and credentials that these options specify.
   public ProxyAccess access() {
     return new ProxyAccess(
         proxy,

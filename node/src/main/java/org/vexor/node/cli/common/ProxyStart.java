@@ -17,8 +17,9 @@ import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
-/// Starts a node's MASQUE client in the background, since loading its classes takes longer than
-/// connecting. Only [#await] is thread-safe.
+/// Starts a node's MASQUE client on a background thread, so that loading the client's classes,
+/// which takes longer than connecting, does not delay the node's start-up. Only [#await] is
+/// thread-safe.
 public final class ProxyStart implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -46,13 +47,15 @@ public final class ProxyStart implements AutoCloseable {
   }
 
   /// Registers the proxy as a route for outbound TCP connections.
+  ///
+  /// @param pendingClient completes when the MASQUE client has started
   static void route(MasqueConfig config, Future<ProxyUse> started) {
     OutboundRouter.installed().ifPresent(router -> router.useTunnel(started, config.isRequired()));
   }
 
-  /// Starts the client, if a proxy is enabled.
+  /// Begins to start the client in the background, if a proxy is enabled.
   ///
-  /// @param identity the client certificate's key, if the proxy requests one
+  /// @param identity the key for the client certificate, in case the proxy requests one
   /// @throws UserException if the options are invalid
   public static ProxyStart begin(
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
@@ -66,6 +69,8 @@ public final class ProxyStart implements AutoCloseable {
     return start;
   }
 
+  /// Returns whether a proxy is enabled, whether it is required, and whether it binds public ports
+  /// for the node.
   public ProxyUsage usage() {
     return usage;
   }
@@ -131,7 +136,7 @@ public final class ProxyStart implements AutoCloseable {
     try {
       await().ifPresent(ProxyUse::close);
     } catch (UserException _) {
-      // The client did not start, and await() has reported why.
+      // The client did not start, so there is nothing to close.
     }
   }
 }

@@ -18,7 +18,7 @@ import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import picocli.CommandLine.Option;
 
-/// The options for reporting to an aggregator.
+/// The options for reporting a command's status and metrics to an aggregator (`vexor aggregate`).
 public final class ReportOptions {
   @Option(
       names = "--report-to",
@@ -46,7 +46,7 @@ public final class ReportOptions {
           "HTTP proxy (CONNECT) for the connection to the aggregator, instead of HTTPS_PROXY")
   private @Nullable String proxy;
 
-  /// Starts reporting, if it is configured.
+  /// Starts reporting if `--report-to` is set. Closing the returned handle stops reporting.
   StatusOptions.ServiceHandle start(MonitoringSources program, PrintWriter messages)
       throws UserException {
     Optional<Uplink> uplink =
@@ -70,7 +70,7 @@ public final class ReportOptions {
       return Optional.of(
           new Uplink.Destination(
               URI.create(url),
-              name(),
+              validatedName(),
               secret("--report-token", token),
               Optional.ofNullable(proxy).map(ReportOptions::httpProxy)));
     } catch (IllegalArgumentException e) {
@@ -78,7 +78,7 @@ public final class ReportOptions {
     }
   }
 
-  private String name() throws UserException {
+  private String validatedName() throws UserException {
     String chosen = name == null ? hostName() : name;
     try {
       return NodeRegistry.requireValidName(chosen);
@@ -110,6 +110,8 @@ public final class ReportOptions {
   }
 
   /// Reads the token in `file`. Returns empty if `file` is null.
+  ///
+  /// @param option the name of the option that specifies the file, for the error message
   public static Optional<String> secret(String option, @Nullable Path file) throws UserException {
     if (file == null) {
       return Optional.empty();

@@ -8,7 +8,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 import org.vexor.tpu.server.Stakes;
 
-/// Stakes from a file, in any form that [StakesJson] reads.
+/// The stake of each validator identity, read from a file in any format that [StakesJson] accepts.
 public final class StakesFile implements Stakes {
   private final Map<Pubkey, Long> stakes;
   private final long total;

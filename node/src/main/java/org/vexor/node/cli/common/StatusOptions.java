@@ -13,8 +13,9 @@ import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.Components;
 import picocli.CommandLine.Option;
 
-/// The `--status-socket` option.
+/// The `--status-socket` option, which sets the Unix socket that `vexor status` queries.
 public final class StatusOptions {
+  /// The option value that disables the socket.
   private static final String NONE = "none";
 
   @Option(
@@ -30,15 +31,17 @@ public final class StatusOptions {
     void close();
   }
 
-  /// Opens the status socket. If that fails, prints a warning and continues without it.
+  /// Opens the status socket, unless the option is `none`. If opening fails, prints a warning and
+  /// continues without the socket.
   public ServiceHandle serve(
       Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
     return serve(components, Optional.of(engine), messages);
   }
 
-  /// Opens the status socket of a process that may have no packet engine yet.
+  /// Like [#serve(Components, Supplier, PrintWriter)], for a process that may have no packet engine
+  /// yet.
   ///
-  /// @param engine empty while a node is starting
+  /// @param engine supplies the packet engine's status; empty while a node is starting
   public ServiceHandle serve(
       Components components, Optional<Supplier<EngineStatus>> engine, PrintWriter messages) {
     if (NONE.equals(socket)) {

@@ -26,9 +26,11 @@ public final class TcpListeners {
     requireDistinct(command, Map.of(), options);
   }
 
-  /// Fails if two of the options, or an option and a resolved address, would bind the same port.
+  /// Fails if one of the options would bind the same port as another option or as an address in
+  /// `fixedAddresses`.
   ///
-  /// @param resolved addresses by option name, for options whose value is not in the parse result
+  /// @param fixedAddresses listen addresses that the caller has already determined, by option name;
+  ///   used for values that the command line does not hold
   public static void requireDistinct(
       CommandSpec command, Map<String, InetSocketAddress> resolved, String... options)
       throws UserException {
@@ -39,6 +41,7 @@ public final class TcpListeners {
         InetSocketAddress address = MetricsOption.address(option, text);
         if (address.getPort() != 0) {
           add(listeners, new Listener(option, address));
+          // As in Agave, the RPC WebSocket listens on the port after the RPC port.
           if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
             var next = new InetSocketAddress(address.getAddress(), address.getPort() + 1);
             add(listeners, new Listener("the WebSocket of --rpc-bind", next));

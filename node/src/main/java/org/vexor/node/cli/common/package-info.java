@@ -1,6 +1,6 @@
 /// The option groups that several commands share, such as [BackendOptions], [LogOptions] and
-/// [MetricsOption]. Start with [UserException], which reports invalid input, and [Validated],
-/// through which `vexor config check` finds it.
+/// [MetricsOption]. They report invalid input by throwing [UserException], and implement
+/// [Validated] if `vexor config check` can validate them.
 ///
 /// Option groups are not thread-safe. [ProxyStart] starts the MASQUE client on a background thread.
 @NullMarked
