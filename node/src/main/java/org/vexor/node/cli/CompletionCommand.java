@@ -34,6 +34,8 @@ final class CompletionCommand implements Callable<Integer> {
   /// on the first completion.
   private static final String ZSH_BEGIN = "#compdef vexor\n";
 
+  /// The last lines of the zsh script. If zsh has autoloaded the script as the function `_vexor`,
+  /// they also perform the completion that caused it to be loaded.
   private static final String ZSH_END =
       """
 
@@ -74,9 +76,10 @@ final class CompletionCommand implements Callable<Integer> {
     return 0;
   }
 
+  /// Adapts picocli's bash completion script to zsh.
   private static String forZsh(String script) {
-    // Replace the alias with a function: in zsh, an alias does not apply to functions that are
-    // parsed together with the alias definition.
+    // Replace the `compopt` alias with a function that does nothing. zsh does not expand an alias
+    // inside functions that it parses together with the definition of that alias.
     return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 

@@ -16,10 +16,11 @@ import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// Runs the start-up validation of every command that has settings in a file.
+/// Implements `vexor config check`: runs the start-up validation of every command that has settings
+/// in a configuration file, without starting the command.
 final class ConfigCheck {
-  /// The commands whose TOML table must contain every required option. Other commands may receive
-  /// required options on the command line.
+  /// The names of the TOML tables that must be a complete, valid set of options for their command.
+  /// Other commands may receive their required options on the command line.
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
   private final TomlTable root;
@@ -32,8 +33,9 @@ final class ConfigCheck {
   /// Validates a configuration file.
   ///
   /// @param rootCommand the root of the command tree
-  /// @return the values parsed from the files that the configuration refers to
-  /// @throws ConfigException for the first error
+  /// @return the objects that the validation built, which include the parsed contents of the files
+  ///   that the configuration refers to
+  /// @throws ConfigException for the first error found
   static List<Object> run(CommandSpec rootCommand, Path file)
       throws ConfigException, InterruptedException {
     var check = new ConfigCheck(TomlTable.read(file));
@@ -59,6 +61,7 @@ final class ConfigCheck {
     }
   }
 
+  /// Parses the settings of one table as the command line of its command, and validates the result.
   private void validate(OptionTable table, Settings settings)
       throws ConfigException, InterruptedException {
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));

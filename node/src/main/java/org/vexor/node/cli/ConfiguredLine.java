@@ -15,7 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// A command line that prepends the settings of `vexor.toml` and the environment to its arguments.
+/// A picocli command line that converts the settings in `vexor.toml` and the environment to
+/// options, and inserts them between the command name and the user's own arguments.
 final class ConfiguredLine extends CommandLine implements Settings.Holder {
   private final Supplier<CommandLine> parserFactory;
   private final Map<String, String> environment;
@@ -58,6 +59,8 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
         || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"));
   }
 
+  /// Returns `arguments` with the options from the configuration file and the environment inserted
+  /// after the command name.
   private String[] withSettings(String... arguments) throws ConfigException {
     CommandSpec command = getCommandSpec();
     int commandWords = 0;
@@ -89,9 +92,10 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
     return all.toArray(String[]::new);
   }
 
-  /// Parses arguments and collects the errors instead of throwing.
+  /// Parses arguments and collects the errors instead of throwing them.
   ///
-  /// @param line a parser that is discarded afterwards
+  /// @param parser is left in error-collecting mode, so the caller must not reuse it
+  /// @return the parse result of the innermost subcommand
   static ParseResult parseLeniently(CommandLine line, String... arguments) {
     CommandTree.all(line.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
     ParseResult result = line.parseArgs(arguments);

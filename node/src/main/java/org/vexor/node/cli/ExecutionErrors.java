@@ -13,8 +13,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/// Reports a failed command in one line. For an unexpected failure, or a node failure with a cause,
-/// the stack trace is saved to a temporary file whose path is included in that line.
+/// Reports a failed command in one line on standard error, and chooses the exit status. For an
+/// unexpected exception, or a [NodeFailure] that has a cause, the stack trace is saved to a
+/// temporary file whose path is included in that line.
 final class ExecutionErrors implements IExecutionExceptionHandler {
   @Override
   public int handleExecutionException(
@@ -43,6 +44,8 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
     return String.valueOf(error).lines().findFirst().orElse("");
   }
 
+  /// Writes the stack trace to a temporary file, and returns the text that follows the word
+  /// "details" in the error message: the location of the file, or why it could not be written.
   private static String saveStackTrace(Exception error) {
     try {
       Path file = Files.createTempFile("vexor-failure-", ".txt");

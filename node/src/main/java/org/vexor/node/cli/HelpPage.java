@@ -23,10 +23,12 @@ final class HelpPage extends Help {
   /// The column at which option descriptions start.
   private static final int INDENT = 26;
 
+  /// The title of the topic for options that belong to no other topic.
   private static final String GENERAL = "Options";
 
-  /// Maps the simple name of the class that declares an option to the title of its topic, in
-  /// display order.
+  /// Maps the simple name of the class that declares an option to the title of the option's topic.
+  /// For a nested class, the key is the name of its enclosing class. Topics are displayed in the
+  /// order of their first entry.
   private static final List<Map.Entry<String, String>> TITLES =
       List.of(
           Map.entry("ClusterOptions", "Cluster"),
@@ -92,7 +94,7 @@ final class HelpPage extends Help {
     var text = new StringBuilder(paragraph(CommandTree.summary(command) + "."));
     text.append("\nExamples:\n");
     for (String example : CommandTree.examples(command)) {
-      // An option stays on one line with its value.
+      // Split only before `--`, so that an option stays on the same line as its value.
       List<String> parts = List.of(example.split(" (?=--)", -1));
       text.append("  ").append(wrap(parts, 2, 6, " \\")).append('\n');
     }
@@ -147,7 +149,8 @@ final class HelpPage extends Help {
         .collect(Collectors.joining());
   }
 
-  /// A command's options by topic, in display order. Topics may be empty.
+  /// Returns a command's options, keyed by topic title in display order. A topic's list may be
+  /// empty.
   static Map<String, List<OptionSpec>> byTopic(CommandSpec command) {
     List<OptionSpec> options = CommandTree.options(command);
     var topics = new LinkedHashMap<String, List<OptionSpec>>();
@@ -163,6 +166,7 @@ final class HelpPage extends Help {
     return topics;
   }
 
+  /// Returns the title of the topic to which an option belongs.
   private static String title(OptionSpec option) {
     if (option.userObject() instanceof Field field
         && !option.longestName().equals(OptionTable.FILE)) {
@@ -184,6 +188,8 @@ final class HelpPage extends Help {
         .collect(Collectors.joining("", title + ":\n", ""));
   }
 
+  /// Formats an option or parameter with its description. The description starts on the next line
+  /// if `term` is too long.
   private String entry(String term, String... description) {
     String plain = "  " + term;
     boolean fits = plain.length() < INDENT - 1;
@@ -201,6 +207,7 @@ final class HelpPage extends Help {
     return List.of(text.strip().split("\\s+", -1));
   }
 
+  /// Returns an option's names, followed by `=LABEL` if it takes a value.
   private static String signature(OptionSpec option) {
     String names = CommandTree.names(option);
     return option.arity().max() == 0 ? names : names + "=" + option.paramLabel();
@@ -208,6 +215,8 @@ final class HelpPage extends Help {
 
   /// Joins `words` into lines that fit the terminal width. Each line but the last ends with
   /// `continuation`, and each line but the first is indented by `indent` columns.
+  ///
+  /// @param startColumn the column at which the caller places the first line
   private String wrap(List<String> words, int startColumn, int indent, String continuation) {
     var text = new StringBuilder();
     int column = startColumn;

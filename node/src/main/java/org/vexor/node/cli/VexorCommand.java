@@ -35,7 +35,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/// The root of the command tree.
+/// The `vexor` command, which is the root of the command tree, and the factory methods for its
+/// picocli [CommandLine].
 @Command(
     name = "vexor",
     description = {
@@ -57,7 +58,7 @@ public final class VexorCommand implements Runnable {
   /// Set by picocli before [#run].
   @Spec private CommandSpec spec;
 
-  /// All commands, in the order of the help.
+  /// All top-level commands, in the order in which the help lists them.
   private static final List<Class<?>> COMMANDS =
       List.of(
           LocalnetCommand.class,
@@ -82,28 +83,30 @@ public final class VexorCommand implements Runnable {
           CompletionCommand.class,
           HelpCommand.class);
 
-  /// Commands that need the whole command tree.
+  /// Commands that inspect the other commands, and therefore need all of them to be registered.
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CompletionCommand.class, ConfigCommand.class, HelpCommand.class);
 
-  /// Commands that run until they are stopped.
+  /// The unqualified names of the commands that run until they are stopped, such as `serve` for
+  /// `vexor tpu serve`. These commands get the logging options.
   private static final Set<String> LONG_RUNNING =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
-  /// Commands that take no settings from `vexor.toml` or the environment.
+  /// The top-level commands that take no settings from `vexor.toml` or the environment.
   private static final Set<String> UNCONFIGURED =
       Set.of("completion", "config", "help", "keygen", "version");
 
   VexorCommand() {}
 
-  /// Creates the command line with its error handling. The caller executes it and exits with the
-  /// result. Not thread-safe.
+  /// Creates a command line with all commands and Vexor's error handlers. The caller executes it
+  /// and exits with the result. The returned object is not thread-safe.
   public static CommandLine commandLine() {
     return commandLine(COMMANDS, System.getenv());
   }
 
-  /// Creates the command line for the main program, which takes over logging and signal handling.
-  /// To start faster, it registers only the command named in `arguments` where possible.
+  /// Creates the command line for the main program. Unlike the one from [#commandLine()], it sets
+  /// up the logging of the whole process before it runs a command. To start faster, it registers
+  /// only the command named by the first argument where possible.
   public static CommandLine commandLineFor(String... arguments) {
     List<Class<?>> requested =
         COMMANDS.stream()
@@ -114,8 +117,8 @@ public final class VexorCommand implements Runnable {
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
 
-  /// Runs the parsed command as the main program, after redirecting the standard streams to the
-  /// log.
+  /// Runs the parsed command as the main program. It first applies the `--user` option of `vexor
+  /// run`, and sets up logging and the standard streams.
   private static int executeAsMain(ParseResult parseResult) {
     Integer help = CommandLine.executeHelpRequest(parseResult);
     if (help != null) {
@@ -153,7 +156,8 @@ public final class VexorCommand implements Runnable {
         commands);
   }
 
-  /// A command line for one top-level command that ignores `vexor.toml` and the environment.
+  /// Creates a command line that has only the top-level command with the given name. It reads no
+  /// settings from `vexor.toml` or the environment.
   static CommandLine withoutSettings(String command) {
     return configure(
         new CommandLine(new VexorCommand()),

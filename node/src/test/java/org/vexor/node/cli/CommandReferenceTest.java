@@ -19,7 +19,8 @@ import org.vexor.node.settings.ConfigKey;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Checks and regenerates the tables of commands, exit codes and options.
+/// Checks that the tables of commands, exit codes and options in `docs/commands.md` and
+/// `docs/options.md` match the picocli annotations from which they are generated.
 final class CommandReferenceTest {
   private static final Pattern DEFAULT = Pattern.compile(" \\(default:? ([^)]*)\\)");
   private static final Set<String> COMMON_OPTIONS = Set.of("--help", "--version", "--config");
@@ -48,7 +49,7 @@ final class CommandReferenceTest {
       command
           .usageMessage()
           .exitCodeList()
-          .forEach((code, meaning) -> rows.add(List.of(name, code, markdown(meaning))));
+          .forEach((exitCode, meaning) -> rows.add(List.of(name, exitCode, markdown(meaning))));
     }
     page.paragraph("## Exit codes");
     page.table(List.of("Command", "Code", "Meaning"), rows);
@@ -57,7 +58,7 @@ final class CommandReferenceTest {
 
   @Test
   void options() throws IOException {
-    commands.forEach(this::command);
+    commands.forEach(this::appendCommand);
     new TreeMap<>(ConfigKey.WITHOUT_OPTION)
         .forEach(
             (table, keys) -> {
@@ -69,7 +70,7 @@ final class CommandReferenceTest {
     page.verify("options.md", getClass());
   }
 
-  private void command(CommandSpec command) {
+  private void appendCommand(CommandSpec command) {
     page.paragraph("## " + command.qualifiedName());
     page.table(
         List.of("Argument", "Description"),
@@ -95,11 +96,11 @@ final class CommandReferenceTest {
               (topic, options) -> {
                 if (options.stream().anyMatch(newOptions::contains)) {
                   page.paragraph("### " + topic);
-                  table(options.stream().filter(newOptions::contains).toList());
+                  appendOptionTable(options.stream().filter(newOptions::contains).toList());
                 }
               });
     } else {
-      table(newOptions);
+      appendOptionTable(newOptions);
     }
     shared.forEach(
         (first, names) ->
@@ -108,7 +109,7 @@ final class CommandReferenceTest {
 
   /// Appends the table of `options`. If a description has more than one paragraph, the further
   /// paragraphs are appended after the table.
-  private void table(List<OptionSpec> options) {
+  private void appendOptionTable(List<OptionSpec> options) {
     page.table(
         List.of("Option", "Description", "Default"),
         options.stream().map(CommandReferenceTest::row).toList());
@@ -128,12 +129,16 @@ final class CommandReferenceTest {
         option.required() && option.group() == null ? "required" : "");
   }
 
+  /// Returns a table row. A "(default ...)" note is moved from the description to the last column,
+  /// which holds `fallbackDefault` if there is no such note.
   private static List<String> row(String name, String description, String fallbackDefault) {
     Matcher found = DEFAULT.matcher(description);
     String value = found.find() ? markdown(found.group(1)) : fallbackDefault;
     return List.of(code(name), markdown(found.replaceFirst("")), value);
   }
 
+  /// Returns the table row of a configuration key. A sample value with upper-case letters is a
+  /// placeholder, and is not shown as the default.
   private static List<String> keyRow(ConfigKey key) {
     return row(
         key.name(), key.description(), key.sample().matches(".*[A-Z].*") ? "" : code(key.sample()));
@@ -143,6 +148,7 @@ final class CommandReferenceTest {
     return "[%s](%s#%s)".formatted(code(command.qualifiedName()), file, command.qualifiedName("-"));
   }
 
+  /// Formats the option names in `text` as Markdown code, except those between single quotes.
   private static String markdown(String text) {
     return text.replaceAll("(?<=^| )--[a-z-]+(?![^']*'(?!s))", "`$0`");
   }

@@ -26,7 +26,8 @@ import org.vexor.node.settings.VexorToml;
 final class ConfigCommandTest {
   @TempDir private Path directory;
 
-  private Path file(String text) throws Exception {
+  /// Writes `vexor.toml` and returns its path. A backslash followed by `n` becomes a line break.
+  private Path writeConfig(String text) throws Exception {
     return Files.writeString(directory.resolve("vexor.toml"), text.replace("\\n", "\n"));
   }
 
@@ -63,7 +64,7 @@ final class ConfigCommandTest {
             .toList();
     assertEquals(3, examples.size());
     for (String example : examples) {
-      assertEquals("", CliRun.of("config", "check", file(example).toString()).err(), example);
+      assertEquals("", CliRun.of("config", "check", writeConfig(example).toString()).err(), example);
     }
   }
 
@@ -81,7 +82,7 @@ final class ConfigCommandTest {
   @Test
   void commandLineOverridesEnvironmentOverridesFile() throws Exception {
     Path file =
-        file(
+        writeConfig(
             """
             [shreds.decode]
             leader = "file"
@@ -140,7 +141,7 @@ final class ConfigCommandTest {
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
   void checkReportsEachErrorWithItsLocation(String text, String message) throws Exception {
-    CliRun check = CliRun.of("config", "check", file(text).toString());
+    CliRun check = CliRun.of("config", "check", writeConfig(text).toString());
     assertEquals(2, check.exitCode());
     assertEquals(1, check.errLines().size());
     assertTrue(check.err().contains(message), check.err());
@@ -157,7 +158,7 @@ final class ConfigCommandTest {
 
   @Test
   void showPrintsTheOriginOfEachValue() throws Exception {
-    Path file = file("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
+    Path file = writeConfig("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
     assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
@@ -166,14 +167,14 @@ final class ConfigCommandTest {
 
   @Test
   void roleTemplatesAreValid() throws Exception {
-    Path file = file(CliRun.of("config", "init", "--role", "node,proxy,aggregator", "-").out());
+    Path file = writeConfig(CliRun.of("config", "init", "--role", "node,proxy,aggregator", "-").out());
     assertEquals("", CliRun.of("config", "check", file.toString()).err());
   }
 
   @Test
   void showHidesSecretsAndPrintsDefaults() throws Exception {
     Path file =
-        file(
+        writeConfig(
             "[run]\nrpc = ['https://a/?k=SECRET', 'https://b/SECRET', 'https://u:SECRET@c', 'u:SECRET@d:1']");
     String shown = CliRun.of("config", "show", "run", "--config", file.toString()).out();
     assertTrue(shown.contains("rpc = https://a/*** https://b/*** https://***@c ***@d:1 "), shown);
@@ -208,8 +209,8 @@ final class ConfigCommandTest {
             .filter(each -> each.name().equals("proxy"))
             .findFirst()
             .orElseThrow();
-    var keys = new StartupKeys(table, Optional.of(file("[proxy]\nhttp = '1'\nquiet = true")));
-    file("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
+    var keys = new StartupKeys(table, Optional.of(writeConfig("[proxy]\nhttp = '1'\nquiet = true")));
+    writeConfig("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
     assertEquals("; restart to apply http", keys.changes());
   }
 
@@ -217,7 +218,7 @@ final class ConfigCommandTest {
   void refusesDeepNesting() throws Exception {
     for (String deep :
         List.of("a = " + "[".repeat(2_000) + "]".repeat(2_000), "a.".repeat(50_000) + "a = 1")) {
-      CliRun check = CliRun.of("config", "check", file("[run]\n" + deep).toString());
+      CliRun check = CliRun.of("config", "check", writeConfig("[run]\n" + deep).toString());
       assertEquals(2, check.exitCode(), check.err());
     }
   }

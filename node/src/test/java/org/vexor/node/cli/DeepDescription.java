@@ -19,6 +19,7 @@ import org.vexor.masque.proxy.policy.OwnAddresses;
 /// Describes an object graph by its content. Tests use it to compare types that have no `equals`,
 /// or whose `toString` omits secrets.
 final class DeepDescription {
+  /// The objects on the path from the root to the current object, used to detect cycles.
   private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private DeepDescription() {}
@@ -44,14 +45,18 @@ final class DeepDescription {
           case Collection<?> list -> list.stream().map(this::describe).toList().toString();
           case Key key -> describe(key.getEncoded());
           case X509TrustManager trust -> describe(trust.getAcceptedIssuers());
-          case OwnAddresses _ -> "the addresses of the host"; // they may change at any time
+          // The host's addresses may change at any time, so they are not described.
+          case OwnAddresses _ -> "the addresses of the host";
+          // A NodeView holds its creation time, which differs between runs. The name of the node is
+          // still described, as part of the registry that contains the view.
           case Object view when view.getClass().getSimpleName().equals("NodeView") ->
-              "a node"; // has its creation time; the registry has its name
+              "a node";
           case Object[] array -> describe(Arrays.asList(array));
           case Object primitives when primitives.getClass().isArray() ->
               "#" + Arrays.deepHashCode(new Object[] {primitives});
           case Object own when !own.getClass().getModule().isNamed() -> describe(fields(own));
-          default -> value.toString().replaceFirst("@\\p{XDigit}+$", ""); // a type of the JDK
+          // A JDK type. Remove the identity hash code that Object.toString appends.
+          default -> value.toString().replaceFirst("@\\p{XDigit}+$", "");
         };
     ancestors.remove(value);
     return text;

@@ -24,14 +24,15 @@ final class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 
-  /// A command line, after an optional prompt or `sudo` and up to its trailing comment.
+  /// Matches a `vexor` command line after an optional prompt or `sudo`. Group 1 holds the
+  /// arguments, up to the end of the line or to the two spaces that precede a trailing comment.
   private static final Pattern COMMAND_LINE =
       Pattern.compile("(?m)^(?:\\$ )?(?:sudo (?:-u \\w+ )?)?(?:\\./)?vexor +(\\S+(?: \\S+)*)");
 
   private static final Pattern IN_TEXT = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
 
-  /// A command line and the name of the page on which it appears.
+  /// The arguments of a documented command line, and the name of the page on which it appears.
   private record Example(String page, List<String> words) {
     static Example of(Path page, MatchResult found) {
       return new Example(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
@@ -55,7 +56,8 @@ final class DocumentedCommandsTest {
           .results()
           .flatMap(block -> COMMAND_LINE.matcher(block.group(1)).results())
           .map(line -> Example.of(page, line))
-          .filter(line -> !line.page().equals("architecture.md")) // a diagram
+          // The code block in architecture.md is a diagram, not a command line.
+          .filter(line -> !line.page().equals("architecture.md"))
           .forEach(all::add);
     }
     return all;

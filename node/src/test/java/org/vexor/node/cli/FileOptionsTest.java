@@ -35,8 +35,8 @@ import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine;
 
-/// Tests that every option that names a text file gives the same result in common encodings and
-/// line endings, and refuses an empty or oversized file.
+/// Tests that every option that names a text file gives the same result for common encodings and
+/// line endings, and rejects an empty or oversized file.
 final class FileOptionsTest {
   private static final String BOM = "\uFEFF";
 
@@ -57,7 +57,8 @@ final class FileOptionsTest {
           "socket",
           "status_socket");
 
-  /// A valid set of settings for each table. `@NAME` stands for the path of the sample file `NAME`.
+  /// Maps the name of a TOML table to a valid set of settings for it, separated by whitespace.
+  /// `@NAME` stands for the path of the sample file `NAME`.
   private static final Map<String, String> TABLES =
       Map.of(
           "run",
@@ -98,9 +99,10 @@ final class FileOptionsTest {
     }
   }
 
-  /// Writes one sample of each kind of file into `target`.
+  /// Writes one sample of each kind of file into the directory `target`.
   ///
-  /// @param digit included in the samples, so that different calls write different content
+  /// @param digit included in the token, credentials and name samples, so that calls with different
+  ///   digits write different content. The other samples differ because their keys are random.
   private static void writeSamples(Path target, int digit) throws Exception {
     Pubkey key = KeypairFile.generate(target.resolve("keypair"), false).publicKey();
     LocalAuthority.create(List.of("localhost"), List.of(), Instant.now(), new SecureRandom())
@@ -174,8 +176,9 @@ final class FileOptionsTest {
 
     Files.write(file, new byte[0]);
     CliRun empty = check(table, key, "variant");
+    // An empty state file is valid: it means that no node has reported to the aggregator yet.
     assertEquals(
-        key.equals("state") ? 0 : 2, empty.exitCode(), empty.err()); // no node has reported yet
+        key.equals("state") ? 0 : 2, empty.exitCode(), empty.err());
     assertTrue(empty.exitCode() == 0 || empty.err().contains(file.toString()), empty.err());
 
     CliRun oversized = check(table, key, "oversized");
@@ -186,7 +189,8 @@ final class FileOptionsTest {
   @Test
   void coversEveryFileOption() {
     List<OptionTable> tables = OptionTable.all(VEXOR.getCommandSpec());
-    Set<Object> covered = new HashSet<>(); // fields, since commands share option groups
+    // Track options by their Java field, because commands share option groups.
+    Set<Object> covered = new HashSet<>();
     for (OptionTable table : tables) {
       table
           .options()
@@ -217,15 +221,17 @@ final class FileOptionsTest {
     assertEquals(List.of(), missing, "add these options to TABLES");
   }
 
-  /// Describes the values that a command parses from its files when `key` points to the file named
-  /// `variant`.
+  /// Returns a [DeepDescription] of the values that the command of `table` parses from its files,
+  /// when the setting `key` points to the file named `variant`.
   private static String parse(String table, String key) throws Exception {
     return DeepDescription.of(
         ConfigCheck.run(VEXOR.getCommandSpec(), config(table, key, "variant")));
   }
 
+  /// Writes a `vexor.toml` with the settings of `table`, in which `key` points to `file`.
   private static Path config(String table, String key, String file) throws IOException {
-    // Other ways to authenticate would make an empty credentials file valid.
+    // When `auth` is tested, remove the other authentication settings, because they would make an
+    // empty credentials file valid. The pattern `^` removes nothing.
     String otherAuthPattern = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
     String settings =
         TABLES

@@ -31,15 +31,18 @@ import picocli.CommandLine;
 final class PrecedenceTest {
   @TempDir private Path directory;
 
-  private Path file(String text) throws IOException {
+  private Path writeConfig(String text) throws IOException {
     return Files.writeString(directory.resolve("vexor.toml"), text.replace(";", "\n"));
   }
 
-  /// Parses a command without running it.
+  /// Parses a command without running it, and returns the settings that result from the file, the
+  /// environment and the command line.
+  ///
+  /// @param toml the content of the configuration file, with `;` in place of each line break
   private Settings settings(String toml, Map<String, String> environment, String command)
       throws Exception {
     var arguments = new ArrayList<>(List.of(command.split(" ", -1)));
-    arguments.add("--config=" + file(toml));
+    arguments.add("--config=" + writeConfig(toml));
     var err = new StringWriter();
     CommandLine line =
         VexorCommand.commandLine(environment)
@@ -147,14 +150,14 @@ final class PrecedenceTest {
             "[proxy];deny=['*:1'];log_targets=true",
             Map.of("VEXOR_PROXY_ALLOW", "10.0.0.0/8"),
             "proxy --cores 2");
-    file("[proxy];deny=['*:2'];allow=[];cores=3");
+    writeConfig("[proxy];deny=['*:2'];allow=[];cores=3");
     ProxyConfig reloaded = started.reload().proxy();
     assertEquals(List.of(Rule.parse("*:2")), reloaded.deny());
     assertFalse(reloaded.logTargets());
     assertEquals(List.of(Rule.parse("10.0.0.0/8")), reloaded.allow());
     assertEquals(2, reloaded.cores());
 
-    Files.delete(file(""));
+    Files.delete(writeConfig(""));
     assertThrows(ConfigException.class, started::reload);
   }
 

@@ -137,14 +137,16 @@ final class VexorCommandTest {
       List<String> sections =
           Stream.of(help.split("\n\n", -1)).filter(each -> !each.startsWith("Arguments:")).toList();
       assertTrue(sections.get(1).startsWith("Examples:\n  " + name), help);
-      // A command with only --help, --version and --config has no common options.
+      // The help of a command whose only options are --help, --version and --config has no "Common
+      // options" section.
       assertTrue(
           command.options().size() <= 3 || sections.get(2).startsWith("Common options:\n  -"),
           help);
       for (String example : CommandTree.examples(command)) {
         var result = program.parseArgs(example.substring("vexor ".length()).split(" ", -1));
         for (; result != null; result = result.subcommand()) {
-          // Invalid values are expected, because examples use placeholders and missing files.
+          // "Invalid value" errors are allowed, because the examples use placeholders and files
+          // that do not exist.
           result
               .errors()
               .forEach(e -> assertTrue(e.toString().contains("Invalid value"), example + ": " + e));

@@ -101,7 +101,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException, ConfigException {
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
-    Optional<TcpTlsContext> tls = certificate().map(initial -> tls(initial, log));
+    Optional<TcpTlsContext> tls = certificate().map(initial -> reloadingTlsContext(initial, log));
     if (tls.isEmpty() && !isLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
@@ -138,8 +138,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// Returns the address that nodes should report to. If `bound` is a wildcard address, to which
-  /// nodes cannot connect, the host name is used instead.
+  /// Returns the address that nodes should report to. If `boundAddress` is a wildcard address, to
+  /// which nodes cannot connect, the host name is used instead.
   private static String advertisedAddress(InetSocketAddress bound) throws UserException {
     return bound.getAddress().isAnyLocalAddress()
         ? ReportOptions.hostName() + ":" + bound.getPort()
@@ -158,6 +158,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
   }
 
+  /// Returns the authenticator for the configured tokens, or empty if there is none, which is
+  /// allowed only on loopback.
   private Optional<TokenAuthenticator> authenticator() throws UserException {
     Optional<String> report = ReportOptions.secret("--token", token);
     String read = ReportOptions.secret("--read-token", readToken).or(() -> report).orElse("");
@@ -186,7 +188,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private TcpTlsContext tls(TlsIdentity initial, NodeLog log) {
+  /// Creates a TLS context whose certificate is reloaded on SIGHUP.
+  private TcpTlsContext reloadingTlsContext(TlsIdentity initial, NodeLog log) {
     var current = new AtomicReference<>(initial);
     HangupSignal.on(
         () -> {

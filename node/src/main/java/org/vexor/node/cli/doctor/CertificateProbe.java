@@ -17,8 +17,9 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Verifies finalization certificates in block footers until one is valid. One thread delivers
-/// blocks; the results are thread-safe.
+/// Verifies the Alpenglow finalization certificates in block footers until it finds a valid one.
+/// Blocks must be delivered by a single thread; [#isVerified] and [#report] may be called from any
+/// thread.
 final class CertificateProbe implements BlockListener {
   private final LongFunction<Optional<RankMap>> ranks;
   private final int shredVersion;
@@ -66,6 +67,8 @@ final class CertificateProbe implements BlockListener {
     }
   }
 
+  /// Verifies one aggregate signature of a certificate. Returns why it is invalid, or empty if it
+  /// is valid.
   private Optional<String> rejectionReason(
       CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
     Optional<RankMap> validators = ranks.apply(certificate.slot());
@@ -92,6 +95,7 @@ final class CertificateProbe implements BlockListener {
     return verifiedSlot.isPresent();
   }
 
+  /// Adds the result of the `certificate` check to `report`.
   void report(ClusterReport report) {
     if (isVerified()) {
       report.ok("certificate", "verified the finalization of slot " + verifiedSlot.getAsLong());

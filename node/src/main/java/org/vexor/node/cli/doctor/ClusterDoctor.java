@@ -26,7 +26,8 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
 /// Checks each assumption that `vexor run` makes about a cluster and the network path to it. It
-/// joins with a temporary identity, and its report contains no secrets. Not thread-safe.
+/// joins the cluster with a temporary identity, and its report contains no secrets. Not
+/// thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
@@ -37,6 +38,7 @@ public final class ClusterDoctor {
   private final LongSupplier clockNs;
   private final ClusterReport report;
 
+  /// An RPC query that returns the text to show in the report.
   private interface RpcCheck {
     String run() throws RpcException;
   }
@@ -44,6 +46,9 @@ public final class ClusterDoctor {
   /// Creates the checks for one cluster.
   ///
   /// @param config must contain entrypoints and an RPC URL
+  /// @param tvuAddress the local address on which to receive shreds
+  /// @param clockNs a monotonic clock in nanoseconds
+  /// @param report receives the result of each check
   public ClusterDoctor(
       ClusterConfig config,
       Endpoint tvu,
@@ -62,7 +67,7 @@ public final class ClusterDoctor {
   /// @param timeout how long to wait for peers, shreds, a repair response and a certificate
   public void examine(Duration timeout) throws InterruptedException {
     Optional<JoinPlan> plan = checkEntrypoints();
-    Optional<EpochFollower> follower = rpc();
+    Optional<EpochFollower> follower = checkRpc();
     try {
       if (plan.isEmpty()) {
         report.skipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
@@ -80,6 +85,8 @@ public final class ClusterDoctor {
     }
   }
 
+  /// Queries the entrypoints, and checks that they can reach the gossip and TVU ports. Returns the
+  /// parameters for joining the cluster, or empty if no shred version could be determined.
   private Optional<JoinPlan> checkEntrypoints() {
     Entrypoints.Survey survey = config.entrypoints().query();
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
@@ -105,8 +112,8 @@ public final class ClusterDoctor {
           summary + "; no response from " + String.join(", ", survey.failures()),
           fix);
     }
-    port("gossip_port", config.gossip(tvu), survey);
-    port("tvu_port", tvu, survey);
+    checkPort("gossip_port", config.gossip(tvu), survey);
+    checkPort("tvu_port", tvu, survey);
     return Optional.of(
         new JoinPlan(
             Keypair.generate(),
@@ -117,20 +124,22 @@ public final class ClusterDoctor {
             Optional.empty()));
   }
 
-  private void port(String check, Endpoint bind, Entrypoints.Survey survey) {
+  private void checkPort(String checkName, Endpoint bind, Entrypoints.Survey survey) {
     String port = bind.port() == 0 ? "an ephemeral UDP port" : "UDP port " + bind.port();
     switch (PortCheck.of(bind, survey, PORT_TIMEOUT)) {
-      case PortCheck.Reachable _ -> report.ok(check, "the entrypoint reaches " + port);
+      case PortCheck.Reachable _ -> report.ok(checkName, "the entrypoint reaches " + port);
       case PortCheck.Unreachable _ ->
           report.problem(
-              check,
+              checkName,
               "the entrypoint cannot reach " + port,
               "allow it in the firewall, and forward it if this host is behind NAT");
-      case PortCheck.Failed(String reason) -> report.skipped(reason, check);
+      case PortCheck.Failed(String reason) -> report.skipped(reason, checkName);
     }
   }
 
-  private Optional<EpochFollower> rpc() {
+  /// Runs the checks that need the RPC node. Returns a started follower of the leader schedule,
+  /// which the caller must close, or empty if the schedule could not be fetched.
+  private Optional<EpochFollower> checkRpc() {
     RpcClients clients = config.rpcClients(wallClock);
     try (RpcClient client = clients.open()) {
       var rpc = new ClusterRpc(client);
@@ -174,8 +183,8 @@ public final class ClusterDoctor {
     }
   }
 
-  /// Returns an optional detail, or `unknown` if the call fails: providers may block methods that a
-  /// node does not need.
+  /// Returns the result of an optional RPC query, or `unknown` with the error code if the query
+  /// fails. RPC providers may block methods that a node does not need.
   private static String orUnknown(RpcCheck detail) {
     try {
       return detail.run();
@@ -184,6 +193,7 @@ public final class ClusterDoctor {
     }
   }
 
+  /// Runs a check, reports its result under `name`, and returns whether it passed.
   private boolean check(String name, RpcCheck check) {
     try {
       report.ok(name, check.run());

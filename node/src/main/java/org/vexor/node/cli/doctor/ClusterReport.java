@@ -32,19 +32,22 @@ public final class ClusterReport {
         });
   }
 
+  /// Adds a finding that the check named `check` passed.
   void ok(String check, String detail) {
     add(check, State.OK, detail);
   }
 
+  /// Adds a warning with a suggested fix. A warning does not affect [#passed].
   void warn(String check, String detail, String fix) {
     add(check, State.WARN, detail, Remedy.advice(fix));
   }
 
+  /// Adds a finding that the check named `check` failed, with a suggested fix.
   void problem(String check, String detail, String fix) {
     add(check, State.PROBLEM, detail, Remedy.advice(fix));
   }
 
-  /// Records that `checks` were not run, and the reason.
+  /// Adds a finding for each of `checks`, saying that it was not run for the given reason.
   void skipped(String reason, String... checks) {
     for (String check : checks) {
       add(check, State.UNKNOWN, "not checked: " + reason);
@@ -52,7 +55,8 @@ public final class ClusterReport {
   }
 
   private void add(String check, State state, String detail, Remedy... remedies) {
-    // Keeps the finding on one line: it may quote a server's multi-line error page.
+    // Replace control characters to keep the finding on one line, because it may quote a server's
+    // multi-line error page.
     findings.add(Finding.of(check, state, detail.replaceAll("\\p{Cntrl}+", " "), "", remedies));
     listener.accept(findings.getLast());
   }

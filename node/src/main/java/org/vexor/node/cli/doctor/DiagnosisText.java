@@ -20,8 +20,7 @@ public final class DiagnosisText {
 
   /// Prints findings without the backend selection.
   ///
-  /// @param root the way to run a command as root, such as `sudo`, which is used in the printed
-  ///   fixes
+  /// @param asRoot how the printed fixes obtain root privileges, such as with `sudo`
   public static void print(PrintWriter out, AsRoot root, List<Finding> findings) {
     new FindingLines(out, root).print("process and host", "interface ", findings);
   }
@@ -37,6 +36,7 @@ public final class DiagnosisText {
       String backend = prospect.backend().label();
       switch (prospect) {
         case Prospect.Open(var _, String description) -> {
+          // The first available backend is "chosen"; the later ones are fallbacks "behind" it.
           lines.line(hasChosenBackend ? "behind" : "chosen", backend, description);
           hasChosenBackend = true;
         }

@@ -74,7 +74,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Mixin private MasqueOptions masque = new MasqueOptions();
 
-  /// The output format.
+  /// The mutually exclusive options that select the output format. The default is text.
   static final class OutputFormat {
     @Option(names = "--json", description = "Print one JSON object")
     private boolean json;
@@ -210,6 +210,8 @@ public final class DoctorCommand implements Callable<Integer> {
     return report.passed() ? 0 : 1;
   }
 
+  /// Checks the host against the AF_XDP requirements of the validator client named by `--for`, and
+  /// returns the exit status.
   private int examineFor(OtherValidator selected) throws UserException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with --for");
@@ -233,6 +235,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return passed ? 0 : PROBLEMS_FOUND;
   }
 
+  /// Checks the MASQUE proxy that `vexor run` would use with the same options.
   private int examineProxyOfNode() throws UserException, InterruptedException {
     try {
       MasqueConfig config = masque.config();
@@ -242,6 +245,9 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
+  /// Checks a MASQUE proxy, prints the result, and returns the exit status.
+  ///
+  /// @param echo the UDP echo server to test through the proxy, as `HOST:PORT`
   private int examine(ProxyAccess access, Optional<String> echo)
       throws UserException, InterruptedException {
     if (format.fixScript) {
@@ -263,7 +269,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isOptimal() ? 0 : PROBLEMS_FOUND;
   }
 
-  /// Returns the backend selection that `vexor run` would use with the same options.
+  /// Returns the packet backend settings that `vexor run` would use with the same options.
   private Selection selection() throws UserException {
     try {
       return backendOptions.selection(

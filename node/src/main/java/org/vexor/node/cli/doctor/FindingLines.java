@@ -21,10 +21,11 @@ final class FindingLines {
     this.root = root;
   }
 
-  /// Prints findings, grouped by their subject, such as a network interface.
+  /// Prints findings, and starts a new group whenever their subject, such as a network interface,
+  /// changes.
   ///
-  /// @param heading the heading of findings without a subject
-  /// @param subjectPrefix the text that precedes the subject in each group's heading
+  /// @param heading the heading of the first group, which holds the findings without a subject
+  /// @param subjectPrefix the text that precedes the subject in the headings of the other groups
   void print(String heading, String subjectPrefix, List<Finding> findings) {
     Optional<String> subject = Optional.empty();
     out.println(heading);
@@ -34,11 +35,11 @@ final class FindingLines {
         out.println();
         out.println(subjectPrefix + subject.orElse(""));
       }
-      finding(finding);
+      printFinding(finding);
     }
   }
 
-  private void finding(Finding finding) {
+  private void printFinding(Finding finding) {
     boolean brief = finding.state() == State.OK;
     line(
         finding.state().word(),
@@ -55,6 +56,8 @@ final class FindingLines {
     }
   }
 
+  /// Prints one row of the three columns. A column that does not apply is passed as an empty
+  /// string.
   void line(String state, String topic, String text) {
     String format = "  %-" + STATE_WIDTH + "s%-" + TOPIC_WIDTH + "s%s";
     out.println(format.formatted(state, topic, text));

@@ -9,14 +9,15 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.serve.json.FindingJson;
 
-/// The output of `vexor doctor --proxy URL --json`. Topics, states and field names are stable; the
-/// descriptive texts may change.
+/// Builds the output of `vexor doctor --proxy URL --json`. The field names, check identifiers
+/// (topics) and states are stable; the descriptive texts may change.
 public final class ProxyDiagnosisJson {
   private ProxyDiagnosisJson() {}
 
   public static ObjectNode of(ProxyDiagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("proxy", diagnosis.proxy());
+    // "best" is true if the newest allowed HTTP version works.
     json.put("best", diagnosis.isOptimal());
     diagnosis
         .choice()
@@ -30,6 +31,7 @@ public final class ProxyDiagnosisJson {
       ObjectNode each = versions.addObject();
       each.put("http", version.label());
       each.put("usable", diagnosis.usable().contains(version));
+      // "obstacle" is the topic of the check that failed for this version, or empty.
       each.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
     }
     return json;

@@ -11,10 +11,12 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Lets `vexor doctor` accept the command line of `vexor run`. Each option of `run` that `doctor`
 /// lacks is added as a hidden option that has no effect.
 public final class RunOnlyOptions {
+  /// The description of each added option, by which [#reportIgnored] recognizes it.
   private static final String DESCRIPTION = "Ignored";
 
   private RunOnlyOptions() {}
 
+  /// Adds the missing options of `run` to the `doctor` command.
   public static void addTo(CommandSpec doctor) {
     CommandSpec run = CommandSpec.forAnnotatedObject(new RunCommand());
     LogOptions.addTo(run);
@@ -31,7 +33,7 @@ public final class RunOnlyOptions {
     }
   }
 
-  /// Prints the options on the command line that `doctor` ignores.
+  /// Prints the names of the options that the user gave and that `doctor` ignores.
   static void reportIgnored(CommandSpec doctor) {
     List<String> ignored =
         doctor.commandLine().getParseResult().matchedOptions().stream()

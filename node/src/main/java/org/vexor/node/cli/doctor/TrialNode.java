@@ -32,16 +32,21 @@ final class TrialNode implements Service {
   /// none.
   private static final long DISCOVERY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
-  /// Repair requests cycle through this many slots below the RPC node's slot, since some may have
-  /// been skipped.
+  /// The number of recent slots, ending with the RPC node's current slot, through which the repair
+  /// requests cycle. One slot is not enough, because its leader may have skipped it.
   private static final int PROBED_SLOTS = 8;
 
   private final JoinPlan plan;
+
+  /// The source of the leader schedule, stakes and validator sets; empty if the RPC checks failed.
   private final Optional<EpochFollower> follower;
+
   private final LongSupplier clockNs;
   private final CertificateProbe certificates;
   private final boolean hasValidatorSet;
   private final LongAdder turbineShreds = new LongAdder();
+
+  /// False if the discovery timeout has expired and no known peer serves repair.
   private boolean hasRepairPeers = true;
 
   TrialNode(JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
@@ -53,7 +58,8 @@ final class TrialNode implements Service {
     hasValidatorSet = follower.flatMap(rpc -> rpc.ranks(rpc.known().slot())).isPresent();
   }
 
-  /// Runs until every check that can be made has passed, or until the timeout.
+  /// Runs the node until nothing remains to wait for or the timeout expires, then adds the results
+  /// of the gossip, shreds, repair and certificate checks to `report`.
   ///
   /// @throws org.vexor.packet.PortException if a port cannot be bound
   void run(Endpoint tvu, Duration timeout, ClusterReport report) throws InterruptedException {
@@ -66,7 +72,7 @@ final class TrialNode implements Service {
       Membership membership = node.context().membership().orElseThrow();
       RepairClient repair = node.context().repairClient().orElseThrow();
       await(membership, repair, timeout);
-      node.termination().getNow(null); // throws if the node has failed
+      node.termination().getNow(null); // Throws if the node has failed.
       report(membership, node.context().receiver(), repair, report);
     }
   }
@@ -94,6 +100,8 @@ final class TrialNode implements Service {
     }
   }
 
+  /// Whether nothing remains to wait for. Shreds and certificates are not awaited if another node's
+  /// TVU has the same public IP address, which is reported as a problem instead.
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receiveChecksDone =
         (membership.sharedAddress().isPresent()

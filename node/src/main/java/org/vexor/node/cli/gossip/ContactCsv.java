@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.serve.json.ContactRow;
 
-/// Prints contacts as CSV, with a column for each gossip socket. No field contains a comma or a
-/// quote.
+/// Prints gossip contacts as CSV, with a column for each kind of socket that a node can advertise.
+/// Fields are not quoted, because none contains a comma or a quote.
 final class ContactCsv {
   private ContactCsv() {}
 

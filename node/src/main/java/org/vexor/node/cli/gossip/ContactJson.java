@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.vexor.serve.json.ContactRow;
 
-/// Converts contacts to JSON.
+/// Converts gossip contacts to JSON.
 final class ContactJson {
   private ContactJson() {}
 

@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.serve.json.ContactRow;
 
-/// Prints contacts as a text table.
+/// Prints gossip contacts as a text table.
 final class ContactTable {
   private static final String FORMAT = "%-44s  %-16s %-13s %-21s %-21s %-21s %6s%n";
   private static final long MS_PER_SECOND = 1000;
 
   private ContactTable() {}
 
-  /// Prints at most `limit` rows, and a summary of all of them.
+  /// Prints at most `limit` rows, followed by a summary that counts all rows by client and version.
   static void print(List<ContactRow> rows, int limit, PrintWriter out) {
     out.printf(FORMAT, "identity", "version", "client", "gossip", "tvu", "tpu_quic", "age s");
     for (ContactRow row : rows.subList(0, Math.min(limit, rows.size()))) {

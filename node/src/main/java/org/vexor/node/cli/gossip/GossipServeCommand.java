@@ -106,6 +106,8 @@ final class GossipServeCommand implements Callable<Integer> {
     return 0;
   }
 
+  /// Prints the peer count whenever it changes, until the service stops, a signal arrives or
+  /// `--seconds` have passed. Then prints the counters.
   private void serve(Endpoint local, IpEchoServer echo, GossipService service) {
     PrintWriter out = spec.commandLine().getOut();
     StopSignal stop = StopSignal.install(() -> {});

@@ -160,7 +160,8 @@ public final class SpyCommand implements Callable<Integer> {
     }
   }
 
-  /// Explains an empty result. IP echo over TCP has succeeded by now, so UDP is probably blocked.
+  /// Explains why no node was discovered. An entrypoint has already responded to the IP echo
+  /// request over TCP, so UDP is probably blocked.
   private void reportNoNodes(Endpoint local, Endpoint advertised) {
     PrintWriter messages = spec.commandLine().getErr();
     messages.println(
@@ -169,14 +170,15 @@ public final class SpyCommand implements Callable<Integer> {
     messages.flush();
   }
 
-  /// The address to advertise: the bind address or, for a wildcard, the one that the entrypoints
-  /// see.
+  /// Returns the address to advertise in gossip. It is the bind address, except that a wildcard IP
+  /// address is replaced with `observedAddress`, at which the entrypoints see this host.
   private static Endpoint advertised(Endpoint local, IpAddress address) {
     return local.isAnyLocal() ? address.withPort(local.port()) : local;
   }
 
   private void discoverNodes(GossipService service) {
     PrintWriter messages = spec.commandLine().getErr();
+    // The latch is never counted down; waiting on it is an interruptible sleep.
     var sleepLatch = new CountDownLatch(1);
     try {
       for (int second = 1; second <= seconds && service.isRunning(); second++) {

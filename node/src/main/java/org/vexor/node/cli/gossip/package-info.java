@@ -1,7 +1,7 @@
 /// The commands that use only gossip: `vexor spy` ([SpyCommand]) lists a cluster's nodes, and
 /// `vexor gossip serve` ([GossipServeCommand]) runs an entrypoint.
 ///
-/// Both print on the main thread, while gossip runs on its own.
+/// Both print on the main thread, while the gossip service runs on a separate thread.
 @NullMarked
 package org.vexor.node.cli.gossip;
 

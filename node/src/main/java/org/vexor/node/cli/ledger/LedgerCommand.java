@@ -31,8 +31,10 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 public final class LedgerCommand implements Runnable {
+  /// The approximate number of slots that [#count] reads at a time.
   private static final long BATCH_SLOTS = 16_384;
 
+  /// The number of stored slots and shreds in a range.
   record Count(long slots, long shreds) {}
 
   @Spec private CommandSpec spec;
@@ -44,6 +46,8 @@ public final class LedgerCommand implements Runnable {
   }
 
   /// Opens a ledger read-only.
+  ///
+  /// @throws UserException if the directory does not exist, contains no ledger or cannot be read
   static StoreContent open(Path directory) throws UserException {
     if (!Files.isDirectory(directory)) {
       throw new UserException(directory + ": no such directory");
@@ -68,9 +72,9 @@ public final class LedgerCommand implements Runnable {
     OptionalLong from = content.ceilingSlot(span.first());
     while (from.isPresent() && from.getAsLong() <= span.last()) {
       long to = from.getAsLong() + Math.min(BATCH_SLOTS, span.last() - from.getAsLong());
-      for (int count : content.slots(from.getAsLong(), to).values()) {
+      for (int shredsInSlot : content.slots(from.getAsLong(), to).values()) {
         slots++;
-        shreds += count;
+        shreds += shredsInSlot;
       }
       from = to == span.last() ? OptionalLong.empty() : content.ceilingSlot(to + 1);
     }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
-  /// The ledger stores no addresses, so the pcap headers use the default TVU port.
+  /// The source and destination port of every packet in a pcap file. The ledger stores no
+  /// addresses, so the default TVU port is used.
   private static final int TVU_PORT = 9004;
 
   @Spec private CommandSpec spec;
@@ -57,7 +58,7 @@ final class LedgerExportCommand implements Callable<Integer> {
     StoreContent content = LedgerCommand.open(directory);
     long slots = LedgerCommand.count(content, span).slots();
     long shreds = 0;
-    try (CaptureWriter writer = writer();
+    try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slots)) {
       for (long slot = content.ceilingSlot(span.first()).orElse(-1);
           slot >= span.first() && slot <= span.last();
@@ -75,7 +76,7 @@ final class LedgerExportCommand implements Callable<Integer> {
     return 0;
   }
 
-  private CaptureWriter writer() throws IOException {
+  private CaptureWriter openWriter() throws IOException {
     String name = file.getFileName().toString();
     OutputStream out = new BufferedOutputStream(Files.newOutputStream(file));
     OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(out) : out;
@@ -84,6 +85,7 @@ final class LedgerExportCommand implements Callable<Integer> {
         : CaptureWriter.u16List(output);
   }
 
+  /// Writes the stored shreds of one slot, and returns their number.
   private static int write(StoreContent content, long slot, CaptureWriter writer)
       throws IOException {
     IOException[] failure = new IOException[1];

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Import capture files into a ledger, creating it if necessary.",
       "Example: vexor ledger import ledger blocks.pcap",
-      "Stop its node first.",
+      "Stop the node that uses the ledger first.",
       "Duplicates are skipped. Signatures are not verified."
     },
     mixinStandardHelpOptions = true)
@@ -46,7 +46,8 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private final ShredView view = new ShredView();
 
-  /// The shreds already stored for each slot, as their index and type packed into an int.
+  /// Maps each slot seen in the capture files to the keys of its stored shreds; see [#shredKey]. It
+  /// is used to detect duplicates.
   private final Map<Long, Set<Integer>> storedBySlot = new HashMap<>();
 
   private long added;
@@ -83,6 +84,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     return 0;
   }
 
+  /// Imports a datagram from a callback that cannot throw, and adds an I/O error to `failures`.
   private void importDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
     try {
       importDatagram(store, datagram);
@@ -100,6 +102,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     if (slotKeys == null) {
       slotKeys = readStoredKeys(store, view.slot());
       storedBySlot.put(view.slot(), slotKeys);
+      // Parse again, because readStoredKeys has reused the view.
       view.parse(datagram, 0, datagram.length);
     }
     if (!slotKeys.add(shredKey(view))) {
@@ -124,6 +127,8 @@ final class LedgerImportCommand implements Callable<Integer> {
     return keys;
   }
 
+  /// Returns a key that identifies a shred within its slot: the shred's index, with one more bit
+  /// that is set for data shreds.
   private static int shredKey(ShredView shred) {
     return shred.index() << 1 | (shred.isData() ? 1 : 0);
   }

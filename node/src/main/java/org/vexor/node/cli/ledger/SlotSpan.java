@@ -3,7 +3,7 @@ package org.vexor.node.cli.ledger;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// An inclusive slot range on the command line.
+/// An inclusive range of slots, as given on the command line.
 record SlotSpan(long first, long last) {
   static final SlotSpan ALL = new SlotSpan(0, Long.MAX_VALUE);
 
@@ -19,7 +19,7 @@ record SlotSpan(long first, long last) {
           return new SlotSpan(first, last);
         }
       } catch (NumberFormatException e) {
-        // Reported below.
+        // Fall through to the TypeConversionException below.
       }
       throw new TypeConversionException("'" + text + "' is neither a slot nor FIRST-LAST");
     }

@@ -11,7 +11,8 @@ import org.vexor.serve.json.BlockJson;
 import org.vexor.serve.json.StatusJson;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Prints one line for each slot, as JSON or text, and flushes it.
+/// Prints one line, as JSON or text, for each block that the node completes or abandons. The output
+/// is flushed after each line.
 public final class BlockEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;
@@ -24,7 +25,8 @@ public final class BlockEvents implements NodeListener {
     this.json = json;
   }
 
-  /// Prints an event for a change of the packet backend. Does nothing in text mode.
+  /// Prints a JSON event with the TVU's packet backend, at start-up and whenever the backend
+  /// changes. Does nothing in text mode.
   @Override
   public void backend(BackendReport report) {
     if (json) {
@@ -37,21 +39,21 @@ public final class BlockEvents implements NodeListener {
 
   @Override
   public void finished(BlockSummary block) {
-    print(json ? event(block, Optional.empty()) : text(block, "complete"));
+    print(json ? toJson(block, Optional.empty()) : text(block, "complete"));
   }
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
     String reasonName = reason.name().toLowerCase(Locale.ROOT);
     print(
-        json ? event(partial, Optional.of(reasonName)) : text(partial, "abandoned: " + reasonName));
+        json ? toJson(partial, Optional.of(reasonName)) : text(partial, "abandoned: " + reasonName));
   }
 
-  private static String event(BlockSummary block, Optional<String> abandoned) {
+  private static String toJson(BlockSummary block, Optional<String> abandonReason) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("event", "block");
-    event.put("state", abandoned.isPresent() ? "abandoned" : "complete");
-    abandoned.ifPresent(reason -> event.put("reason", reason));
+    event.put("state", abandonReason.isPresent() ? "abandoned" : "complete");
+    abandonReason.ifPresent(reason -> event.put("reason", reason));
     event.setAll(BlockJson.of(block, Optional.empty()));
     return event.toString();
   }

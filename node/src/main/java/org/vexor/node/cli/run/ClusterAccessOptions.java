@@ -51,10 +51,12 @@ public final class ClusterAccessOptions {
       description = "Use only RPC nodes that report this genesis hash (base58)")
   private @Nullable String genesis;
 
+  /// Whether gossip entrypoints are set, by `--entrypoint` or `--cluster`.
   public boolean hasEntrypoints() {
     return cluster != null || !entrypoints.isEmpty();
   }
 
+  /// Whether an RPC node is set, by `--rpc` or `--cluster`.
   public boolean hasRpc() {
     return cluster != null || !rpc.isEmpty();
   }
@@ -64,6 +66,7 @@ public final class ClusterAccessOptions {
     return hasEntrypoints() || hasRpc() || genesis != null || gossipBind != null;
   }
 
+  /// Returns the cluster configuration, with the defaults of `--cluster` applied.
   public ClusterConfig config() throws UserException {
     var config =
         new ClusterConfig(

@@ -15,7 +15,8 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options that select the cluster that a node joins, and the node's identity.
+/// The options that select the cluster that a node joins, its stake distribution, and the node's
+/// identity.
 final class ClusterOptions {
 
   private static final int UNKNOWN_SHRED_VERSION = -1;
@@ -87,6 +88,8 @@ final class ClusterOptions {
     return access.name();
   }
 
+  /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local
+  /// gossip address.
   ClusterConfig access() throws UserException {
     return access.config();
   }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 
-/// Asks the operator to confirm that the host is still reachable after the XDP program was
-/// attached. If the program has cut off the operator's SSH session, no confirmation arrives and the
-/// program is detached.
+/// Asks the operator to confirm that the host is still reachable after the XDP program was attached
+/// (`--xdp-confirm`). If the XDP program has disconnected the operator's SSH session, no
+/// confirmation arrives, and the packet engine detaches the program after a timeout.
 final class Confirmation {
   private static final System.Logger LOG = System.getLogger(Confirmation.class.getName());
 
@@ -14,7 +14,7 @@ final class Confirmation {
 
   /// Prints the prompt, and runs `onConfirmed` on another thread when a line is entered.
   ///
-  /// @param seconds the timeout to show in the prompt
+  /// @param timeoutSeconds the timeout to show in the prompt; this class does not enforce it
   static void prompt(int seconds, InputStream input, PrintWriter messages, Runnable onConfirmed) {
     messages.println(
         "press Enter within "

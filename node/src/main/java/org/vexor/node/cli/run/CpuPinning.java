@@ -8,8 +8,8 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ConfigException;
 
-/// Pins the TVU's threads to `cpus`, one CPU each, in pipeline order. If there are more threads
-/// than CPUs in the list, the remaining threads are not pinned.
+/// Pins the TVU's threads to `cpus`, one CPU each, in pipeline order: receive, verify, assemble. If
+/// there are more threads than CPUs in the list, the remaining threads are not pinned.
 record CpuPinning(List<Integer> cpus) implements Service {
   @Override
   public void prepare(NodeContext node) throws ConfigException {
@@ -28,8 +28,8 @@ record CpuPinning(List<Integer> cpus) implements Service {
     node.supervisor()
         .decorate(
             agent -> {
-              // The first stage's agent is a wrapper, so it is not in `stages` and is recognized by
-              // its role name.
+              // The first stage runs inside a wrapper agent. That wrapper is not in `stages`, so it
+              // is recognized by its role name.
               boolean isFirst =
                   !stages.contains(agent) && agent.roleName().equals(stages.getFirst().roleName());
               int index = isFirst ? 0 : stages.indexOf(agent);
@@ -37,20 +37,21 @@ record CpuPinning(List<Integer> cpus) implements Service {
             });
   }
 
+  /// An agent that pins its thread to one CPU in the first call of `doWork`.
   private static final class Pinned implements Agent {
     private final Agent agent;
-    private final BitSet cpu = new BitSet();
+    private final BitSet cpuMask = new BitSet();
     private boolean isPinned;
 
     private Pinned(Agent agent, int number) {
       this.agent = agent;
-      cpu.set(number);
+      cpuMask.set(number);
     }
 
     @Override
     public int doWork() throws Exception {
       if (!isPinned) {
-        Affinity.set(cpu);
+        Affinity.set(cpuMask);
         isPinned = true;
       }
       return agent.doWork();

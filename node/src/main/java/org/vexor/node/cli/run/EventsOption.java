@@ -25,9 +25,12 @@ final class EventsOption {
           "Do not print a text line for each slot; --quiet and --log-format json imply this. Does not affect --events")
   private boolean noSlotLines;
 
-  /// Opens the output and subscribes it to the node.
+  /// Opens the output for events, and adds the listeners that write to it to the node's
+  /// configuration. Without `--events`, the events are printed as text lines to standard output,
+  /// unless those lines are disabled.
   ///
   /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
+  /// @return a handle that closes the output
   StatusOptions.ServiceHandle open(NodeConfig.Builder node, boolean isTerse) throws UserException {
     boolean json = events != null;
     if (!json && (noSlotLines || isTerse)) {
@@ -38,8 +41,9 @@ final class EventsOption {
           events == null || events.equals("-")
               ? LineOutput.stdout(json ? LineOutput.JSON_MARKER : count -> count + " lines lost")
               : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
-      // The event for a finalized block must reach the file before the ledger records the block, or
-      // a crash would lose the event.
+      // JSON finality events use a writer whose flush waits for the file write. The event for a
+      // finalized block must reach the file before the ledger records the block, or a crash would
+      // lose the event.
       node.digests(json)
           .listener(new BlockEvents(output.writer(), json))
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));

@@ -10,7 +10,9 @@ import org.vexor.runtime.finality.FinalBlock.How;
 import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Prints the finalized chain, one line for each block or gap, as JSON or text.
+/// Prints one line, as JSON or text, for each finalized block and for each gap in the finalized
+/// chain. Blocks whose finality could not be verified are printed too, and are marked as
+/// unverified.
 public final class FinalityEvents implements NodeListener {
   private static final double NS_PER_MS = 1e6;
 
@@ -28,7 +30,7 @@ public final class FinalityEvents implements NodeListener {
 
   @Override
   public void finalized(FinalBlock block) {
-    print(json ? event(block) : text(block));
+    print(json ? toJson(block) : toText(block));
   }
 
   @Override
@@ -50,7 +52,7 @@ public final class FinalityEvents implements NodeListener {
     output.flush();
   }
 
-  private static String event(FinalBlock block) {
+  private static String toJson(FinalBlock block) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("event", "finalized");
     event.put("slot", block.block().slot());
@@ -69,7 +71,7 @@ public final class FinalityEvents implements NodeListener {
     return event.toString();
   }
 
-  private static String text(FinalBlock block) {
+  private static String toText(FinalBlock block) {
     var text = new StringBuilder("slot " + block.block().slot() + " final: ");
     text.append(
         switch (block.how()) {

@@ -20,6 +20,9 @@ final class FinalityOptions {
           "Validator set of one epoch, as the JSON response of getVatActiveSetRankMap, to verify certificates (default: fetched from --rpc)")
   private @Nullable Path rankMap;
 
+  /// The UDP address on which the node receives Alpenglow votes and certificates. A validator sends
+  /// them to an unstaked node only if its operator has listed that node's identity as a peer
+  /// (Agave: `--votor-peer-overrides`).
   @Option(
       names = "--votor-bind",
       paramLabel = "ADDR:PORT",

@@ -10,7 +10,8 @@ import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Option;
 
-/// The options of the node's JSON-RPC proxy.
+/// The option that enables the node's JSON-RPC proxy, which is a front end for the RPC nodes given
+/// with `--rpc`.
 final class FrontOptions {
   @Option(
       names = {"--rpc-bind", "--rpc-port"},
@@ -19,7 +20,10 @@ final class FrontOptions {
           "Serve a JSON-RPC proxy that sends transactions to the leaders, with WebSocket on the next port; requires --entrypoint and --rpc (default ADDR: 127.0.0.1)")
   private @Nullable String bind;
 
-  /// The RPC proxy, if it is configured.
+  /// Creates the RPC proxy service, or returns empty if `--rpc-bind` is not set.
+  ///
+  /// @param routes supplies the routes over which transactions are sent: direct, or through a
+  ///   MASQUE proxy
   Optional<RpcProxyService> service(ClusterOptions cluster, SendingService.Routes routes)
       throws UserException {
     if (bind == null) {
@@ -34,6 +38,8 @@ final class FrontOptions {
     }
   }
 
+  /// Checks that `--rpc-bind`, if it is set, is a valid address and is accompanied by entrypoints
+  /// and an RPC node.
   void validate(ClusterOptions cluster) throws UserException {
     if (bind == null) {
       return;

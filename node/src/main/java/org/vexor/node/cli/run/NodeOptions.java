@@ -67,8 +67,9 @@ final class NodeOptions {
     return node;
   }
 
-  /// Logs that the backend defaults to UDP because the cluster is on this host. Its shreds never
-  /// pass through a NIC, so XDP is attached only on request.
+  /// Logs that the backend defaults to UDP sockets because the cluster runs on this host. The
+  /// shreds of such a cluster never pass through a NIC, so AF_XDP is used only if the user requests
+  /// it.
   private static final class LoopbackNotice implements Service {
     @Override
     public void prepare(NodeContext node) {

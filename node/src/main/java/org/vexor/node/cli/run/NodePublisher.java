@@ -15,8 +15,9 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.dashboard.RoutesJson;
 
-/// Serves a running node's state on the configured HTTP ports and the status socket, which it takes
-/// over from the [StartupMonitor]. Adds the state of the MASQUE proxy, if the node uses one.
+/// Serves a running node's metrics, dashboard and status on the configured HTTP ports and the
+/// status socket. It takes these addresses over from the [StartupMonitor]. If the node uses a
+/// MASQUE proxy, the proxy's status and route changes are published too.
 final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions http;
   private final StatusOptions status;
@@ -50,6 +51,7 @@ final class NodePublisher implements MonitoringService.Publisher {
         .ifPresent(
             use -> {
               use.addStatusRows(proxyComponents);
+              // The polling interval is in units of 500 ms, so 2 is once per second.
               sources.feed().add("routes", 2, () -> RoutesJson.of(use.decisions()));
             });
     proxy.startup().close();

@@ -10,8 +10,10 @@ import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.supervisor.NodeFailure;
 
-/// Stops a node on SIGINT or SIGTERM. While the node still waits for its cluster there is nothing
-/// to save, and a signal just ends the process.
+/// Lets the main thread wait for SIGINT or SIGTERM, so that it can shut a node down cleanly. The
+/// signal handlers are installed only when the node is about to open its ports. Before that, while
+/// the node waits for its cluster, there is no state to save, and a signal terminates the process
+/// immediately.
 public final class NodeSignals implements AutoCloseable {
   private final Duration extraShutdownTime;
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
@@ -25,7 +27,8 @@ public final class NodeSignals implements AutoCloseable {
     this.extraShutdownTime = extraShutdownTime;
   }
 
-  /// Installs the handlers when the node is about to open its ports.
+  /// Returns a service that installs the signal handlers when the node prepares its services, just
+  /// before it opens its ports.
   public Service service() {
     return new Service() {
       @Override
@@ -36,9 +39,9 @@ public final class NodeSignals implements AutoCloseable {
     };
   }
 
-  /// Waits for a signal.
+  /// Blocks until a signal arrives or the node terminates.
   ///
-  /// @throws NodeFailure if the node fails first
+  /// @throws NodeFailure if the node fails before a signal arrives
   public void await(VexorNode node) {
     try {
       CompletableFuture.anyOf(stopRequested, node.termination()).join();

@@ -12,8 +12,10 @@ import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
-/// Routes a node's ports through its MASQUE proxy, if it has one, and reports to the
+/// Routes a node's UDP traffic through its MASQUE proxy, if it has one, and reports to the
 /// [StartupMonitor] what the node is waiting for during start-up.
+///
+/// @param proxy the client of the MASQUE proxy, which may still be starting
 record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
   /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
   Optional<ProxyUse> awaitProxy() throws ConfigException {
@@ -24,6 +26,8 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
     }
   }
 
+  /// Waits until the proxy client has started, and returns the routes for outgoing traffic. Without
+  /// a proxy, all traffic is sent directly.
   Egress routes() throws ConfigException {
     return awaitProxy().map(ProxyUse::egress).orElse(Egress.DIRECT);
   }
@@ -54,7 +58,8 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
     return routes().engine(role, options);
   }
 
-  /// Whether the port with this role uses a local socket instead of the proxy.
+  /// Whether the node's UDP port for `role`, such as `tvu` or `votor`, uses a local socket instead
+  /// of the proxy.
   @Override
   public boolean isDirect(String role) {
     ProxyUsage usage = proxyUsage();

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class RunCommand implements Callable<Integer>, Validated {
-  /// The extra time at shutdown for the ledger and the streams to write pending data.
+  /// The time that is added to the default shutdown timeout, so that the ledger and the streams can
+  /// write their pending data.
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
   /// The delay of the JIT warm-up when a MASQUE proxy is used, so that the warm-up does not compete
@@ -110,7 +111,8 @@ public final class RunCommand implements Callable<Integer>, Validated {
     }
   }
 
-  /// Switches to the user set by `--user`. Does nothing if the process already runs as that user.
+  /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or
+  /// if the process already runs as that user.
   public void switchUser() throws UserException, InterruptedException {
     user.apply(options.backend.mayUseXdp());
   }

@@ -85,6 +85,8 @@ final class SourceOptions {
     }
   }
 
+  /// Returns the keypair and local address for a `shredstream://` source. If there is no such
+  /// source and no keypair is configured, a random keypair serves as a placeholder.
   private Sources.Subscription subscription(Optional<Keypair> identity) throws UserException {
     boolean hasShredstream =
         addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);

@@ -19,8 +19,8 @@ import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
-/// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] is
-/// thread-safe.
+/// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] and
+/// [#waitingFor] are thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   private static final String STARTING = "starting";
 
@@ -49,9 +49,9 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Returns a site that always serves `/livez`, and serves `/metrics` while the node is waiting
-  /// for something. All other requests get status 503 with the reason, so that no client mistakes
-  /// an empty dashboard or partial metrics for those of a running node.
+  /// Returns the HTTP handlers for start-up. They always serve `/livez`, and serve `/metrics` while
+  /// a wait reason is set. All other requests get status 503 with the reason, so that no client
+  /// mistakes an empty dashboard or partial metrics for those of a running node.
   private HttpSite site(PageFeed feed) throws IOException {
     return new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()
@@ -69,7 +69,9 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
             });
   }
 
-  /// Sets what the node is waiting for; empty when the wait has ended.
+  /// Sets what the node is waiting for.
+  ///
+  /// @param reason empty when the wait has ended
   void waitingFor(Optional<String> reason) {
     waitReason = reason;
   }

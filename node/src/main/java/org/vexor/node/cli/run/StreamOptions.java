@@ -285,6 +285,7 @@ final class StreamOptions implements Validated {
                 (long) requireInRange("--nats-max-size", natsMaxMib, Integer.MAX_VALUE) << 20));
   }
 
+  /// Returns `value` if it is between 1 and `max`, inclusive, and throws otherwise.
   private static int requireInRange(String option, int value, int max) throws UserException {
     require(
         value >= 1 && value <= max,

@@ -87,8 +87,8 @@ public final class ThreadOptions {
     return BackendOptions.word("--idle", idle, IdleMode.values(), IdleMode::word);
   }
 
-  /// Requests short time slices for this thread and those that it starts, which lowers their
-  /// wake-up latency on a busy host.
+  /// Requests short scheduler time slices for the calling thread and the threads that it starts,
+  /// which lowers their wake-up latency on a busy host.
   void requestShortTimeSlices() {
     boolean _ = TimeSlice.set(TimeSlice.SHORTEST_NS);
   }

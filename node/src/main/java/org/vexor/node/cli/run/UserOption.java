@@ -23,7 +23,8 @@ final class UserOption implements Validated {
               + " AF_XDP needs (default: keep the current user)")
   private @Nullable String user;
 
-  /// Restarts the process as the configured user, unless it already runs as that user.
+  /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or
+  /// if the process already runs as that user.
   ///
   /// @param mayUseXdp true to keep the capabilities that AF_XDP needs, false to drop all
   ///   capabilities
@@ -33,7 +34,7 @@ final class UserOption implements Validated {
     }
     String errorPrefix = "--user " + user + ": ";
     try {
-      UserSwitch target = target(user);
+      UserSwitch target = lookUpUser(user);
       Surroundings host = Surroundings.here();
       if (host.privileges().uid() == target.uid()) {
         return;
@@ -47,8 +48,11 @@ final class UserOption implements Validated {
     }
   }
 
-  /// Removes the capabilities that AF_XDP needs from the effective set of this thread, and
-  /// therefore of the threads that it starts.
+  /// Removes the capabilities that AF_XDP needs from the effective set of the calling thread, and
+  /// therefore of the threads that it starts. They stay in the permitted set. Changes nothing on
+  /// systems other than Linux, and only logs a warning if the kernel refuses.
+  ///
+  /// @return a handle that restores the capabilities when it is closed
   static EffectiveCapabilities lowerCapabilities(NodeLog log) {
     try {
       if (System.getProperty("os.name", "").equals("Linux")) {
@@ -64,7 +68,7 @@ final class UserOption implements Validated {
   public List<?> validate() throws UserException, InterruptedException {
     if (user != null) {
       try {
-        var _ = target(user);
+        var _ = lookUpUser(user);
       } catch (IOException e) {
         throw new UserException("--user " + user + ": " + e.getMessage(), e);
       }
@@ -72,7 +76,7 @@ final class UserOption implements Validated {
     return List.of();
   }
 
-  private static UserSwitch target(String name)
+  private static UserSwitch lookUpUser(String name)
       throws UserException, IOException, InterruptedException {
     return UserSwitch.to(name)
         .orElseThrow(

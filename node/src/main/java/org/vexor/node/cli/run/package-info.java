@@ -2,7 +2,9 @@
 /// stopped. Start with [RunCommand], then [NodeOptions].
 ///
 /// Options are read on the main thread, which then waits in [NodeSignals]. [BlockEvents] and
-/// [FinalityEvents] are called on the node's threads, and must not block.
+/// [FinalityEvents] are called on the node's threads, so their output is queued. The only wait is
+/// that of [FinalityEvents], for up to a second, until an event has been written to the `--events`
+/// file.
 @NullMarked
 package org.vexor.node.cli.run;
 

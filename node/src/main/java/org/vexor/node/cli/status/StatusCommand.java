@@ -52,6 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
       JsonNode status = StatusClient.query(socket == null ? StatusClient.find() : socket);
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
+      // A component without a "healthy" field counts as healthy unless it is degraded.
       boolean isUnhealthy =
           status
               .path("components")

@@ -98,6 +98,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     try (GrpcClient client = connect()) {
       Status finalStatus =
           client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
+      // Standard output was closed, as by `head` in a pipeline, which is a normal exit.
       if (spec.commandLine().getOut().checkError()) {
         return 0;
       }
@@ -106,18 +107,18 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   private GrpcClient connect() throws UserException {
-    InetSocketAddress server = server();
-    Optional<String> token = token();
+    InetSocketAddress server = serverAddress();
+    Optional<String> token = readToken();
     if (!url.startsWith("https:")) {
       if (ca != null) {
         throw new UserException("--ca requires an https:// URL");
       }
       return new GrpcClient(server, InsecureChannelCredentials.create(), token);
     }
-    return new GrpcClient(server, tls(), token);
+    return new GrpcClient(server, tlsCredentials(), token);
   }
 
-  private ChannelCredentials tls() throws UserException {
+  private ChannelCredentials tlsCredentials() throws UserException {
     var tls = TlsChannelCredentials.newBuilder();
     if (ca == null) {
       return tls.build();
@@ -141,10 +142,10 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws UserException {
-    return List.of(token(), tls());
+    return List.of(readToken(), tlsCredentials());
   }
 
-  private InetSocketAddress server() throws UserException {
+  private InetSocketAddress serverAddress() throws UserException {
     String invalidUrlMessage =
         "'" + url + "' is not a valid URL: use http://HOST:PORT or https://HOST[:PORT]";
     try {
@@ -160,7 +161,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private Optional<String> token() throws UserException {
+  private Optional<String> readToken() throws UserException {
     Optional<String> token = ReportOptions.secret("--token-file", tokenFile);
     if (token.isPresent() && !token.get().matches("[!-~]+")) {
       throw new UserException(
@@ -187,19 +188,19 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     PrintWriter out = spec.commandLine().getOut();
     if (update.hasDeshredTransaction()) {
       out.println(
-          line(
+          formatTransaction(
               update.getDeshredTransaction().getSlot(),
               update.getDeshredTransaction().getTransaction()));
     } else if (update.hasSlot()
         && update.getSlot().getStatus() != SlotStatus.SLOT_FIRST_SHRED_RECEIVED) {
-      out.println(line(update.getSlot()));
+      out.println(formatSlotUpdate(update.getSlot()));
     }
     if (out.checkError()) {
       throw Status.CANCELLED.withDescription("standard output is closed").asRuntimeException();
     }
   }
 
-  private String line(long slot, SubscribeUpdateDeshredTransactionInfo info) {
+  private String formatTransaction(long slot, SubscribeUpdateDeshredTransactionInfo info) {
     String signature = Base58.encode(info.getSignature().toByteArray());
     int first = info.getCompletedDataSetStartingShredIndex();
     int last = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
@@ -217,7 +218,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     return line.toString();
   }
 
-  private String line(SubscribeUpdateSlot update) {
+  private String formatSlotUpdate(SubscribeUpdateSlot update) {
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {
       return json

@@ -30,7 +30,7 @@ final class AggregateCommandTest {
     try {
       return Files.readString(directory.resolve(name)).contains(text);
     } catch (IOException _) {
-      return false; // not created yet
+      return false; // The file does not exist yet.
     }
   }
 

@@ -21,7 +21,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.rpc.StubRpc;
 
-/// `vexor doctor` against clusters on loopback.
+/// Tests `vexor doctor` against clusters on loopback.
 final class DoctorClusterTest {
   private static CliRun doctor(Object entrypoint, Object rpc, int seconds) {
     return CliRun.of(
@@ -33,6 +33,8 @@ final class DoctorClusterTest {
         "--cluster-timeout=" + seconds);
   }
 
+  /// Asserts that each of `checks` has the given state, and that the output does not contain the
+  /// API key from the RPC URL.
   private static void assertState(CliRun run, String state, String... checks) throws IOException {
     List<String> found =
         new ObjectMapper()

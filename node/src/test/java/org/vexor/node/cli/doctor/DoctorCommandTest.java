@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
 
 final class DoctorCommandTest {
-  /// Names that scripts rely on.
+  /// The identifiers of the checks in the JSON output. Scripts rely on them, so they must not
+  /// change.
   private static final List<String> TOPICS =
       List.of(
           "capabilities",

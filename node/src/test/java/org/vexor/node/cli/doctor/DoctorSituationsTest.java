@@ -15,12 +15,14 @@ import org.junit.jupiter.api.Test;
 import org.vexor.node.Main;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// `vexor doctor --json` in processes with missing capabilities or a seccomp filter.
+/// Tests `vexor doctor --json` in processes that lack capabilities or run under a seccomp filter.
 @RequiresRoot
 final class DoctorSituationsTest {
   /// Runs `vexor doctor --json` in a new process and returns its output.
   ///
-  /// @param wrappers commands that restrict the process that they start
+  /// @param wrappers the command line that precedes `java`, such as `setpriv` with its options
+  /// @param mainClass the name of the class to run
+  /// @param mainArguments the arguments that precede `doctor`
   private static JsonNode doctor(List<String> wrappers, String main, String... mainArguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(wrappers);
@@ -75,7 +77,8 @@ final class DoctorSituationsTest {
 
   @Test
   void aProcessWithoutAnyCapabilityGetsACommandToPaste() throws Exception {
-    // Root without capabilities, which can still read the test's class path.
+    // Run as root without capabilities, because another user might be unable to read the test's
+    // class path.
     JsonNode diagnosis =
         doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
     JsonNode finding = DoctorCommandTest.find(diagnosis, "capabilities").orElseThrow();
@@ -92,6 +95,7 @@ final class DoctorSituationsTest {
 
   @Test
   void aSeccompErrnoIsDistinguishedFromAMissingCapability() throws Exception {
+    // bpf() fails with EPERM (1), and io_uring_setup() with ENOSYS (38).
     JsonNode diagnosis = doctor(List.of(), RefusedCalls.class.getName(), "BPF=1,IO_URING_SETUP=38");
     assertEquals("ok", state(diagnosis, "capabilities"));
     assertEquals("problem", state(diagnosis, "seccomp"));

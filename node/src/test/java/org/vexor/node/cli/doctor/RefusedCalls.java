@@ -11,8 +11,12 @@ import java.util.Arrays;
 import org.vexor.linux.Syscall;
 import org.vexor.node.Main;
 
-/// Runs `vexor` under a seccomp filter that denies system calls, as containers do: `RefusedCalls
-/// CALL=ERRNO|kill[,...] ARGUMENTS...`. Needs its own process, since a filter cannot be removed.
+/// A launcher that runs `vexor` under a seccomp filter that denies system calls, as containers do.
+/// It needs its own process, since a filter cannot be removed.
+///
+/// The first argument is a comma-separated list of rules, and the others are passed to `vexor`. The
+/// rule `CALL=ERRNO` makes a system call fail with that error number, and `CALL=kill` makes it kill
+/// the process.
 final class RefusedCalls {
   private static final int SECCOMP_SET_MODE_FILTER = 1;
   private static final int SECCOMP_FILTER_FLAG_TSYNC = 1;
@@ -22,6 +26,7 @@ final class RefusedCalls {
 
   // The size of struct sock_filter: u16 code, u8 jt, u8 jf, u32 k.
   private static final int INSTRUCTION_BYTES = 8;
+  // Classic BPF opcodes.
   private static final int LOAD_WORD = 0x20;
   private static final int JUMP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
@@ -35,9 +40,11 @@ final class RefusedCalls {
 
   private static void install(String[] refusals) {
     try (Arena arena = Arena.ofConfined()) {
+      // One load, a comparison and a return for each rule, and a final return.
       int length = 2 + 2 * refusals.length;
       MemorySegment filter = arena.allocate((long) length * INSTRUCTION_BYTES, 4);
-      put(filter, 0, LOAD_WORD, 0, 0); // the call's number is first in struct seccomp_data
+      // Load the system call number, which is at offset 0 of struct seccomp_data.
+      put(filter, 0, LOAD_WORD, 0, 0);
       for (int i = 0; i < refusals.length; i++) {
         String[] refusal = refusals[i].split("=", -1);
         put(filter, 1 + 2 * i, JUMP_IF_EQUAL, 1, Syscall.valueOf(refusal[0]).number());
@@ -48,6 +55,7 @@ final class RefusedCalls {
         put(filter, 2 + 2 * i, RETURN, 0, action);
       }
       put(filter, length - 1, RETURN, 0, SECCOMP_RET_ALLOW);
+      // struct sock_fprog: the u16 instruction count, then a pointer to the instructions.
       MemorySegment program = arena.allocate(16, 8);
       program.set(JAVA_SHORT, 0, (short) length);
       program.set(JAVA_LONG, 8, filter.address());
@@ -58,9 +66,10 @@ final class RefusedCalls {
     }
   }
 
-  /// Writes one BPF instruction at `index`.
+  /// Writes one classic BPF instruction at `index`.
   ///
-  /// @param elseSkip the number of instructions to skip when a comparison fails
+  /// @param skipIfFalse the number of instructions to skip when a comparison fails (`jf`)
+  /// @param operand the constant operand (`k`)
   private static void put(MemorySegment filter, int index, int code, int elseSkip, int value) {
     long offset = (long) index * INSTRUCTION_BYTES;
     filter.set(JAVA_SHORT, offset, (short) code);

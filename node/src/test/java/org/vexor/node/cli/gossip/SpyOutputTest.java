@@ -57,6 +57,8 @@ final class SpyOutputTest {
     assertTrue(lines.get(1).contains("10.0.0.2:8001"), lines.get(1));
   }
 
+  /// Returns a contact with the gossip address `10.0.0.<nodeNumber>:8001` and a timestamp of 20 ms
+  /// times `nodeNumber`.
   private static KnownContact contact(int number, ClientVersion version, long stake) {
     byte[] key = new byte[Pubkey.LENGTH];
     key[0] = (byte) number;

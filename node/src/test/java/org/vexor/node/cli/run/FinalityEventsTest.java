@@ -15,6 +15,8 @@ import org.vexor.turbine.store.ChainEntry;
 final class FinalityEventsTest {
   private static final BlockRef BLOCK = new BlockRef(11, Hash.ZERO);
 
+  /// Prints a finalized block, a gap and an unverified block. In the returned lines, double quotes
+  /// are replaced with single quotes, and the block ID with `ID`.
   private static List<String> lines(boolean json) {
     var text = new StringWriter();
     var events = new FinalityEvents(new PrintWriter(text), json);
@@ -29,7 +31,7 @@ final class FinalityEventsTest {
   }
 
   @Test
-  void json() {
+  void printsJsonEvents() {
     assertEquals(
         List.of(
             "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
@@ -39,7 +41,7 @@ final class FinalityEventsTest {
   }
 
   @Test
-  void text() {
+  void printsTextLines() {
     assertEquals(
         List.of(
             "gap in slots 12 to 20: no peer served the missing blocks in time",

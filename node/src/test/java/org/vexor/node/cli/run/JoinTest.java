@@ -43,9 +43,9 @@ final class JoinTest {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
     Keypair leader = Keypair.generate();
-    GossipService entrypoint = member(leader, List.of());
+    GossipService entrypoint = startGossipNode(leader, List.of());
     try (var rpc = new StubRpc(leader.publicKey().toString());
-        var _ = member(Keypair.generate(), List.of(gossipAddress(entrypoint)))) {
+        var _ = startGossipNode(Keypair.generate(), List.of(gossipAddress(entrypoint)))) {
       List<String> arguments = new ArrayList<>(List.of("run", "--backend", "udp"));
       arguments.addAll(List.of("--tvu-bind", "127.0.0.1:0", "--contacts", contacts.toString()));
       arguments.addAll(List.of("--entrypoint", gossipAddress(entrypoint).toString()));
@@ -62,7 +62,7 @@ final class JoinTest {
                         peer.info()
                             .socket(SocketKey.TVU)
                             .equals(Optional.of(Endpoint.parse(port)))),
-            "it tells where it receives shreds");
+            "the node must advertise its TVU address in gossip");
         CliRun status = CliRun.of("status", "--json", "--socket", socket);
         List<String> rows =
             new ObjectMapper()
@@ -75,9 +75,12 @@ final class JoinTest {
             List.of("Consensus ready", "Leaders ready", "Gossip ready", "repair degraded"),
             rows.subList(4, 8),
             status.out());
-        Files.deleteIfExists(contacts); // it may have been saved before the second peer was known
+        // The file may have been saved before the second peer was known. Wait for a new one.
+        Files.deleteIfExists(contacts);
         node.await(() -> Files.exists(contacts));
-      } finally { // Closing the node's process has killed it with SIGKILL.
+      } finally {
+        // The try block has closed the node, which kills it with SIGKILL. Stop the entrypoint too,
+        // so that the restarted node can find its peer only in the contacts file.
         entrypoint.close();
       }
       arguments.addAll(List.of("--shred-version", Integer.toString(SHRED_VERSION)));
@@ -107,7 +110,7 @@ final class JoinTest {
     }
   }
 
-  private static GossipService member(Keypair identity, List<Endpoint> entrypoints) {
+  private static GossipService startGossipNode(Keypair identity, List<Endpoint> entrypoints) {
     return GossipService.start(
         new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256)),
         PortOptions.bind(Endpoint.loopback(0)),

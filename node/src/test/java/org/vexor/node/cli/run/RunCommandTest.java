@@ -23,7 +23,8 @@ import org.vexor.node.cli.CliRun;
 final class RunCommandTest {
   @TempDir private Path temporary;
 
-  /// End to end: start, shreds from a second command, status, shutdown.
+  /// An end-to-end test: starts a node, sends it shreds with `vexor shreds replay`, reads its
+  /// status and metrics, and checks the counters that it prints at shutdown.
   @Test
   void receivesBlocksReportsStatusAndReconcilesCounters() throws Exception {
     Path directory =
@@ -110,7 +111,7 @@ final class RunCommandTest {
 
   @Test
   void invalidArgumentsGiveOneErrorLine() {
-    String[][] wrong = {
+    String[][] invalidOptions = {
       {"--backend", "af_xdp", "--tvu-bind", "127.0.0.1:0"},
       {"--backend", "af_xdp", "--interface", "no-such-interface"},
       {"--backend", "quantum"},
@@ -121,7 +122,7 @@ final class RunCommandTest {
       {"--tvu-bind", "9004"},
       {"--leader", "x"},
     };
-    for (String[] options : wrong) {
+    for (String[] options : invalidOptions) {
       var arguments = new String[options.length + 3];
       arguments[0] = "run";
       arguments[1] = "--shred-version";
@@ -141,12 +142,12 @@ final class RunCommandTest {
             temporary.resolve("quiet"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Path socket = directory.resolve("status.sock");
-    String[] node = {
+    String[] nodeArguments = {
       "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0", "--backend", "udp"
     };
     try (VexorProcess quiet =
-            VexorProcess.start(with(node, "--quiet", "--status-socket", socket.toString()));
-        VexorProcess json = VexorProcess.start(with(node, "--log-format", "json"))) {
+            VexorProcess.start(with(nodeArguments, "--quiet", "--status-socket", socket.toString()));
+        VexorProcess json = VexorProcess.start(with(nodeArguments, "--log-format", "json"))) {
       JsonNode first = new ObjectMapper().readTree(json.awaitErr(line -> line.contains("TVU")));
       assertEquals("TVU started with UDP", first.path("message").asText());
       assertEquals("info", first.path("level").asText());
@@ -156,8 +157,8 @@ final class RunCommandTest {
           List.of("warning: leader signatures are NOT checked"),
           quiet.err().stream().map(line -> line.replaceFirst(": set .*", "")).toList());
     }
-    CliRun wrong = CliRun.of(with(node, "--quiet", "--threads", "many"));
-    assertEquals(1, wrong.errLines().size(), wrong.err());
+    CliRun invalidRun = CliRun.of(with(nodeArguments, "--quiet", "--threads", "many"));
+    assertEquals(1, invalidRun.errLines().size(), invalidRun.err());
   }
 
   private static String[] with(String[] arguments, String... more) {

@@ -23,8 +23,8 @@ import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Runs `vexor run` on AF_XDP on one virtual host, and sends it shreds with `vexor shreds replay`
-/// from another.
+/// Runs `vexor run` on AF_XDP in one network namespace, and sends it shreds with `vexor shreds
+/// replay` from another.
 @RequiresRoot
 final class RunOnXdpTest {
   private static final int SLOTS = 40;
@@ -35,7 +35,7 @@ final class RunOnXdpTest {
   void completesBlocksAndReportsAfXdp() throws Exception {
     GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, capture)) {
+        VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       assertEquals("TVU started with AF_XDP acceleration", node.err().getFirst());
       assertTrue(node.err().contains("  interface     v0, queue 0"), node.err().toString());
@@ -56,12 +56,13 @@ final class RunOnXdpTest {
     }
   }
 
-  /// Sends at full speed to a JVM that has just started. Every lost datagram must be counted.
+  /// Sends at full speed to a JVM that has just started and may therefore drop datagrams. Every
+  /// datagram must be counted as either received or lost.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
     GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, capture)) {
+        VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       replay(hosts, capture, "0");
       node.await(() -> offered() == capture.shreds());
@@ -72,7 +73,7 @@ final class RunOnXdpTest {
     }
   }
 
-  /// The node's count of received plus dropped datagrams.
+  /// Returns the number of datagrams that the node has received or dropped.
   private long offered() {
     try {
       JsonNode engine = status().path("engine");
@@ -95,11 +96,11 @@ final class RunOnXdpTest {
   void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
     GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, capture)) {
+        VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       hosts.right().ip("link", "set", "v0", "down");
-      String lost = node.awaitErr(line -> line.startsWith("TVU now on "));
-      assertTrue(lost.contains("not AF_XDP, interface v0 is down"), lost);
+      String fallbackLine = node.awaitErr(line -> line.startsWith("TVU now on "));
+      assertTrue(fallbackLine.contains("not AF_XDP, interface v0 is down"), fallbackLine);
       JsonNode status = status();
       assertEquals("off", component(status, "AF_XDP").path("state").asText());
       assertEquals("interface v0 is down", component(status, "AF_XDP").path("why").asText());
@@ -138,6 +139,8 @@ final class RunOnXdpTest {
                 Long.parseLong(
                         hosts.right().run("cat", "/sys/class/net/v0/statistics/tx_packets").strip())
                     >= capture.shreds() / 2);
+        // The fourth UDP counter is OutDatagrams. It has a single digit if the forwarded shreds
+        // bypassed the kernel's UDP stack.
         boolean kernelSentOnlyProbes =
             Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
                 .matcher(hosts.right().run("cat", "/proc/net/snmp"))
@@ -147,7 +150,7 @@ final class RunOnXdpTest {
     }
   }
 
-  private VexorProcess node(VirtualHosts hosts, GeneratedCapture capture) throws Exception {
+  private VexorProcess startNode(VirtualHosts hosts, GeneratedCapture capture) throws Exception {
     Files.createDirectory(
         socket().getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -170,7 +173,9 @@ final class RunOnXdpTest {
     return temporary.resolve("private").resolve("status.sock");
   }
 
-  /// Replays the capture from the other host, on this thread.
+  /// Sends the capture to the node from the other namespace, on the calling thread.
+  ///
+  /// @param rate the value of `--rate`; `0` sends at full speed
   private static void replay(VirtualHosts hosts, GeneratedCapture capture, String rate) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       String to = hosts.right().ipv4() + ":9004";

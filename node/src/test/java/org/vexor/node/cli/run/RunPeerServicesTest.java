@@ -43,13 +43,15 @@ import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// The services of `vexor run` for other nodes: serving repair and retransmitting.
+/// Tests the services that `vexor run` provides to other nodes: serving repair and retransmitting.
 final class RunPeerServicesTest {
   private static final int SHRED_VERSION = 77;
   private static final long SLOT = 500;
 
   @Test
   void servesRepairAtTheAdvertisedAddress(@TempDir Path directory) throws Exception {
+    // A Merkle data shred has 1,203 bytes. This array ends up holding the last data shred of the
+    // FEC set, which has index 31.
     byte[] shred = new byte[1203];
     List<byte[]> shreds = new ArrayList<>();
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
@@ -61,9 +63,9 @@ final class RunPeerServicesTest {
           56,
           1,
           false,
-          (bytes, at, length) -> {
+          (bytes, offset, length) -> {
             if (length == shred.length) {
-              System.arraycopy(bytes, at, shred, 0, length); // Keep the last data shred.
+              System.arraycopy(bytes, offset, shred, 0, length);
               shreds.add(shred.clone());
             }
           });
@@ -71,7 +73,7 @@ final class RunPeerServicesTest {
         store.append(1, dataShred, 0, dataShred.length);
       }
     }
-    GossipService entrypoint = entrypoint(Map.of());
+    GossipService entrypoint = startEntrypoint(Map.of());
     Endpoint gossip = entrypoint.node().port().localEndpoint();
     try (var _ = IpEchoServer.start(gossip, SHRED_VERSION);
         VexorProcess node =
@@ -84,10 +86,10 @@ final class RunPeerServicesTest {
       String logLine = node.awaitErr(line -> line.startsWith("  serve_repair "));
       node.await(() -> entrypoint.node().contacts().size() == 1);
       ContactInfo info = entrypoint.node().contacts().getFirst().info();
-      Endpoint at = info.socket(SocketKey.SERVE_REPAIR).orElseThrow();
-      assertEquals(at.toString(), logLine.strip().split(" +", -1)[1]);
+      Endpoint repairAddress = info.socket(SocketKey.SERVE_REPAIR).orElseThrow();
+      assertEquals(repairAddress.toString(), logLine.strip().split(" +", -1)[1]);
       RepairDesk desk = new RepairDesk();
-      RepairClient client = client(desk, new RepairPeer(info.owner(), at, 0));
+      RepairClient client = newRepairClient(desk, new RepairPeer(info.owner(), repairAddress, 0));
       MissingShred missing = new MissingShred(SLOT, 31, false);
       byte[][] received = new byte[1][];
       node.await(
@@ -106,8 +108,8 @@ final class RunPeerServicesTest {
     }
   }
 
-  /// The node has nearly all the stake, so it is the root of the tree, with the entrypoint as its
-  /// child.
+  /// The node has all the configured stake, so it is the root of the turbine tree, and the
+  /// entrypoint is its child.
   @Test
   void retransmitsToItsChild(@TempDir Path directory) throws Exception {
     Keypair leader = Keypair.generate();
@@ -121,7 +123,7 @@ final class RunPeerServicesTest {
           engine.open(
               PortOptions.bind(Endpoint.loopback(0)),
               (from, datagram) -> received.add(datagram.toByteArray()));
-      GossipService entrypoint = entrypoint(Map.of(SocketKey.TVU, child.localEndpoint()));
+      GossipService entrypoint = startEntrypoint(Map.of(SocketKey.TVU, child.localEndpoint()));
       Endpoint gossip = entrypoint.node().port().localEndpoint();
       try (var _ = IpEchoServer.start(gossip, SHRED_VERSION);
           VexorProcess node =
@@ -148,8 +150,8 @@ final class RunPeerServicesTest {
                   56,
                   1,
                   false,
-                  (bytes, at, length) -> {
-                    byte[] shred = Arrays.copyOfRange(bytes, at, at + length);
+                  (bytes, offset, length) -> {
+                    byte[] shred = Arrays.copyOfRange(bytes, offset, offset + length);
                     sent.add(shred);
                     child.send(MemorySegment.ofArray(shred), 0, length, Endpoint.parse(port));
                   });
@@ -171,7 +173,7 @@ final class RunPeerServicesTest {
     assertTrue(run.err().contains("--retransmit: needs --entrypoint"), run.err());
   }
 
-  private static RepairClient client(RepairDesk desk, RepairPeer peer) {
+  private static RepairClient newRepairClient(RepairDesk desk, RepairPeer peer) {
     return new RepairClient(
         new RepairClient.Wiring(
             new ChannelEngine(EngineOptions.DEFAULT),
@@ -185,7 +187,7 @@ final class RunPeerServicesTest {
             new Random(1)));
   }
 
-  private static GossipService entrypoint(Map<SocketKey, Endpoint> sockets) {
+  private static GossipService startEntrypoint(Map<SocketKey, Endpoint> sockets) {
     Map<SocketKey, Endpoint> all = new EnumMap<>(SocketKey.class);
     all.putAll(sockets);
     all.put(SocketKey.GOSSIP, Endpoint.loopback(0));

@@ -47,20 +47,20 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// `vexor run` as a JSON-RPC proxy, in a cluster with one leader.
+/// Tests `vexor run` as a JSON-RPC proxy, in a cluster with one leader.
 final class RunRpcProxyTest {
   private static final int SHRED_VERSION = 78;
 
   private final Keypair leader = Keypair.generate();
   private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
 
-  private void received(ByteBuffer transaction) {
+  private void onTransaction(ByteBuffer transaction) {
     byte[] bytes = new byte[transaction.remaining()];
     transaction.get(bytes);
     received.add(bytes);
   }
 
-  private GossipService entrypoint(TpuServer tpu) {
+  private GossipService startEntrypoint(TpuServer tpu) {
     return GossipService.start(
         new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256)),
         PortOptions.bind(Endpoint.loopback(0)),
@@ -91,6 +91,7 @@ final class RunRpcProxyTest {
     try {
       return client.call("getHealth").asText().equals("ok");
     } catch (RpcException e) {
+      // -32005 is Agave's JSON-RPC error code for an unhealthy node.
       assertEquals(-32005, e.code(), e::getMessage);
       return false;
     }
@@ -108,12 +109,12 @@ final class RunRpcProxyTest {
                 leader,
                 ServerLimits.DEFAULT,
                 Stakes.NONE,
-                (transaction, _) -> received(transaction));
-        GossipService entrypoint = entrypoint(tpu);
+                (transaction, _) -> onTransaction(transaction));
+        GossipService entrypoint = startEntrypoint(tpu);
         IpEchoServer _ =
             IpEchoServer.start(entrypoint.node().port().localEndpoint(), SHRED_VERSION);
         StubRpc upstream = new StubRpc(leader.publicKey().toString());
-        VexorProcess node = node(entrypoint, upstream)) {
+        VexorProcess node = startNode(entrypoint, upstream)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       assertTpuClientIsInThePortRange(node);
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
@@ -129,7 +130,8 @@ final class RunRpcProxyTest {
   private static void assertTpuClientIsInThePortRange(VexorProcess node) {
     String line = node.awaitErr(each -> each.startsWith("  TPU client"));
     int port = Integer.parseInt(line.replaceAll("\\D", ""));
-    assertTrue(port > 21300 && port < 21400, line); // gossip and repair take the first ports
+    // The port is not the first of the range, because gossip and repair bind theirs earlier.
+    assertTrue(port > 21300 && port < 21400, line);
     assertFalse(PortCheck.isFree(Endpoint.loopback(port)), line);
     assertEquals(1, node.err().stream().filter(each -> each.endsWith("port " + port)).count());
   }
@@ -151,13 +153,13 @@ final class RunRpcProxyTest {
     assertEquals(
         signature, client.call("sendTransaction", text, Map.of("encoding", "base64")).asText());
     byte[] arrived = received.poll(2, TimeUnit.MINUTES);
-    assertTrue(arrived != null, () -> "nothing arrived; " + node.err());
+    assertTrue(arrived != null, () -> "the leader did not receive the transaction; " + node.err());
     assertArrayEquals(transaction.toByteArray(), arrived);
     JsonNode statuses = client.call("getSignatureStatuses", List.of(signature)).path("value");
     assertTrue(statuses.get(0).isNull(), statuses::toString);
   }
 
-  private static VexorProcess node(GossipService entrypoint, StubRpc upstream) throws IOException {
+  private static VexorProcess startNode(GossipService entrypoint, StubRpc upstream) throws IOException {
     return VexorProcess.start(
         "run",
         "--backend",

@@ -24,7 +24,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.tvu.IdleMode;
 import picocli.CommandLine;
 
-/// `vexor run --source`.
+/// Tests the additional shred sources of `vexor run --source`.
 final class RunSourcesTest {
   @TempDir private Path temporary;
 
@@ -47,16 +47,16 @@ final class RunSourcesTest {
             "--source=private+udp://127.0.0.1:0",
             "--status-socket=" + socket)) {
       node.await(() -> node.out().size() == 5);
-      JsonNode udp = row(socket, "source private+udp://127.0.0.1:0");
+      JsonNode udp = statusRow(socket, "source private+udp://127.0.0.1:0");
       String port = udp.path("why").asText().replace("at ", "");
       CliRun replay =
           CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "5000");
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(
           () ->
-              row(socket, udp.path("component").asText()).path("figures").path("shreds").asLong()
+              statusRow(socket, udp.path("component").asText()).path("figures").path("shreds").asLong()
                   == capture.shreds());
-      JsonNode file = row(socket, "source file:" + capture.file()).path("figures");
+      JsonNode file = statusRow(socket, "source file:" + capture.file()).path("figures");
       assertEquals(capture.shreds(), file.path("first").asLong());
       assertTrue(file.path("ahead_median_us").asDouble() > 0, file.toString());
       assertEquals(0, node.terminate());
@@ -70,7 +70,8 @@ final class RunSourcesTest {
     }
   }
 
-  private static JsonNode row(String socket, String name) {
+  /// Returns the row of the named component in the output of `vexor status --json`.
+  private static JsonNode statusRow(String socket, String name) {
     CliRun run = CliRun.of("status", "--json", "--socket", socket);
     assertEquals(0, run.exitCode(), run.err());
     try {

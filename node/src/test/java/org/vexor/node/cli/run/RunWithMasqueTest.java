@@ -28,7 +28,7 @@ import org.vexor.testkit.ProxyFiles;
 final class RunWithMasqueTest {
   @TempDir private Path directory;
 
-  private static VexorProcess run(String... extraArguments) throws IOException {
+  private static VexorProcess startNode(String... extraArguments) throws IOException {
     var arguments =
         new ArrayList<>(
             List.of(
@@ -69,9 +69,9 @@ final class RunWithMasqueTest {
 
   @Test
   void connectsToTheProxyOnlyWhenEnabled() throws Exception {
-    try (VexorProcess nodeWithoutProxy = run();
+    try (VexorProcess nodeWithoutProxy = startNode();
         VexorProcess nodeWithProxy =
-            run(
+            startNode(
                 "--enable-masque",
                 "--masque-proxy-host",
                 "127.0.0.1",
@@ -87,7 +87,7 @@ final class RunWithMasqueTest {
       assertTrue(
           threadsWithoutProxy.stream().noneMatch(name -> name.startsWith("masque")),
           threadsWithoutProxy::toString);
-      assertEquals(1, sockets(nodeWithoutProxy), "the TVU port alone");
+      assertEquals(1, sockets(nodeWithoutProxy), "the only open socket must be the TVU port");
       assertTrue(threads(nodeWithProxy).stream().anyMatch(name -> name.startsWith("masque")));
       assertEquals(0, nodeWithoutProxy.terminate());
       assertEquals(0, nodeWithProxy.terminate());
@@ -108,7 +108,7 @@ final class RunWithMasqueTest {
             http = ["2"]
             policy = "require"
             """);
-    try (VexorProcess required = run("--config", file.toString())) {
+    try (VexorProcess required = startNode("--config", file.toString())) {
       String line = required.awaitErr(each -> each.contains("MASQUE"));
       assertTrue(
           line.startsWith("warning: waiting for the MASQUE proxy 127.0.0.1:9: unreachable"), line);
@@ -118,7 +118,7 @@ final class RunWithMasqueTest {
 
   @Test
   void warnsOfOptionsWithoutEffect() throws Exception {
-    try (VexorProcess node = run("--masque-policy", "require")) {
+    try (VexorProcess node = startNode("--masque-policy", "require")) {
       String line = node.awaitErr(each -> each.contains("MASQUE"));
       assertTrue(
           line.contains("no effect without --enable-masque; all traffic is sent directly"), line);
@@ -129,7 +129,7 @@ final class RunWithMasqueTest {
   @ValueSource(strings = {"--forward", "--report-proxy"})
   void refusesOptionsThatBypassARequiredProxy(String option) throws Exception {
     try (VexorProcess node =
-        run(
+        startNode(
             "--enable-masque",
             "--masque-proxy-host=127.0.0.1",
             "--masque-policy=require",
