@@ -28,18 +28,22 @@ import org.vexor.solana.transaction.TransactionView;
 /// The JSON-RPC account methods (solana.com/docs/rpc/http), served from a localnet's banks.
 /// Thread-safe.
 final class AccountMethods {
+  /// The JSON-RPC 2.0 error code for invalid method parameters.
   private static final int INVALID_PARAMS = -32602;
+
+  /// The JSON-RPC 2.0 error code for an internal error.
   private static final int INTERNAL_ERROR = -32603;
 
   /// The maximum number of keys in a `getMultipleAccounts` request, as in Agave
   /// (rpc-client-api/src/request.rs).
   private static final int MAX_ACCOUNTS = 100;
 
-  /// The `rentEpoch` of a rent-exempt account: the maximum u64.
+  /// The `rentEpoch` of a rent-exempt account: the maximum unsigned 64-bit integer.
   private static final BigInteger RENT_EXEMPT_EPOCH =
       BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE);
 
-  /// The cost of a system program instruction (Agave's DEFAULT_COMPUTE_UNITS).
+  /// The compute units that one system program instruction consumes (Agave's
+  /// DEFAULT_COMPUTE_UNITS).
   private static final int COMPUTE_UNITS = 150;
 
   private static final JsonMapper MAPPER = new JsonMapper();
@@ -61,25 +65,27 @@ final class AccountMethods {
   Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     return switch (method) {
       case "getBalance" -> {
-        long slot = slot(params.path(1));
-        Optional<Account> account = banks.at(slot).account(key(params.path(0)));
+        long slot = requestedSlot(params.path(1));
+        Optional<Account> account = banks.at(slot).account(parsePubkey(params.path(0)));
         yield Optional.of(withContext(slot, number(account.map(Account::lamports).orElse(0L))));
       }
       case "getAccountInfo" -> {
-        long slot = slot(params.path(1));
-        yield Optional.of(withContext(slot, account(slot, params.path(0), params.path(1))));
+        long slot = requestedSlot(params.path(1));
+        yield Optional.of(withContext(slot, accountJson(slot, params.path(0), params.path(1))));
       }
       case "getMultipleAccounts" -> Optional.of(accounts(params.path(0), params.path(1)));
       case "getMinimumBalanceForRentExemption" ->
           Optional.of(number(Account.minimumLamports(Math.max(0, params.path(0).asLong()))));
       case "getFeeForMessage" -> Optional.of(fee(params));
-      case "requestAirdrop" -> Optional.of(airdrop(params));
+      case "requestAirdrop" -> Optional.of(requestAirdrop(params));
       case "simulateTransaction" -> Optional.of(simulate(params));
       default -> Optional.empty();
     };
   }
 
-  private long slot(JsonNode options) {
+  /// Returns the highest slot at the commitment level in a request's configuration object. A
+  /// missing or unknown level means finalized.
+  private long requestedSlot(JsonNode options) {
     String commitmentName = options.path("commitment").asText("finalized").toUpperCase(Locale.ROOT);
     Commitment commitment =
         Arrays.stream(Commitment.values())
@@ -100,7 +106,7 @@ final class AccountMethods {
     return result;
   }
 
-  private static Pubkey key(JsonNode text) throws RpcException {
+  private static Pubkey parsePubkey(JsonNode text) throws RpcException {
     try {
       return Pubkey.fromBase58(text.asText());
     } catch (IllegalArgumentException e) {
@@ -112,21 +118,21 @@ final class AccountMethods {
     if (!keys.isArray() || keys.size() > MAX_ACCOUNTS) {
       throw new RpcException("Too many inputs provided; max " + MAX_ACCOUNTS, INVALID_PARAMS);
     }
-    long slot = slot(options);
+    long slot = requestedSlot(options);
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     for (JsonNode key : keys) {
-      all.add(account(slot, key, options));
+      all.add(accountJson(slot, key, options));
     }
     return withContext(slot, all);
   }
 
-  private JsonNode account(long slot, JsonNode key, JsonNode options) throws RpcException {
-    Optional<Account> found = banks.at(slot).account(key(key));
+  private JsonNode accountJson(long slot, JsonNode key, JsonNode options) throws RpcException {
+    Optional<Account> found = banks.at(slot).account(parsePubkey(key));
     if (found.isEmpty()) {
       return JsonNodeFactory.instance.nullNode();
     }
     Account account = found.get();
-    byte[] data = slice(account.data().bytes(), options.path("dataSlice"));
+    byte[] data = applyDataSlice(account.data().bytes(), options.path("dataSlice"));
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     String encoding = options.path("encoding").asText("");
     switch (encoding) {
@@ -141,7 +147,7 @@ final class AccountMethods {
         .put("space", account.data().length());
   }
 
-  private static byte[] slice(byte[] data, JsonNode slice) {
+  private static byte[] applyDataSlice(byte[] data, JsonNode slice) {
     if (slice.isMissingNode()) {
       return data;
     }
@@ -154,13 +160,13 @@ final class AccountMethods {
   /// signatures, which is the first byte of the message header.
   private JsonNode fee(JsonNode params) throws RpcException {
     byte[] message = base64(params.path(0));
-    int headerOffset =
-        message.length > 0 && message[0] < 0 ? 1 : 0; // a version prefix has the high bit set
+    // Skip the version prefix, if there is one; its high bit is set.
+    int headerOffset = message.length > 0 && message[0] < 0 ? 1 : 0;
     if (message.length <= headerOffset) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
     }
     return withContext(
-        slot(params.path(1)), number(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
+        requestedSlot(params.path(1)), number(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
   }
 
   private static byte[] base64(JsonNode text) throws RpcException {
@@ -171,12 +177,12 @@ final class AccountMethods {
     }
   }
 
-  private JsonNode airdrop(JsonNode params) throws RpcException {
+  private JsonNode requestAirdrop(JsonNode params) throws RpcException {
     JsonNode lamports = params.path(1);
     if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
       throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
     }
-    Transaction airdrop = localnet.gift(key(params.path(0)), lamports.asLong());
+    Transaction airdrop = localnet.gift(parsePubkey(params.path(0)), lamports.asLong());
     Outcome outcome =
         banks.at(slotAtCommitment.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
     if (outcome.error().isPresent()) {

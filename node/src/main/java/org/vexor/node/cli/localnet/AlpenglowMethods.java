@@ -18,9 +18,10 @@ final class AlpenglowMethods {
 
   private AlpenglowMethods() {}
 
-  /// Returns the result of `getVatActiveSetRankMap`. Its `value` is null if `slot` is not in the
-  /// epoch of `ranks`.
+  /// Returns the result of `getVatActiveSetRankMap`: the validators of an epoch, with their ranks,
+  /// BLS keys and stakes. Its `value` is null if `slot` is not in the epoch of `ranks`.
   ///
+  /// @param slot the slot parameter of the request
   /// @param contextSlot the slot to report in the `context` of the response
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long contextSlot) {
     ObjectNode response = JsonNodeFactory.instance.objectNode();
@@ -48,16 +49,16 @@ final class AlpenglowMethods {
   static JsonNode genesisCertificate(Hash genesis) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     ObjectNode block = result.putObject("block").put("slot", 0);
-    bytes(block.putArray("blockId"), genesis.bytes());
+    addUnsignedBytes(block.putArray("blockId"), genesis.bytes());
     byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
     signature[0] = INFINITY_FLAG;
     ObjectNode votes = result.putObject("signature");
-    bytes(votes.putArray("signature"), signature);
+    addUnsignedBytes(votes.putArray("signature"), signature);
     votes.putArray("bitmap");
     return result;
   }
 
-  private static void bytes(ArrayNode array, byte[] bytes) {
+  private static void addUnsignedBytes(ArrayNode array, byte[] bytes) {
     for (byte each : bytes) {
       array.add(each & 0xff);
     }

@@ -10,15 +10,16 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// Provides the status row of a localnet, and forwards all events to another listener. The status
-/// is degraded during discovery and while finalization is stalled. Events must come from one
-/// thread; reading the status is thread-safe.
+/// Derives the "Cluster" entry of the dashboard's component list from the events of a localnet, and
+/// forwards all events to another listener. The status is degraded until the nodes have discovered
+/// each other, and while finalization is stalled. Events must come from one thread; reading the
+/// status is thread-safe.
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
   private volatile String stallReason = "the nodes are discovering each other";
   private volatile String lastSlotSummary = "";
   private final LongAdder slots = new LongAdder();
-  private final LongAdder skipped = new LongAdder();
+  private final LongAdder skippedCount = new LongAdder();
 
   public ClusterRow(LocalnetListener output) {
     this.output = output;
@@ -54,14 +55,14 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
   /// Counts a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
-    skipped.increment();
+    skippedCount.increment();
     output.skipped(slot, leader, lateNs);
   }
 
   /// Counts a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
-    skipped.increment();
+    skippedCount.increment();
     output.passedOver(slot, leader, reason);
   }
 
@@ -71,7 +72,8 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
     output.standstill(durationNs, reason);
   }
 
-  /// Why finality has stalled; empty if it has not.
+  /// Returns why no blocks are being finalized (discovery is still running, or finalization has
+  /// stalled), or an empty string if the cluster is healthy.
   public String stallReason() {
     return stallReason;
   }
@@ -85,6 +87,6 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
             stallReason,
             lastSlotSummary,
             "",
-            Map.of("slots", slots.sum(), "skipped", skipped.sum())));
+            Map.of("slots", slots.sum(), "skipped", skippedCount.sum())));
   }
 }

@@ -94,8 +94,9 @@ final class JsonLines implements LocalnetOutput {
     return node;
   }
 
+  /// Adds the nodes with these 0-based indexes to `array`, as 1-based node numbers.
   private static void addNodeNumbers(ArrayNode array, List<Integer> nodes) {
-    nodes.forEach(node -> array.add(node + 1));
+    nodes.forEach(index -> array.add(index + 1));
   }
 
   /// Prints a slot that ended before its leader could start it.
@@ -175,12 +176,12 @@ final class JsonLines implements LocalnetOutput {
             .put("duplicates", shreds.duplicates())
             .put("after_complete", shreds.surplus())
             .put("unexplained", shreds.unexplainedOnTheWay() + shreds.unexplainedAtReceivers());
-    counts(shredCounters.putObject("lost_on_the_way"), shreds.lostOnTheWay());
-    counts(shredCounters.putObject("refused"), shreds.refused());
+    putCounts(shredCounters.putObject("lost_on_the_way"), shreds.lostOnTheWay());
+    putCounts(shredCounters.putObject("refused"), shreds.refused());
     print(node);
   }
 
-  private static void counts(ObjectNode node, Map<String, Long> counts) {
+  private static void putCounts(ObjectNode node, Map<String, Long> counts) {
     new TreeMap<>(counts).forEach(node::put);
   }
 }

@@ -4,7 +4,8 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import org.vexor.localnet.SlotReport;
 
-/// A table of the newest slots and the totals, redrawn in place with ANSI sequences.
+/// The terminal output of a localnet: a table of the newest slots with a line of totals, which is
+/// redrawn in place with ANSI escape sequences.
 final class LiveTable extends TextOutput {
   /// The number of rows that fit a 24-line terminal together with the header and the totals.
   private static final int ROWS = 14;
@@ -29,13 +30,13 @@ final class LiveTable extends TextOutput {
     draw(Text.line(report));
   }
 
-  /// Prints a slot that ended before its leader could start it.
+  /// Adds a row for a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     draw(Text.skipped(slot, leader, lateNs));
   }
 
-  /// Prints a slot that the cluster voted to skip.
+  /// Adds a row for a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
     draw(Text.passedOver(slot, leader, reason));

@@ -151,7 +151,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // Only run() closes the nodes. After stop(), it does so without producing blocks.
+      // Only run() closes the nodes, so call it here too. After stop(), it produces no blocks.
       localnet.stop();
       LocalnetSummary _ = localnet.run();
       throw e;
@@ -161,8 +161,8 @@ public final class LocalnetCommand implements Callable<Integer> {
     return summary.isGood() ? 0 : 1;
   }
 
-  /// Has the JIT compile the receive path while the nodes discover each other, so that the first
-  /// slots do not run in the interpreter.
+  /// Warms up the JIT compiler on the shred receive path while the nodes discover each other, so
+  /// that the first slots do not run in the interpreter.
   private static void warmUp() {
     long startNs = System.nanoTime();
     long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > WARM_UP_NS);

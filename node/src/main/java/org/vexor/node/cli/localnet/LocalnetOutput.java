@@ -17,13 +17,15 @@ public interface LocalnetOutput extends LocalnetListener {
 
   /// Called when the JSON-RPC server has started.
   ///
-  /// @param address the HTTP address; WebSocket is served there and on the following port
+  /// @param address the HTTP address; WebSocket is served both on its port and on the next higher
+  ///   port
   void rpc(InetSocketAddress address);
 
   /// Called after the last slot.
   void end(LocalnetSummary summary);
 
-  /// Selects JSON lines, a live table on a terminal, or plain lines.
+  /// Returns the output that prints JSON lines if `json` is set, otherwise a live table if
+  /// `isTerminal` is set, and otherwise plain text lines.
   static LocalnetOutput of(PrintWriter out, boolean json, boolean isTerminal) {
     if (json) {
       return new JsonLines(out);

@@ -16,7 +16,8 @@ import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// The dashboard and metrics of `vexor localnet`, from the view of its first node.
+/// Builds the data sources of the dashboard, the metrics and the health check of `vexor localnet`.
+/// Slots, traffic and gossip are shown as the first node sees them.
 final class LocalnetPage {
   private LocalnetPage() {}
 
@@ -26,6 +27,7 @@ final class LocalnetPage {
     TvuReceiver receiver = localnet.receiver();
     var rates = new RateSampler(receiver.engine().counters(), System::nanoTime);
     var feed = HttpOptions.feed("localnet", components);
+    // The second argument of each feed.add call is the polling interval, in units of 500 ms.
     feed.add(
         "slots",
         1,

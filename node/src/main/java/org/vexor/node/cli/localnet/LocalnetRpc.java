@@ -109,7 +109,7 @@ public final class LocalnetRpc implements RpcSource {
         return Optional.of(VoteAccountsJson.of(localnet.cluster(), view, params.path(0)));
       }
       case "getRecentPerformanceSamples" -> {
-        return Optional.of(samples());
+        return Optional.of(performanceSamples());
       }
       default -> {}
     }
@@ -131,8 +131,9 @@ public final class LocalnetRpc implements RpcSource {
     return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
   }
 
-  /// The result of `getRecentPerformanceSamples`: one sample over the whole run.
-  private JsonNode samples() {
+  /// Returns the result of `getRecentPerformanceSamples`: one sample that covers the whole run, or
+  /// no sample until a second has passed and a block has been produced.
+  private JsonNode performanceSamples() {
     ArrayNode samples = JsonNodeFactory.instance.arrayNode();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());
     long slots = view.blocks().latest().slot();
@@ -208,8 +209,8 @@ public final class LocalnetRpc implements RpcSource {
     view.onFinal(() -> publish(subscribers));
   }
 
-  /// Notifies subscribers of the latest slot and of signature statuses. It synchronizes because
-  /// blocks and votes arrive on several threads.
+  /// Notifies subscribers of the latest slot and of signature statuses. It locks `subscribers`,
+  /// because blocks and votes arrive on several threads.
   private void publish(Subscribers subscribers) {
     synchronized (subscribers) {
       RecentBlocks.Block latest = view.blocks().latest();

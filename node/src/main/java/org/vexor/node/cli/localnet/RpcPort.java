@@ -12,7 +12,7 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.RpcSource;
 
-/// The optional JSON-RPC server of a localnet.
+/// The JSON-RPC server of a localnet, or a placeholder that does nothing if JSON-RPC is disabled.
 final class RpcPort implements AutoCloseable {
   private static final int MAX_PAIRS = 20;
 
@@ -25,7 +25,8 @@ final class RpcPort implements AutoCloseable {
   /// Starts the server on loopback.
   ///
   /// @param port the TCP port, or 0 to start no server
-  /// @param program the program whose dashboard is served on the same port
+  /// @param source creates the implementation of the RPC methods; it is not called if `port` is 0
+  /// @param program provides the dashboard, which is served on the same port
   static RpcPort open(int port, Supplier<RpcSource> source, MonitoringSources program)
       throws UserException {
     if (port == 0) {
@@ -47,9 +48,9 @@ final class RpcPort implements AutoCloseable {
     }
   }
 
-  /// Finds two consecutive free ports at or above `from`.
+  /// Finds two consecutive free TCP ports on loopback. It tries 20 pairs, starting at `firstPort`.
   ///
-  /// @return the lower port of the pair, or 0 if there is no free pair within 40 ports
+  /// @return the lower port of the first free pair, or 0 if there is none
   static int findFreePair(int from) {
     for (int port = from; port < from + 2 * MAX_PAIRS; port += 2) {
       if (isFree(port) && isFree(port + 1)) {
@@ -68,6 +69,7 @@ final class RpcPort implements AutoCloseable {
     }
   }
 
+  /// Returns the HTTP address of the server, or empty if JSON-RPC is disabled.
   Optional<InetSocketAddress> address() {
     return server.map(RpcServer::address);
   }

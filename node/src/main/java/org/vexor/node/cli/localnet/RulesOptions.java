@@ -26,7 +26,7 @@ final class RulesOptions {
   private static final int MAX_SLOT_MS = 60_000;
 
   /// The syntax `NODES[@FROM[-TO]]` of `--cut-off` and `--fork`, with times in seconds: `6,7`,
-  /// `6,7@5` or `6,7@5-15`.
+  /// `6,7@5` or `6,7@5-15`. `--fork` ignores `TO`.
   private static final Pattern PARTITION_PATTERN =
       Pattern.compile("(\\d+(?:,\\d+)*)(?:@(\\d+(?:\\.\\d+)?)(?:-(\\d+(?:\\.\\d+)?))?)?");
 
@@ -69,6 +69,8 @@ final class RulesOptions {
           "Isolate NODE during its first leader window after second FROM, so that its blocks form an abandoned fork; node 1 serves JSON-RPC")
   private List<String> forks = List.of();
 
+  /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus
+  /// protocol.
   long slotNs() throws UserException {
     int ms =
         slotMs == null
@@ -102,11 +104,11 @@ final class RulesOptions {
       faults.add(new Fault.LeaderKilled((long) (second * NS_PER_SECOND)));
     }
     for (String text : cutOff) {
-      faults.add(cutOff("--cut-off", text, nodes));
+      faults.add(parsePartition("--cut-off", text, nodes));
     }
     for (String text : forks) {
-      Fault.CutOff from = cutOff("--fork", text, nodes);
-      from.nodes().forEach(node -> faults.add(new Fault.Forked(node, from.fromNs())));
+      Fault.CutOff partition = parsePartition("--fork", text, nodes);
+      partition.nodes().forEach(node -> faults.add(new Fault.Forked(node, partition.fromNs())));
     }
     if (!faults.isEmpty() && consensus() == Consensus.TOWER) {
       throw new UserException("--kill-leader, --cut-off and --fork need --consensus alpenglow");
@@ -122,11 +124,18 @@ final class RulesOptions {
     return repairs ? rules.withRepair() : rules.withTree();
   }
 
-  private static Fault.CutOff cutOff(String option, String text, int nodes) throws UserException {
+  /// Parses a value that matches [#PARTITION_PATTERN], and converts its 1-based node numbers to
+  /// 0-based indexes.
+  ///
+  /// @param option the option's name, for error messages
+  private static Fault.CutOff parsePartition(String option, String text, int nodes)
+      throws UserException {
     Matcher parts = PARTITION_PATTERN.matcher(text);
     if (!parts.matches()) {
       throw new UserException(option + " " + text + " is not of the form 6,7@5-15");
     }
+    // A number with more than three digits could overflow, so it is mapped to an index that is out
+    // of range.
     Set<Integer> numbers =
         Arrays.stream(parts.group(1).split(","))
             .map(number -> number.length() > 3 ? nodes : Integer.parseInt(number) - 1)
@@ -135,8 +144,9 @@ final class RulesOptions {
       throw new UserException(
           option + " " + text + " is out of range: nodes are numbered 1 to " + nodes);
     }
-    double from = parts.group(2) == null ? 0 : Double.parseDouble(parts.group(2));
+    double fromSeconds = parts.group(2) == null ? 0 : Double.parseDouble(parts.group(2));
     double until = parts.group(3) == null ? Double.MAX_VALUE : Double.parseDouble(parts.group(3));
-    return new Fault.CutOff(numbers, (long) (from * NS_PER_SECOND), (long) (until * NS_PER_SECOND));
+    return new Fault.CutOff(
+        numbers, (long) (fromSeconds * NS_PER_SECOND), (long) (until * NS_PER_SECOND));
   }
 }

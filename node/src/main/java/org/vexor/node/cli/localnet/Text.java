@@ -22,6 +22,7 @@ final class Text {
 
   private Text() {}
 
+  /// Returns the first line of the output, which is printed before the nodes start.
   static String prepare(LocalnetOptions options) {
     return String.format(
         Locale.ROOT,
@@ -33,7 +34,9 @@ final class Text {
         options.slotNs() / 1_000_000);
   }
 
+  /// Returns the lines that describe the stakes, the load and the gossip entrypoint.
   static List<String> start(LocalnetOptions options, Localnet localnet) {
+    // 10^15 lamports are one million SOL.
     String stakes =
         localnet.cluster().members().stream()
             .map(
@@ -67,6 +70,7 @@ final class Text {
     return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
+  /// Returns the WebSocket URL, whose port follows that of the HTTP `address`.
   static String webSocket(InetSocketAddress address) {
     return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
   }
@@ -80,7 +84,9 @@ final class Text {
         elapsedNs / NS_PER_MS);
   }
 
-  /// The column headings for [#line].
+  /// Returns the column headings for [#line]. `ms` is the time until the block was complete. With
+  /// Alpenglow, `final` and `last` are the median and the maximum of the nodes' finalization times.
+  /// All times are in milliseconds.
   static String header(Consensus consensus) {
     String header =
         String.format(
@@ -98,6 +104,7 @@ final class Text {
         : header + String.format(Locale.ROOT, "  %5s  %5s", "final", "last");
   }
 
+  /// Formats the table row of a slot, followed by its problems if it has any.
   static String line(SlotReport report) {
     String line =
         String.format(
@@ -110,11 +117,11 @@ final class Text {
             report.transactions(),
             report.completeOn() + "/" + report.nodes(),
             report.completeNs() / NS_PER_MS);
-    line += report.finality().map(Text::finality).orElse("");
+    line += report.finality().map(Text::finalityColumns).orElse("");
     return report.isGood() ? line : line + "  " + problems(report);
   }
 
-  private static String finality(SlotFinality finality) {
+  private static String finalityColumns(SlotFinality finality) {
     return finality.finalOn() == 0
         ? String.format(Locale.ROOT, "  %5s  %5s", "-", "-")
         : String.format(
@@ -129,7 +136,8 @@ final class Text {
     return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, reason);
   }
 
-  /// Formats the line for stalled finalization. A duration of 0 means that it has resumed.
+  /// Formats the line for stalled finalization. A duration of 0 means that finalization has
+  /// resumed.
   static String standstill(long durationNs, String reason) {
     return durationNs == 0
         ? "        finality resumed"
@@ -150,10 +158,10 @@ final class Text {
   private static String problems(SlotReport report) {
     List<String> parts = new ArrayList<>();
     if (!report.missingOn().isEmpty()) {
-      parts.add("missing on " + nodes(report.missingOn()));
+      parts.add("missing on " + formatNodeList(report.missingOn()));
     }
     if (!report.differentOn().isEmpty()) {
-      parts.add("a different block on " + nodes(report.differentOn()));
+      parts.add("a different block on " + formatNodeList(report.differentOn()));
     }
     report
         .finality()
@@ -163,11 +171,15 @@ final class Text {
     return String.join(", ", parts);
   }
 
-  private static String nodes(List<Integer> numbers) {
+  private static String formatNodeList(List<Integer> numbers) {
     return "node "
         + numbers.stream().map(n -> String.valueOf(n + 1)).collect(Collectors.joining(", "));
   }
 
+  /// Returns the lines of the final summary.
+  ///
+  /// @param nominalSlots the number of slots that the run was to last, or
+  ///   [LocalnetOptions#MAX_SLOTS] if it was to run until stopped
   static List<String> summary(LocalnetSummary summary, long nominalSlots) {
     List<String> lines = new ArrayList<>();
     lines.add("");
@@ -186,7 +198,7 @@ final class Text {
             "  complete    %.0f ms from first shred to last node (median), maximum %.0f ms",
             summary.medianCompleteNs() / NS_PER_MS,
             summary.longestCompleteNs() / NS_PER_MS));
-    summary.finality().ifPresent(finality -> lines.add(finality(finality)));
+    summary.finality().ifPresent(finality -> lines.add(finalitySummaryLine(finality)));
     summary
         .incomplete()
         .forEach(
@@ -194,7 +206,7 @@ final class Text {
                 lines.add(
                     String.format(Locale.ROOT, "  slot %d: %s", slot.slot(), problems(slot))));
     lines.add(transactions(summary));
-    summary.client().ifPresent(client -> lines.addAll(client(client)));
+    summary.client().ifPresent(client -> lines.addAll(quicClientLines(client)));
     ShredAccount shreds = summary.shreds();
     lines.add(
         String.format(
@@ -220,7 +232,7 @@ final class Text {
     return lines;
   }
 
-  private static String finality(LocalnetSummary.Finality finality) {
+  private static String finalitySummaryLine(LocalnetSummary.Finality finality) {
     return String.format(
         Locale.ROOT,
         "  finalized   %.0f ms from first shred to half of the nodes (median), maximum %.0f ms",
@@ -228,7 +240,7 @@ final class Text {
         finality.longestNs() / NS_PER_MS);
   }
 
-  private static List<String> client(ClientAccount client) {
+  private static List<String> quicClientLines(ClientAccount client) {
     return List.of(
         String.format(
             Locale.ROOT,
@@ -262,6 +274,7 @@ final class Text {
             .collect(Collectors.joining(", ")));
   }
 
+  /// Formats each entry as ` + COUNT REASON`, in alphabetical order of the reasons.
   private static String formatAddends(Map<String, Long> counts) {
     return new TreeMap<>(counts)
         .entrySet().stream()
@@ -273,13 +286,14 @@ final class Text {
     return unexplained == 0 ? "" : " + " + unexplained + " UNEXPLAINED";
   }
 
+  /// Returns the last line of the summary, which states whether the run succeeded.
   private static String verdict(LocalnetSummary summary) {
-    String skipped =
+    String skippedText =
         summary.skipped() == 0
             ? "no slots skipped"
             : summary.skipped() + " of " + (summary.slots() + summary.skipped()) + " slots skipped";
     if (summary.isGood()) {
-      return summary.slots() + " blocks complete, " + skipped + ", shred counters reconcile";
+      return summary.slots() + " blocks complete, " + skippedText + ", shred counters reconcile";
     }
     List<String> failures = new ArrayList<>();
     if (summary.slots() == 0) {
@@ -295,6 +309,6 @@ final class Text {
     if (!summary.shreds().closes()) {
       failures.add("shred counters do not reconcile");
     }
-    return "FAILED: " + String.join("; ", failures) + "; " + skipped;
+    return "FAILED: " + String.join("; ", failures) + "; " + skippedText;
   }
 }

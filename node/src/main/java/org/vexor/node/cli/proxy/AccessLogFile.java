@@ -15,11 +15,13 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.node.log.LineOutput;
 
-/// Writes one JSON line for each completed request, on its own thread. Records are dropped and
-/// counted when the queue is full.
+/// The proxy's access log. A background thread writes one JSON line for each completed request.
+/// Records wait in a bounded queue; when it is full, new records are dropped and counted.
 public final class AccessLogFile implements AccessLog, AutoCloseable {
   private static final int QUEUE_CAPACITY = 8_192;
   private static final double NS_PER_MS = 1e6;
+
+  /// How long [#close] waits for the queued records to be written.
   private static final long CLOSE_TIMEOUT_MS = 500;
 
   private final BlockingQueue<TunnelRecord> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
@@ -51,7 +53,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
   }
 
-  /// The number of dropped records.
+  /// Returns the number of records that were dropped because the queue was full.
   public long dropped() {
     return dropped.sum();
   }
@@ -59,6 +61,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   private void write() {
     try {
       while (!closed || !queue.isEmpty()) {
+        // Wake up several times within the close timeout, to notice that the log was closed.
         TunnelRecord next = queue.poll(CLOSE_TIMEOUT_MS / 5, TimeUnit.MILLISECONDS);
         if (next != null) {
           out.println(json(next));

@@ -62,6 +62,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class ProxyCommand implements Callable<Integer>, Validated {
 
+  /// The additional time that a shutdown may take to restore the host's network settings, if IP
+  /// tunnels are enabled.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
@@ -107,6 +109,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
+  /// Returns the writer for status messages: standard error if `--json` or a log destination is
+  /// set, otherwise standard output.
   private PrintWriter messages() {
     return proxyOptions.json() || LogOptions.hasDestination(spec)
         ? spec.commandLine().getErr()
@@ -127,13 +131,13 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private static void announce(IpService packets, ProxyConfig config, PrintWriter out) {
-    out.println("  IP tunnels    address pool " + packets.pool().networks());
+  private static void printIpTunnelSetup(IpService ipService, ProxyConfig config, PrintWriter out) {
+    out.println("  IP tunnels    address pool " + ipService.pool().networks());
     switch (config.ip().egress()) {
       case KERNEL -> {
         out.println("                to forward their traffic, run:");
         try {
-          IpGateway.setupCommands(packets).forEach(command -> out.println("  " + command));
+          IpGateway.setupCommands(ipService).forEach(command -> out.println("  " + command));
         } catch (IOException e) {
           out.println("  cannot read the forwarding sysctls: " + e);
         }
@@ -164,7 +168,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
       service.checkFirewall();
-      announce(proxy, config, service.certificate(), report);
+      printStartup(proxy, config, service.certificate(), report);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
       service.run(
           () ->
@@ -189,6 +193,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
             components.status().stream()
                 .filter(row -> !row.component().equals(Uplink.COMPONENT))
                 .toList());
+    // The traffic topic is polled once per second (2 units of 500 ms).
     return new MonitoringSources(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
@@ -196,6 +201,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
         () -> essential.worse(State.READY));
   }
 
+  /// Returns the credentials file and the configuration file, which are reloaded when they change.
   private List<Path> watchedFiles(ProxyConfig config) {
     var watchedFiles = new ArrayList<Path>();
     config.auth().ifPresent(watchedFiles::add);
@@ -208,7 +214,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     to.flush();
   }
 
-  private void announce(
+  private void printStartup(
       MasqueProxy proxy, ProxyConfig config, ProxyCertificate certificate, PrintWriter out)
       throws ConfigException {
     Endpoint listen = Endpoint.of(proxy.localAddress());
@@ -230,8 +236,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
     out.println("proxy on " + listen + ", UDP and TCP");
     out.println("  template      " + template);
-    BackendReport packets = proxy.sockets().all().getFirst().engine().report();
-    out.println("  packets       " + packets.backend().label() + ", " + packets.mode());
+    BackendReport backendReport = proxy.sockets().all().getFirst().engine().report();
+    out.println("  packets       " + backendReport.backend().label() + ", " + backendReport.mode());
     if (!ca.isEmpty()) {
       out.println("  CA            " + ca);
     }
@@ -243,7 +249,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
                 ? "no authentication (loopback only)"
                 : "authentication required"));
     out.println("  allowed       global addresses" + allowlistSuffix(proxy));
-    proxy.ip().ifPresent(ip -> announce(ip.service(), config, out));
+    proxy.ip().ifPresent(ip -> printIpTunnelSetup(ip.service(), config, out));
     out.flush();
   }
 
@@ -276,7 +282,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
     parsed.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
-    // The listen address of the configuration file is not passed as an option.
+    // Pass the listen address explicitly, because it may come from the configuration file.
     TcpListeners.requireDistinct(
         spec,
         Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),

@@ -19,9 +19,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options of `vexor proxy`. Each option overrides the corresponding key in the `[proxy]` table
-/// of the configuration file.
-@SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
+/// The options of `vexor proxy`. An option that has a corresponding key in the `[proxy]` table of
+/// the configuration file overrides that key.
+@SuppressWarnings("UnusedVariable") // Settings reads the values from picocli's parse result
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
@@ -195,6 +195,7 @@ final class ProxyOptionsMixin {
   @Option(names = "--json", description = "Print the start-up event and the summary as JSON lines")
   private boolean json;
 
+  /// Returns how long to run, in seconds; 0 means until stopped.
   int seconds() {
     return seconds;
   }
@@ -220,12 +221,12 @@ final class ProxyOptionsMixin {
     }
   }
 
-  /// Starts the client of `--upstream`, if it is set. The caller closes it.
+  /// Starts the client for the upstream proxy, if `--upstream` is set. The caller must close it.
   Optional<ProxyClient> upstream() throws ConfigException {
     return upstreamOptions.start();
   }
 
-  /// The staked nodes to admit, if `--stakes` is set.
+  /// Returns the staked nodes that may use the proxy, if `--stakes` is set.
   ///
   /// @throws ConfigException if the stakes are unavailable
   Optional<StakedNodes> stakedNodes() throws ConfigException {
@@ -238,11 +239,13 @@ final class ProxyOptionsMixin {
     return json;
   }
 
+  /// Returns the configuration file, if `--config` is set.
   Optional<Path> file() {
     return Optional.ofNullable(file);
   }
 
-  /// Reads the `[proxy]` table again, and overrides it with the options.
+  /// Reads the `[proxy]` table of the configuration file again, and returns it with the
+  /// command-line options applied on top.
   ProxyConfig config() throws ConfigException {
     return Settings.of(command).reload().proxy();
   }

@@ -36,6 +36,7 @@ final class UpstreamOptions implements Validated {
           "Upstream credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
   private @Nullable String auth;
 
+  /// Starts the client for the upstream proxy, if `--upstream` is set. The caller must close it.
   Optional<ProxyClient> start() throws ConfigException {
     return options().map(ProxyClient::start);
   }

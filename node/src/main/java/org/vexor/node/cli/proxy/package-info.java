@@ -1,5 +1,5 @@
-/// `vexor proxy`: the options, start-up lines and access log of the proxy that
-/// `org.vexor.gateway.proxy` runs. Start with [ProxyCommand].
+/// The `vexor proxy` command: its options, start-up messages and access log. The proxy itself is in
+/// `org.vexor.gateway.proxy`. Start with [ProxyCommand].
 ///
 /// The main thread performs reloads and other periodic work. [AccessLogFile] is called on the
 /// proxy's event loops, and must not block.

@@ -17,8 +17,8 @@ final class LandingLatency {
 
   private LandingLatency() {}
 
-  /// The latency of one transaction; empty if it did not land, or if the slot of its first attempt
-  /// is unknown.
+  /// Returns the latency of one transaction in slots, at least 0. Returns empty if the transaction
+  /// did not land, or if the slot of its first attempt is unknown.
   static OptionalLong slots(TransactionStory story) {
     Optional<Sighting> seen = story.seen();
     if (seen.isEmpty() || story.attempts().isEmpty() || story.attempts().getFirst().slot() < 0) {

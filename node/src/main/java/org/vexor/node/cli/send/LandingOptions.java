@@ -34,13 +34,17 @@ import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options of commands that send transactions to the leaders.
+/// The options that the commands for sending transactions and votes share, and the factory methods
+/// for their RPC client, gossip connection and sender. A transaction has "landed" when it is
+/// included in a block.
 public final class LandingOptions {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
+
+  /// The timeout of each start-up step, such as fetching the leader schedule or joining gossip.
   private static final long START_TIMEOUT_NS = 15_000_000_000L;
 
-  /// After this delay, a message reports what the command is waiting for.
+  /// If a start-up step takes longer than this, the command prints what it is waiting for.
   private static final long WAIT_MESSAGE_DELAY_NS = 700_000_000L;
 
   /// How long to wait for connections to the leaders. It equals the handshake timeout of Agave's
@@ -87,7 +91,8 @@ public final class LandingOptions {
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
-  /// Uses the Solana CLI's RPC URL if no cluster is configured, and prints which URL is used.
+  /// Takes the RPC and WebSocket URLs from the Solana CLI configuration if neither `--rpc` nor
+  /// `--entrypoint` is set, and prints the RPC URL in that case. An explicit `--ws` is kept.
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (urls.isEmpty() && !hasEntrypoints() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
@@ -101,6 +106,7 @@ public final class LandingOptions {
     }
   }
 
+  /// Returns the first RPC URL for display, without secrets such as API keys.
   private String redactedUrl() {
     try {
       return url().toString();
@@ -121,7 +127,7 @@ public final class LandingOptions {
     return !urls.isEmpty();
   }
 
-  private List<String> urls() throws UserException {
+  private List<String> requireUrls() throws UserException {
     if (urls.isEmpty()) {
       throw new UserException("no RPC node for blockhashes and transaction status: set --rpc URL");
     }
@@ -129,15 +135,17 @@ public final class LandingOptions {
   }
 
   private RpcUrl url() throws UserException {
-    return RpcUrls.read(urls()).getFirst();
+    return RpcUrls.read(requireUrls()).getFirst();
   }
 
+  /// Creates a client for the `--rpc` nodes. The caller must close it.
   public RpcClient rpc() throws UserException {
-    return RpcUrls.client(urls(), RPC_TIMEOUT);
+    return RpcUrls.client(requireUrls(), RPC_TIMEOUT);
   }
 
+  /// Returns the leader fanout, key check and commitment level that the options select.
   LandingRules rules() throws UserException {
-    FanOut fanOut = FanOut.DEFAULT.withLeaders(leaders(FanOut.DEFAULT.leaders()));
+    FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
     try {
       return new LandingRules(fanOut, strictKeys, commitment);
     } catch (IllegalArgumentException e) {
@@ -145,7 +153,8 @@ public final class LandingOptions {
     }
   }
 
-  private int leaders(int defaultCount) throws UserException {
+  /// Returns the value of `--leaders`, or `defaultCount` if it is not set.
+  private int leaderCount(int defaultCount) throws UserException {
     int count = leaders == null ? defaultCount : leaders;
     if (count < 1 || count > FanOut.MOST_LEADERS) {
       throw new UserException(
@@ -161,19 +170,20 @@ public final class LandingOptions {
       InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
       return node.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(node, 0).anyLocal();
     } catch (UnknownHostException _) {
-      // A proxy may resolve the name. Otherwise the first request reports the failure.
+      // The name may be resolvable only by a proxy, so use the wildcard address. If it cannot be
+      // resolved at all, the first RPC request reports the failure.
       return Endpoint.loopback(0).anyLocal();
     }
   }
 
-  /// Like [#link(Keypair, PrintWriter)], with a temporary identity.
+  /// Like [#link(Keypair, PrintWriter)], with a newly generated gossip identity.
   public Optional<ClusterLink> link(PrintWriter messages) throws UserException {
     return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
   }
 
   /// Returns a gossip connection that is not yet started, or empty if `--entrypoint` is not set.
   ///
-  /// @param identity must not be in use by another gossip node
+  /// @param identity the gossip identity; it must not be in use by another gossip node
   public Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
     return linkOptions.link(identity, local(), messages);
   }
@@ -181,7 +191,7 @@ public final class LandingOptions {
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.
   ///
   /// @param schedule the leader schedule, if one is configured
-  /// @throws UserException if no target is found
+  /// @throws UserException if `--entrypoint` is not set, or no target is found
   Broadcast broadcast(
       Optional<SlotLeaders> schedule,
       Egress egress,
@@ -192,7 +202,8 @@ public final class LandingOptions {
     if (!hasEntrypoints()) {
       throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
     }
-    int maxTargets = leaders(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+    int maxTargets =
+        leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
     Broadcast broadcast;
     try {
       broadcast =
@@ -234,7 +245,9 @@ public final class LandingOptions {
     return linkOptions.isGiven();
   }
 
-  /// Opens a sender, and waits until it knows at least one leader.
+  /// Starts a sender that uses an RPC node, and waits until it knows at least one leader. It then
+  /// waits for a limited time for gossip, the first block and the connections to the leaders, and
+  /// passes a message to `warnings` for each that is late.
   ///
   /// @param link the gossip connection, if any; closing the returned sender closes it
   public Landing landing(
@@ -309,6 +322,7 @@ public final class LandingOptions {
     return await(condition, START_TIMEOUT_NS);
   }
 
+  /// Polls `condition` until it is true, and returns false if the timeout expires first.
   private static boolean await(BooleanSupplier condition, long timeoutNs) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {

@@ -19,13 +19,18 @@ import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 
-/// Prints the outcomes of sent transactions, as text or JSON.
+/// Prints the outcomes of sent transactions, as text or JSON. A transaction has "landed" when it is
+/// included in a block.
 final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
   private final TransactionHistory history;
   private final List<Signature> signatures;
-  private final Predicate<Signature> isDuplicate;
+
+  /// Tests whether a transaction had already landed before this command was run.
+  private final Predicate<Signature> landedBefore;
+
+  /// Tests whether a commitment level, such as `confirmed`, counts as success.
   private final Predicate<String> isCommitted;
 
   /// Creates a report for a sender without an RPC node, for which inclusion in a block counts as
@@ -49,11 +54,12 @@ final class LandingReport {
       Predicate<String> isCommitted) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
-    isDuplicate = landedBefore;
+    this.landedBefore = landedBefore;
     this.isCommitted = isCommitted;
   }
 
-  /// Whether every transaction has landed without an execution error.
+  /// Whether every transaction has landed at the required commitment level and without a known
+  /// execution error.
   boolean isSuccess() {
     return signatures.stream()
         .allMatch(
@@ -66,17 +72,18 @@ final class LandingReport {
                     .isPresent());
   }
 
-  /// Prints one JSON line per transaction.
-  void json(PrintWriter out) {
+  /// Prints one JSON line per transaction. The field `double` marks a transaction that is repeated
+  /// in the input or had already landed.
+  void printJson(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean isRepeated = !reported.add(signature) || isDuplicate.test(signature);
-      history.find(signature).ifPresent(story -> out.println(json(story, isRepeated)));
+      boolean isDuplicate = !reported.add(signature) || landedBefore.test(signature);
+      history.find(signature).ifPresent(story -> out.println(toJson(story, isDuplicate)));
     }
     out.flush();
   }
 
-  private static ObjectNode json(TransactionStory story, boolean isDuplicate) {
+  private static ObjectNode toJson(TransactionStory story, boolean isDuplicate) {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
@@ -120,7 +127,8 @@ final class LandingReport {
     return json;
   }
 
-  /// Prints a summary: counts by stage, the slots, and statistics by leader.
+  /// Prints a summary as text: the number of transactions with each outcome, the range of slots in
+  /// which they landed, the landing latencies, and statistics for each leader.
   void text(PrintWriter out) {
     Map<Stage, Integer> stages = new EnumMap<>(Stage.class);
     long firstSlot = Long.MAX_VALUE;
@@ -131,7 +139,7 @@ final class LandingReport {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
       boolean isRepeated = !reported.add(signature);
-      if (isRepeated || isDuplicate.test(signature)) {
+      if (isRepeated || landedBefore.test(signature)) {
         duplicates++;
       }
       if (isRepeated) {

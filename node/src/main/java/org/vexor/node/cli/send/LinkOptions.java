@@ -17,6 +17,8 @@ import picocli.CommandLine.Option;
 
 /// The gossip and turbine options of commands that send transactions.
 final class LinkOptions {
+  /// The timeout of the IP echo request, which asks an entrypoint for the shred version and this
+  /// host's public address.
   private static final int ECHO_TIMEOUT_MS = 3_000;
 
   @Option(
@@ -62,9 +64,10 @@ final class LinkOptions {
   }
 
   /// Returns a cluster connection that is not yet started, or empty if `--entrypoint` is not set.
+  /// It first queries the entrypoints for the shred version and this host's public address.
   ///
   /// @param identity the gossip identity
-  /// @param local the default bind address
+  /// @param local the gossip address to bind if `--gossip-bind` is not set
   Optional<ClusterLink> link(Keypair identity, Endpoint local, PrintWriter messages)
       throws UserException {
     if (entrypoints.isEmpty()) {

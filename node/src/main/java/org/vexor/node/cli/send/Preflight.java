@@ -12,7 +12,8 @@ import org.vexor.solana.rpc.RpcException;
 /// Runs the preflight simulation, which reports errors such as an unfunded fee payer that would
 /// otherwise appear as a timeout.
 final class Preflight {
-  /// Errors that do not prevent sending. A lagging node may not know a new blockhash yet.
+  /// Simulation errors that do not prevent sending. `BlockhashNotFound` can come from a lagging RPC
+  /// node that does not know a new blockhash yet.
   private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
   private Preflight() {}

@@ -44,6 +44,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class SendCommand implements Callable<Integer> {
   private static final long POLL_INTERVAL_NS = 5_000_000;
+
+  /// The maximum number of signatures in one `getSignatureStatuses` request.
   private static final int MAX_STATUS_BATCH = 256;
 
   @Spec private CommandSpec spec;
@@ -82,7 +84,7 @@ public final class SendCommand implements Callable<Integer> {
               out.flush();
             };
     if (!cluster.hasRpc()) {
-      return broadcast(views, stepListener, out, messages);
+      return sendWithoutRpc(views, stepListener, out, messages);
     }
     if (leaders.areGiven()) {
       throw new UserException(
@@ -106,8 +108,8 @@ public final class SendCommand implements Callable<Integer> {
     }
   }
 
-  /// Sends without an RPC node, using only gossip.
-  private int broadcast(
+  /// Sends without an RPC node, finding the targets through gossip, and returns the exit code.
+  private int sendWithoutRpc(
       List<TransactionView> views,
       HistoryListener stepListener,
       PrintWriter out,
@@ -129,7 +131,7 @@ public final class SendCommand implements Callable<Integer> {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       LandingReport report = new LandingReport(broadcast.history(), signatures);
-      report(report, signatures, out);
+      printReport(report, signatures, out);
       if (broadcast.seesBlocks() && !broadcast.hasReceivedBlock()) {
         messages.println(
             "no complete block arrived from turbine; the transactions may still have landed");
@@ -145,9 +147,9 @@ public final class SendCommand implements Callable<Integer> {
     return views.stream().map(view -> Signature.of(view.bytes(), view.signatureOffset(0))).toList();
   }
 
-  private void report(LandingReport report, List<Signature> signatures, PrintWriter out) {
+  private void printReport(LandingReport report, List<Signature> signatures, PrintWriter out) {
     if (json) {
-      report.json(out);
+      report.printJson(out);
       return;
     }
     if (signatures.size() == 1) {
@@ -156,12 +158,15 @@ public final class SendCommand implements Callable<Integer> {
     report.text(out);
   }
 
+  /// Sends the transactions that have not yet landed at the required commitment level, waits for
+  /// their outcomes, and returns the exit code.
   private int send(List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = signatures(views);
     Map<Signature, SignatureStatus> landedStatuses = landedBefore(rpc, signatures);
     LandingRules rules = cluster.rules();
-    // The age of the blockhashes is unknown, so assume the longest lifetime.
+    // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
+    // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
     for (int i = 0; i < views.size(); i++) {
       Signature signature = signatures.get(i);
@@ -179,19 +184,18 @@ public final class SendCommand implements Callable<Integer> {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, rules);
-    report(report, signatures, out);
+    printReport(report, signatures, out);
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// Returns the statuses of the transactions that have already landed. The RPC node's transaction
-  /// history is searched if it has one.
+  /// Returns the statuses of the transactions that have already landed.
   private static Map<Signature, SignatureStatus> landedBefore(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> landedStatuses = new HashMap<>();
     for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
       List<Signature> batch =
           signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
-      List<Optional<SignatureStatus>> statuses = statuses(rpc, batch);
+      List<Optional<SignatureStatus>> statuses = fetchStatuses(rpc, batch);
       for (int i = 0; i < batch.size(); i++) {
         Signature signature = batch.get(i);
         statuses.get(i).ifPresent(landedStatus -> landedStatuses.put(signature, landedStatus));
@@ -200,15 +204,17 @@ public final class SendCommand implements Callable<Integer> {
     return landedStatuses;
   }
 
-  private static List<Optional<SignatureStatus>> statuses(ClusterRpc rpc, List<Signature> batch)
-      throws RpcException {
+  /// Fetches the statuses with a search of the RPC node's transaction history. If the node responds
+  /// with an error, as it does when it has no history, repeats the request without the search.
+  private static List<Optional<SignatureStatus>> fetchStatuses(
+      ClusterRpc rpc, List<Signature> batch) throws RpcException {
     try {
       return rpc.signatureStatuses(batch, true).each();
     } catch (RpcException e) {
       if (e.code() == RpcException.NO_ANSWER) {
         throw e;
       }
-      return rpc.signatureStatuses(batch, false).each(); // the node has no transaction history
+      return rpc.signatureStatuses(batch, false).each();
     }
   }
 }

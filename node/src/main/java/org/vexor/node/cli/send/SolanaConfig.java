@@ -20,7 +20,8 @@ import org.vexor.runtime.io.FileFailure;
 ///
 /// @param directory contains `cli/config.yml` and `id.json`, both optional
 record SolanaConfig(Path directory) {
-  /// A top-level YAML key with a quoted or plain scalar.
+  /// Matches a YAML line `key: value`, with an optional trailing comment. Groups 1, 2 and 3 capture
+  /// a single-quoted, a double-quoted and an unquoted value.
   private static final Pattern SETTING =
       Pattern.compile(
           "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
@@ -42,7 +43,8 @@ record SolanaConfig(Path directory) {
     return setting("websocket_url").filter(value -> !value.isEmpty());
   }
 
-  /// The keypair file of the fee payer; empty if it does not exist.
+  /// Returns the keypair file of the fee payer: `keypair_path` if it is set, otherwise `id.json`.
+  /// Returns empty if that file does not exist.
   Optional<Path> key() throws UserException {
     return Optional.of(setting("keypair_path").map(Path::of).orElse(directory.resolve("id.json")))
         .filter(Files::isRegularFile);
@@ -61,18 +63,22 @@ record SolanaConfig(Path directory) {
     }
   }
 
+  /// Returns the value of the key `name`, or empty if no line sets it.
+  ///
+  /// @throws IllegalArgumentException if the key is set in an unsupported syntax, or to two
+  ///   different values
   private static Optional<String> find(String yaml, String name) {
-    Pattern key = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
+    Pattern keyPattern = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
     Optional<String> found = Optional.empty();
     for (TextLine line :
-        TextLine.of(yaml).filter(each -> key.matcher(each.text()).find()).toList()) {
-      Matcher setting = SETTING.matcher(line.text());
-      if (!line.text().startsWith(name) || !setting.matches()) {
+        TextLine.of(yaml).filter(each -> keyPattern.matcher(each.text()).find()).toList()) {
+      Matcher matcher = SETTING.matcher(line.text());
+      if (!line.text().startsWith(name) || !matcher.matches()) {
         throw line.invalid("expected '" + name + ": VALUE'; rewrite it with 'solana config set'");
       }
       String value =
           IntStream.rangeClosed(1, 3)
-              .mapToObj(setting::group)
+              .mapToObj(matcher::group)
               .filter(Objects::nonNull)
               .findFirst()
               .orElse("");

@@ -15,11 +15,17 @@ import org.vexor.solana.transaction.TransactionView;
 /// Reads the keypairs and transactions that are specified on the command line.
 public final class TransactionFiles {
 
+  /// An argument of this length or more is treated as an encoded transaction, never as a path.
   private static final int MAX_PATH_LENGTH = 1_024;
+
+  /// The maximum number of characters of an argument that an error message quotes.
   private static final int MAX_QUOTED_LENGTH = 60;
 
   private TransactionFiles() {}
 
+  /// Reads a keypair file.
+  ///
+  /// @param option the option that specified the file, for error messages
   public static Keypair keypair(String option, Path file) throws UserException {
     try {
       return KeypairFile.read(file);
@@ -43,6 +49,7 @@ public final class TransactionFiles {
   static List<TransactionView> transactions(String source, InputStream standardInput)
       throws UserException {
     boolean isFile = source.length() < MAX_PATH_LENGTH && Files.exists(Path.of(source));
+    // The name is empty if the argument is the encoded text itself.
     String name = source.equals("-") ? "standard input" : isFile ? source : "";
     try {
       if (name.isEmpty()) {

@@ -17,14 +17,16 @@ import org.vexor.solana.transaction.TransactionView;
 /// Decodes signed transactions from binary, base64, base58, hex or a JSON byte array. The encodings
 /// are tried in turn until one yields a valid transaction.
 final class TransactionText {
-  /// The maximum length of one encoded transaction. It allows for the longest encoding, a JSON byte
-  /// array, which takes five characters per byte.
+  /// The maximum length of one encoded transaction, in characters. It allows for the longest
+  /// encoding, a JSON byte array, which takes up to five characters per byte.
   private static final int MAX_TEXT_LENGTH = 32 * 1024;
 
-  /// The line length that distinguishes one wrapped transaction from a list of transactions. Lines
-  /// of wrapped base64 or hex are not longer than this, and every whole transaction is longer.
+  /// The maximum line length of base64 or hex text that is wrapped over several lines. Every
+  /// complete encoded transaction is longer, so a longer first line suggests a list with one
+  /// transaction per line.
   private static final int MAX_WRAPPED_LENGTH = 128;
 
+  /// Matches the start of a JSON array of strings.
   private static final Pattern STRING_ARRAY = Pattern.compile("\\[\\s*\"");
 
   private TransactionText() {}
@@ -33,14 +35,14 @@ final class TransactionText {
     /// Decodes `text`.
     ///
     /// @throws IllegalArgumentException if the text is not in this decoder's encoding
-    byte[] bytes(String text);
+    byte[] decode(String text);
   }
 
   private record Encoding(String name, Decoder decoder) {}
 
   private static final List<Encoding> ENCODINGS =
       List.of(
-          new Encoding("JSON", TransactionText::numbers),
+          new Encoding("JSON", TransactionText::decodeJsonBytes),
           new Encoding("hex", text -> HexFormat.of().parseHex(text.replaceFirst("^0x", ""))),
           new Encoding("base64", text -> Base64.getMimeDecoder().decode(text)),
           new Encoding("base64", text -> Base64.getUrlDecoder().decode(text)),
@@ -53,7 +55,7 @@ final class TransactionText {
   ///   for a list, the position of the invalid transaction
   static List<TransactionView> read(byte[] content) {
     TransactionView view = new TransactionView();
-    if (refusal(view, content) == TransactionRefusal.NONE) {
+    if (parseAndSanitize(view, content) == TransactionRefusal.NONE) {
       return List.of(requireSigned(view));
     }
     String text;
@@ -62,11 +64,12 @@ final class TransactionText {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "not a valid transaction; as binary: %s; as text: %s"
-              .formatted(refusal(view, content), e.getMessage()),
+              .formatted(parseAndSanitize(view, content), e.getMessage()),
           e);
     }
     if (STRING_ARRAY.matcher(text).lookingAt()) {
-      return each("element", JsonInput.parse(text).valueStream().map(JsonNode::asText).toList());
+      return decodeEach(
+          "element", JsonInput.parse(text).valueStream().map(JsonNode::asText).toList());
     }
     List<TextLine> lines = TextLine.of(text).toList();
     boolean isList = lines.size() > 1 && lines.getFirst().text().length() > MAX_WRAPPED_LENGTH;
@@ -77,11 +80,14 @@ final class TransactionText {
       if (!isList) {
         throw e;
       }
-      return each("transaction", lines.stream().map(TextLine::text).toList());
+      return decodeEach("transaction", lines.stream().map(TextLine::text).toList());
     }
   }
 
-  private static List<TransactionView> each(String itemName, List<String> texts) {
+  /// Decodes each text as one transaction.
+  ///
+  /// @param itemName the word for a list item in error messages
+  private static List<TransactionView> decodeEach(String itemName, List<String> texts) {
     List<TransactionView> views = new ArrayList<>();
     for (String text : texts) {
       try {
@@ -102,18 +108,18 @@ final class TransactionText {
     TransactionView view = new TransactionView();
     String text = quoted.replaceAll("^\"|\"$", "");
     List<String> errors = new ArrayList<>();
-    for (Encoding each : ENCODINGS) {
+    for (Encoding encoding : ENCODINGS) {
       byte[] bytes;
       try {
-        bytes = each.decoder().bytes(text);
+        bytes = encoding.decoder().decode(text);
       } catch (IllegalArgumentException e) {
         continue; // try the next encoding
       }
-      TransactionRefusal refusal = refusal(view, bytes);
+      TransactionRefusal refusal = parseAndSanitize(view, bytes);
       if (refusal == TransactionRefusal.NONE) {
         return requireSigned(view);
       }
-      errors.add("decoded as %s (%d bytes): %s".formatted(each.name(), bytes.length, refusal));
+      errors.add("decoded as %s (%d bytes): %s".formatted(encoding.name(), bytes.length, refusal));
     }
     throw new IllegalArgumentException(
         "not a valid transaction"
@@ -122,11 +128,14 @@ final class TransactionText {
                 : "; " + errors.getFirst()));
   }
 
-  private static TransactionRefusal refusal(TransactionView view, byte[] bytes) {
+  /// Parses `bytes` into `view`, and returns why they are invalid, or `NONE` if they are valid.
+  private static TransactionRefusal parseAndSanitize(TransactionView view, byte[] bytes) {
     TransactionRefusal refusal = view.parseExact(bytes, 0, bytes.length);
     return refusal == TransactionRefusal.NONE ? view.sanitize() : refusal;
   }
 
+  /// Returns `view`, unless one of its 64-byte signatures is all zeros, which is the placeholder
+  /// for a missing signature. The signatures are not verified.
   private static TransactionView requireSigned(TransactionView view) {
     for (int i = 0; i < view.signatureCount(); i++) {
       int offset = view.signatureOffset(i);
@@ -142,7 +151,7 @@ final class TransactionText {
     return view;
   }
 
-  private static byte[] numbers(String text) {
+  private static byte[] decodeJsonBytes(String text) {
     if (!text.startsWith("[") || !text.endsWith("]")) {
       throw new IllegalArgumentException("not a JSON array");
     }

@@ -49,8 +49,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final int MAX_COUNT = 50_000;
 
-  /// The maximum number of transfers that are signed with the JDK's signer. Up to this count, it
-  /// finishes before the native signer would have loaded.
+  /// The largest `--count` for which the JDK's Ed25519 signer is used instead of the native one.
+  /// The JDK creates this many signatures in less time than the native library takes to load.
   private static final int MAX_JDK_SIGNATURES = 20;
 
   @Spec private CommandSpec spec;
@@ -105,7 +105,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     }
     SolanaConfig config = SolanaConfig.ofUser();
     PrintWriter messages = spec.commandLine().getErr();
-    Keypair payer = payer(config, messages);
+    Keypair payer = loadPayer(config, messages);
     cluster.applyDefaults(config, messages);
     Pubkey receiver;
     try {
@@ -133,12 +133,12 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               stepListener,
               messages::println)) {
         List<Signature> signatures = send(landing, rpc, payer, receiver);
-        return report(landing, signatures, out);
+        return awaitAndReport(landing, signatures, out);
       }
     }
   }
 
-  private Keypair payer(SolanaConfig config, PrintWriter messages) throws UserException {
+  private Keypair loadPayer(SolanaConfig config, PrintWriter messages) throws UserException {
     if (identity != null) {
       return TransactionFiles.keypair("--identity", identity);
     }
@@ -168,7 +168,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
       BlockhashCache.Current current = blockhashes.current();
-      Transaction transfer = transfer(signer, receiver, reference(random), current.blockhash());
+      Transaction transfer =
+          signTransfer(signer, receiver, randomReference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
         cluster.preflight(rpc, transfer.toByteArray());
@@ -180,13 +181,15 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     return signatures;
   }
 
-  private static Pubkey reference(SecureRandom random) {
+  /// Returns a random key to add to a transfer, so that otherwise equal transfers get different
+  /// signatures.
+  private static Pubkey randomReference(SecureRandom random) {
     byte[] bytes = new byte[Pubkey.LENGTH];
     random.nextBytes(bytes);
     return Pubkey.of(bytes);
   }
 
-  private Transaction transfer(
+  private Transaction signTransfer(
       TransactionSigner from, Pubkey to, Pubkey reference, Hash blockhash) {
     return Transaction.sign(
         new MessageBuilder(from.pubkey())
@@ -195,14 +198,15 @@ public final class TransferCommand implements Callable<Integer>, Validated {
         List.of(from));
   }
 
-  private int report(Landing landing, List<Signature> signatures, PrintWriter out)
+  /// Waits for the outcomes of all transfers, prints them, and returns the exit code.
+  private int awaitAndReport(Landing landing, List<Signature> signatures, PrintWriter out)
       throws UserException {
     while (landing.open() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, cluster.rules());
     if (json) {
-      report.json(out);
+      report.printJson(out);
     } else {
       if (count == 1) {
         out.println("signature  " + signatures.getFirst());
@@ -233,6 +237,10 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       this.rpc = rpc;
     }
 
+    /// Returns the cached blockhash, and refreshes it first if it is too old. If the refresh fails,
+    /// returns the old blockhash.
+    ///
+    /// @throws UserException if the request fails and no blockhash is cached
     Current current() throws UserException {
       if (cached.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
         return cached.get();

@@ -14,6 +14,7 @@ import org.vexor.turbine.block.SetSummary;
 
 /// Formats decoded blocks for the terminal.
 public final class BlockText {
+  /// The number of leading characters of a Merkle root that are printed.
   private static final int ROOT_PREFIX_LENGTH = 8;
 
   private BlockText() {}
@@ -106,7 +107,8 @@ public final class BlockText {
                     certificate.isFast() ? "in one round" : "in two rounds"));
   }
 
-  /// Replaces control characters in untrusted text.
+  /// Replaces each control character in untrusted text with `?`, so that the text is safe to print
+  /// to a terminal.
   private static String printable(String text) {
     return text.replaceAll("\\p{C}", "?");
   }

@@ -20,7 +20,8 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reassembles the blocks of one capture. Not reusable, and not thread-safe.
+/// Reassembles the blocks of one shred capture. An instance cannot be reused for another capture.
+/// Not thread-safe.
 public final class CaptureDecoder {
   private final Optional<LeaderCheck> leaderCheck;
   private final BlockAssembler assembler;
@@ -31,7 +32,7 @@ public final class CaptureDecoder {
   private final MerkleHasher hasher = new MerkleHasher();
   private final ShredView shred = new ShredView();
   private final byte[] root = new byte[Hash.LENGTH];
-  private int datagrams;
+  private int datagramCount;
 
   /// Creates a decoder.
   ///
@@ -71,7 +72,7 @@ public final class CaptureDecoder {
             .sorted(Comparator.comparingLong(BlockSummary::slot))
             .map(this::toDecodedBlock)
             .toList(),
-        datagrams,
+        datagramCount,
         refused,
         outcomes.getOrDefault(ShredFate.LEGACY, 0),
         countDropsWithoutBlock());
@@ -79,7 +80,7 @@ public final class CaptureDecoder {
 
   /// Adds the next datagram.
   public void add(byte[] datagram) {
-    datagrams++;
+    datagramCount++;
     ShredRefusal refusal = shred.parse(datagram, 0, datagram.length);
     if (refusal != ShredRefusal.NONE) {
       refused.merge(refusal, 1, Integer::sum);
@@ -95,6 +96,8 @@ public final class CaptureDecoder {
     outcomes.merge(assembler.offer(shred, root, 0), 1, Integer::sum);
   }
 
+  /// Whether the current shred has a valid leader signature; always true if no leader is
+  /// configured.
   private boolean isSigned() {
     return leaderCheck
         .map(
@@ -108,7 +111,8 @@ public final class CaptureDecoder {
         block, leaderCheck.map(LeaderCheck::leader), badSignatures.getOrDefault(block.slot(), 0));
   }
 
-  /// Counts, by reason, the dropped shreds that are not included in any block's own counts.
+  /// Counts, by reason, the dropped shreds that are not included in any block's own counts. This
+  /// removes the blocks' slots from [#badSignatures], so it must be called after [#toDecodedBlock].
   private Map<String, Integer> countDropsWithoutBlock() {
     var remaining = new TreeMap<String, Integer>();
     outcomes.forEach(

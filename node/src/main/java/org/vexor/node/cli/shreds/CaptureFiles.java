@@ -14,7 +14,7 @@ import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
 
-/// Reads capture files for commands, with errors that name the file.
+/// Reads shred capture files, and converts I/O failures into user errors that name the file.
 public final class CaptureFiles {
   /// The estimated heap overhead of one byte array in a list.
   private static final int ARRAY_OVERHEAD_BYTES = 24;
@@ -24,14 +24,14 @@ public final class CaptureFiles {
   /// Streams the datagrams of a file to a sink.
   ///
   /// @throws UserException if the file is unreadable or its format unknown
-  public static Capture.Recognised read(Path file, DatagramSink datagrams) throws UserException {
+  public static Capture.Recognised read(Path file, DatagramSink sink) throws UserException {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
     try (var progress = Progress.of("datagrams read", 0)) {
       DatagramSink counted =
           datagram -> {
-            datagrams.datagram(datagram);
+            sink.datagram(datagram);
             progress.add(1);
           };
       return switch (CaptureReader.read(file, counted)) {
@@ -56,7 +56,7 @@ public final class CaptureFiles {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;
     long[] bytes = {0};
-    Capture.Recognised read =
+    Capture.Recognised capture =
         read(
             file,
             datagram -> {
@@ -70,21 +70,22 @@ public final class CaptureFiles {
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
               .formatted(file, bytes[0] >> 20, maxBytes >> 20));
     }
-    warnIfTruncated(file, read, warnings);
+    warnIfTruncated(file, capture, warnings);
     return datagrams;
   }
 
-  /// Warns about a truncated file or truncated frames.
-  public static void warnIfTruncated(Path file, Capture.Recognised read, PrintWriter warnings) {
-    read.endsShort()
+  /// Prints a warning if the file ends in the middle of a record, or if it contains packets that
+  /// were truncated by the capture's snapshot length.
+  public static void warnIfTruncated(Path file, Capture.Recognised capture, PrintWriter warnings) {
+    capture.endsShort()
         .ifPresent(
             detail ->
                 warnings.printf(
                     "vexor: %s: truncated; using the complete records: %s%n", file, detail));
-    if (read.framesCut() > 0) {
+    if (capture.framesCut() > 0) {
       warnings.printf(
           "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",
-          file, read.framesCut());
+          file, capture.framesCut());
     }
     warnings.flush();
   }

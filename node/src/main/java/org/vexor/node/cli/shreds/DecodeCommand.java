@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class DecodeCommand implements Callable<Integer> {
-  /// The maximum PoH hash count of an entry: 16 ticks of 62,500 hashes. The limit keeps
-  /// verification time proportional to the file size.
+  /// The maximum number of proof-of-history hashes that are verified for one entry: 16 ticks of
+  /// 62,500 hashes. The limit keeps verification time proportional to the file size.
   private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
 
   @Spec private CommandSpec spec;
@@ -95,7 +95,8 @@ public final class DecodeCommand implements Callable<Integer> {
     return decoder.finish();
   }
 
-  /// Returns a configuration in which all block checks are enabled.
+  /// Returns the block checks of this command: digests, proof of history and transaction
+  /// signatures.
   public static BlockChecks checks() {
     return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
         .withSignatures(new Ed25519Verifier());

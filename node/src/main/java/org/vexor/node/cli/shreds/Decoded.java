@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.turbine.shred.ShredRefusal;
 
-/// The result of decoding a capture.
+/// The result of decoding a shred capture.
 ///
-/// @param blocks one for each slot with an accepted shred, in slot order
-/// @param datagrams the number of datagrams
-/// @param refused the counts of invalid shreds, by reason
+/// @param blocks one block for each slot with an accepted shred, in slot order
+/// @param datagrams the number of datagrams in the capture
+/// @param refused the counts of datagrams that could not be parsed as shreds, by reason
 /// @param legacy the number of legacy shreds, which have no Merkle root
-/// @param withoutBlock the counts of dropped shreds whose slot has no block, by reason
+/// @param withoutBlock the counts of other dropped shreds that are not counted in any of the
+///   blocks, by reason
 public record Decoded(
     List<DecodedBlock> blocks,
     int datagrams,

@@ -10,11 +10,12 @@ import org.vexor.serve.json.BlockJson;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.block.BlockSummary;
 
-/// A block with the result of its signature checks.
+/// A reassembled block, with the result of verifying the leader's signatures on its shreds.
 ///
-/// @param leader the key that signatures were checked against; empty if they were not
+/// @param leader the key that the signatures were verified with; empty if they were not verified
 /// @param badSignatures the number of shreds dropped for an invalid signature
 public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badSignatures) {
+  /// The reason under which reports count shreds with an invalid leader signature.
   static final String BAD_SIGNATURE = "bad_signature";
 
   /// Returns the block in the JSON format of `vexor run --events`, plus the count of invalid

@@ -10,7 +10,8 @@ import org.vexor.packet.PacketPort;
 
 /// Sends datagrams at a constant rate. Runs on the thread that owns the engine.
 public final class PacedSender {
-  /// The pacing interval, short enough that a burst fits any receive buffer.
+  /// How long to sleep when no datagram can be sent. It is short enough that the datagrams that
+  /// become due in this time fit a receive buffer.
   private static final long WAIT_NS = 200_000;
 
   /// How long the port may make no progress before sending is abandoned. The kernel normally
@@ -27,7 +28,7 @@ public final class PacedSender {
   /// Creates a sender.
   ///
   /// @param clockNs a monotonic clock in nanoseconds
-  /// @param waitNs sleeps for about the number of nanoseconds that it is passed
+  /// @param waitNs sleeps for about the given number of nanoseconds
   public PacedSender(
       PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer waitNs) {
     this.engine = engine;
@@ -39,7 +40,7 @@ public final class PacedSender {
   /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized
   /// datagrams as dropped.
   ///
-  /// @param perSecond the rate in datagrams per second; 0 is unlimited
+  /// @param perSecond the rate; 0 is unlimited
   /// @return the number of datagrams passed to the port, which may be less than all of them if the
   ///   port stalled for five seconds
   public int send(List<byte[]> datagrams, Endpoint to, int perSecond) {
@@ -66,6 +67,7 @@ public final class PacedSender {
     return next;
   }
 
+  /// Returns how many of the `total` datagrams should have been sent after `elapsedNs`.
   private static int dueCount(long elapsedNs, int perSecond, int total) {
     if (perSecond == 0) {
       return total;
@@ -73,6 +75,8 @@ public final class PacedSender {
     return (int) Math.min(total, 1 + elapsedNs / NS_PER_SECOND * perSecond);
   }
 
+  /// Queues a datagram on the port. Returns false if the port is full or closed. An oversized
+  /// datagram is dropped, and true is returned so that it is not retried.
   private boolean offer(byte[] datagram, Endpoint to) {
     long offset = port.reserve(datagram.length);
     if (offset == PacketPort.TOO_LARGE) {

@@ -10,8 +10,11 @@ import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
 import org.vexor.tpu.send.Submission;
 
-/// The result of a load test, as text or JSON.
+/// The result of a `vexor tpu send` load test, as text or JSON. An attempt is the sending of one
+/// transaction to one server.
 ///
+/// @param counters the sender's final counters
+/// @param meter the measured queueing and acknowledgement times
 /// @param transactionBytes the size of each transaction
 /// @param targets the number of servers that each transaction was sent to
 /// @param seconds the time from the first to the last submission
@@ -70,11 +73,11 @@ public record LoadReport(
         out.printf("  %-15s %d%n", label(reason), count);
       }
     }
-    print(out, "waited", meter.waited());
-    print(out, "acknowledged", meter.acknowledged());
+    printPercentiles(out, "waited", meter.waited());
+    printPercentiles(out, "acknowledged", meter.acknowledgementTimes());
   }
 
-  private static void print(PrintWriter out, String name, Histogram histogram) {
+  private static void printPercentiles(PrintWriter out, String name, Histogram histogram) {
     if (histogram.getTotalCount() > 0) {
       out.printf(
           Locale.ROOT,
@@ -109,12 +112,13 @@ public record LoadReport(
     for (LossReason each : LossReason.values()) {
       losses.put(label(each), counters.losses(each));
     }
-    json.set("waited_us", json(meter.waited()));
-    json.set("acknowledged_us", json(meter.acknowledged()));
+    json.set("waited_us", percentilesJson(meter.waited()));
+    json.set("acknowledged_us", percentilesJson(meter.acknowledgementTimes()));
     return json;
   }
 
-  private static ObjectNode json(Histogram histogram) {
+  /// Returns the count, percentiles and maximum of a histogram, with the times in microseconds.
+  private static ObjectNode percentilesJson(Histogram histogram) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("count", histogram.getTotalCount());
     json.put("p50", histogram.getValueAtPercentile(50) / NS_PER_US);

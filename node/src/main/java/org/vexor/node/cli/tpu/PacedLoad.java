@@ -12,11 +12,11 @@ import org.vexor.tpu.send.TransactionSender;
 
 /// Submits transfers to a sender at a constant rate. Not thread-safe.
 public final class PacedLoad {
-  /// The number of transfers signed in advance. Further ones are signed while sending, at about 20
-  /// µs each.
+  /// The maximum number of transfers that are signed in advance. Further ones are signed while
+  /// sending, at about 20 µs each.
   private static final int SIGNED_AHEAD = 200_000;
 
-  /// The limit on pending transactions when no rate is given.
+  /// The maximum number of pending transactions when the rate is 0 (unlimited).
   private static final int MAX_PENDING = 8_192;
 
   private static final long PAUSE_NS = 100_000;
@@ -50,13 +50,14 @@ public final class PacedLoad {
         .withTargets(targets);
   }
 
+  /// Returns the size of each transaction in bytes.
   public int transactionBytes() {
     return transactionBytes;
   }
 
-  /// Submits all transfers, and then waits for their outcomes.
+  /// Submits all transfers, and then waits up to `timeoutSeconds` for their outcomes.
   ///
-  /// @return the seconds from the first to the last submission
+  /// @return the seconds from the first to the last submission; always positive
   public double send(TransactionSender sender, long timeoutSeconds) {
     long startNs = System.nanoTime();
     for (int sent = 0; sent < count; sent++) {

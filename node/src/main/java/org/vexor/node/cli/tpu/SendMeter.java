@@ -11,11 +11,12 @@ import org.vexor.tpu.send.TpuTarget;
 public final class SendMeter implements SendListener {
   private static final int SIGNIFICANT_DIGITS = 3;
 
-  /// The highest time that the histograms can record. It is longer than any send attempt.
+  /// The highest value that the histograms can record. No send attempt takes this long.
   private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Histogram waited = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
-  private final Histogram acknowledged = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
+  private final Histogram acknowledgementTimes =
+      new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
 
   private static void record(Histogram histogram, long ns) {
     histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
@@ -28,7 +29,7 @@ public final class SendMeter implements SendListener {
 
   @Override
   public void acknowledged(Signature signature, TpuTarget target, long elapsedNs) {
-    record(acknowledged, elapsedNs);
+    record(acknowledgementTimes, elapsedNs);
   }
 
   /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.
@@ -38,7 +39,7 @@ public final class SendMeter implements SendListener {
 
   /// Returns the times from when QUIC accepted the transaction until the server acknowledged it, in
   /// nanoseconds.
-  public Histogram acknowledged() {
-    return acknowledged;
+  public Histogram acknowledgementTimes() {
+    return acknowledgementTimes;
   }
 }

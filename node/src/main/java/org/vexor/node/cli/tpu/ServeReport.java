@@ -44,8 +44,8 @@ public final class ServeReport {
         .put("identity", identity.toString());
   }
 
-  /// Returns the report for the last second; call it once per second. In text mode, returns empty
-  /// if no transaction arrived.
+  /// Returns the report for the last second; call it once per second. The value is a JSON object if
+  /// `json` is set. Otherwise it is a string, or absent if no transaction arrived.
   public Optional<Object> intervalReport(boolean json) {
     elapsedSeconds++;
     long total = count(ServerEvent.RECEIVED);

@@ -107,7 +107,8 @@ final class TpuSendCommand implements Callable<Integer> {
   @Mixin private final BackendOptions backend = new BackendOptions();
   @Mixin private final MasqueOptions masque = new MasqueOptions();
 
-  /// The latest connection error of each unconnected target, keyed by its address.
+  /// The latest connection error of each target that has not connected since that error, keyed by
+  /// the target's address.
   private final Map<String, String> connectErrors = new ConcurrentSkipListMap<>();
 
   TpuSendCommand() {}
@@ -118,9 +119,9 @@ final class TpuSendCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
     }
-    List<TpuTarget> targets = targets();
+    List<TpuTarget> targets = parseTargets();
     Keypair keypair = identity.keypair();
-    PacedLoad load = load(keypair, targets);
+    PacedLoad load = createLoad(keypair, targets);
     InetSocketAddress local =
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
     Selection selection = backend.selection(Endpoint.of(local), EngineOptions.DEFAULT);
@@ -142,8 +143,8 @@ final class TpuSendCommand implements Callable<Integer> {
     return sent.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
   }
 
-  /// Records the connection failure of a target, or clears it. Called with the connection cache's
-  /// lock held.
+  /// Records the error when connecting to a target fails, and removes it when the target connects.
+  /// Called with the connection cache's lock held.
   private void onConnectionEvent(CacheEvent event, Target target, String detail) {
     String address = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
@@ -157,6 +158,7 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
+  /// The sender's counters, and the seconds from the first to the last submission.
   private record SendResult(SenderCounters counters, double seconds) {}
 
   /// Sends the load. The returned counters are final, because the sender is closed by then.
@@ -190,7 +192,7 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
-  private PacedLoad load(Keypair keypair, List<TpuTarget> targets) throws UserException {
+  private PacedLoad createLoad(Keypair keypair, List<TpuTarget> targets) throws UserException {
     try {
       var transfers = new TransferLoad(keypair, Hash.fromBase58(blockhash), size);
       return new PacedLoad(transfers, targets, count, rate);
@@ -199,7 +201,9 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns the sender's options. Resending is disabled, so that losses appear in the report.
+  /// Returns the sender's options. Resending is disabled, so that losses appear in the report. A
+  /// target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present any
+  /// certificate.
   private SenderOptions options() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)
@@ -209,7 +213,7 @@ final class TpuSendCommand implements Callable<Integer> {
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }
 
-  private List<TpuTarget> targets() throws UserException {
+  private List<TpuTarget> parseTargets() throws UserException {
     var targets = new ArrayList<TpuTarget>();
     for (String text : to) {
       int at = text.indexOf('@');

@@ -98,7 +98,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--v1",
       description = "Deprecated and ignored: version 1 transactions are always accepted")
-  @SuppressWarnings("UnusedVariable") // accepted for compatibility
+  @SuppressWarnings("UnusedVariable") // accepted only for compatibility
   private boolean versionOne;
 
   @Option(names = "--json", description = "Print one JSON object per line")
@@ -111,10 +111,10 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    Endpoint local = bind();
+    Endpoint local = parseListenAddress();
     Keypair keypair = identity.keypair();
-    Stakes stakes = stakes();
-    Selection selection = selection(local);
+    Stakes stakes = readStakes();
+    Selection selection = selectBackend(local);
     try (PortLoops loops =
             PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
         TpuServer server =
@@ -135,7 +135,9 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  private Selection selection(Endpoint local) throws UserException {
+  /// Validates `--cores` and selects the packet backend. AF_XDP can serve QUIC on only one core, so
+  /// with several cores `auto` selects UDP sockets.
+  private Selection selectBackend(Endpoint local) throws UserException {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
@@ -149,7 +151,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
         : selection;
   }
 
-  private Endpoint bind() throws UserException {
+  private Endpoint parseListenAddress() throws UserException {
     try {
       return Endpoint.parse(bind);
     } catch (IllegalArgumentException e) {
@@ -157,7 +159,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private Stakes stakes() throws UserException {
+  private Stakes readStakes() throws UserException {
     try {
       return stakesFile == null ? Stakes.NONE : StakesFile.read(stakesFile);
     } catch (IOException | IllegalArgumentException e) {
@@ -201,6 +203,6 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws UserException {
-    return List.of(stakes());
+    return List.of(readStakes());
   }
 }

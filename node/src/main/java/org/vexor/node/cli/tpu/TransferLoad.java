@@ -36,7 +36,7 @@ public final class TransferLoad {
   private final Hash blockhash;
   private final boolean versionOne;
 
-  /// The length of the memo; negative if the transactions have no memo.
+  /// The length of the memo in bytes; negative if the transactions have no memo.
   private final int memoBytes;
 
   private long generated;
@@ -67,6 +67,8 @@ public final class TransferLoad {
     this.memoBytes = bytes == 0 ? -1 : memoLengthFor(bytes);
   }
 
+  /// Returns the length of the longest memo with which a transaction has at most `bytes` bytes, or
+  /// a negative number if not even an empty memo fits.
   private int memoLengthFor(int bytes) {
     int smallest = transaction(1, -1).lengthBytes();
     if (bytes < smallest || bytes > MAX_BYTES) {
@@ -74,13 +76,14 @@ public final class TransferLoad {
           "the transaction size must be " + smallest + " to " + MAX_BYTES + " bytes, not " + bytes);
     }
     int memoLength = bytes - transaction(1, 0).lengthBytes();
-    // A longer memo may need a longer length prefix.
+    // A longer memo may need a longer length prefix, so shorten it until the transaction fits.
     while (memoLength >= 0 && transaction(1, memoLength).lengthBytes() > bytes) {
       memoLength--;
     }
     return memoLength;
   }
 
+  /// Builds and signs a transfer. A negative `memoLength` omits the memo instruction.
   private Transaction transaction(long lamports, int memoLength) {
     var builder =
         new MessageBuilder(payer.pubkey())
@@ -97,6 +100,7 @@ public final class TransferLoad {
     return Transaction.sign(message, List.of(payer));
   }
 
+  /// Returns the next signed transfer.
   public Transaction next() {
     generated++;
     return transaction(generated, memoBytes);

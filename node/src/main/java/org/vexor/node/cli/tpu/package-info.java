@@ -2,8 +2,8 @@
 /// transactions ([TpuServeCommand]). Start with [PacedLoad], which runs on the main thread; the
 /// connections run on event loops.
 ///
-/// The printed counters reconcile: submitted = accepted + refused, and attempts = acknowledged +
-/// lost.
+/// The counters that the load generator prints add up: every submitted transaction is accepted or
+/// refused, and every attempt to send one to a server is acknowledged or lost.
 @NullMarked
 package org.vexor.node.cli.tpu;
 

@@ -87,6 +87,7 @@ final class TunnelIpCommand implements Callable<Integer> {
     IpScope scope;
     List<Network> includedNetworks;
     try {
+      // Only the path of the template is configured here, so the host is a placeholder.
       template = UriTemplate.parseIp("https://proxy" + path);
       scope =
           IpScope.of(Map.of("target", target, "ipproto", protocol))
@@ -96,6 +97,7 @@ final class TunnelIpCommand implements Callable<Integer> {
                           "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
                               .formatted(target, protocol)));
       includedNetworks = routes.stream().map(Network::parse).toList();
+      // Validate the addresses here, where a failure becomes a user error.
       dns.forEach(InetAddress::ofLiteral);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
 
 /// The options, output and signal handling that the `vexor tunnel` commands share.
 final class TunnelSession {
+  /// The additional time that a shutdown may take to restore the host's network settings.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   @Spec(Spec.Target.MIXEE)
@@ -66,7 +67,7 @@ final class TunnelSession {
   }
 
   /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
-  /// the proxy carry a firewall mark, so that they bypass the tunnel.
+  /// the proxy carry a firewall mark (`SO_MARK`), so that they bypass the tunnel.
   int runMarked(TunnelMode.Factory mode) throws UserException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
       return run(mode, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
@@ -112,6 +113,7 @@ final class TunnelSession {
 
   private static MonitoringSources monitoringSources(
       Components components, Supplier<Map<String, Number>> metrics) throws UserException {
+    // The traffic topic is polled once per second (2 units of 500 ms).
     return new MonitoringSources(
         MetricsOption.feed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
@@ -119,6 +121,8 @@ final class TunnelSession {
         () -> components.worse(State.DEGRADED));
   }
 
+  /// Prints an event as a JSON line if `--json` is set, and passes its text to [#printText].
+  /// Without `--json`, the text of an event about an oversized datagram always goes to the log.
   private synchronized void print(TunnelEvents.Event event) {
     if (json) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event.name());
@@ -132,6 +136,8 @@ final class TunnelSession {
     }
   }
 
+  /// Writes a line to the log if a log destination is set. Otherwise prints it to standard output,
+  /// unless that is reserved for JSON.
   private void printText(Level level, String line) {
     if (LogOptions.hasDestination(command)) {
       log(level, line);

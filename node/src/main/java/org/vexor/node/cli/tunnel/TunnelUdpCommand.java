@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class TunnelUdpCommand implements Callable<Integer> {
-  /// A listen address and its target.
+  /// One `--listen` address, and the `--target` to which its datagrams are forwarded.
   static final class Pair {
     @Option(
         names = "--target",

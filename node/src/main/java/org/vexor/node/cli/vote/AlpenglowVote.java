@@ -23,7 +23,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
-/// The Alpenglow mode of `vexor vote send`.
+/// Implements `vexor vote send` for Alpenglow: it opens the vote history, fetches the validator
+/// set, joins gossip, sends the vote with [VoteCast] and prints the outcome.
 final class AlpenglowVote {
   private final LandingOptions cluster;
   private final PrintWriter out;
@@ -48,7 +49,8 @@ final class AlpenglowVote {
 
   /// Sends a vote to the validator set.
   ///
-  /// @return the exit code
+  /// @param voter the vote account's authorized voter
+  /// @return the exit code: 0 if at least one validator was reached, otherwise 1
   int send(
       Vote vote,
       Keypair identity,
@@ -82,6 +84,7 @@ final class AlpenglowVote {
       if (history.votes().isEmpty() && history.root() < 0) {
         warnOfNewHistory(historyDirectory, messages);
       }
+      // Only gossip is needed, so pass a placeholder leader schedule and ignore blocks.
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
       var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
       return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
@@ -98,6 +101,7 @@ final class AlpenglowVote {
     messages.flush();
   }
 
+  /// Prints the outcome and returns the exit code.
   private int report(Vote vote, VoteCast.Outcome outcome) {
     switch (outcome) {
       case VoteCast.Outcome.Refused refused -> out.println("not sent: " + refused.why());

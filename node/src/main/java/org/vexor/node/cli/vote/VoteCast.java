@@ -29,12 +29,14 @@ import org.vexor.votor.voter.VoteHistory;
 /// Sends one Alpenglow vote to the validator set, after recording it in the vote history. The vote
 /// is sent to each validator as soon as that validator is found in gossip and connected.
 public final class VoteCast {
+  /// The interval between copies of the vote, at which gossip and the connections are also checked.
   private static final long TICK_NS = 150_000_000;
 
   /// How many times the vote is sent to each validator. A datagram may be lost, and a repeated vote
   /// is harmless.
   private static final int COPIES = 3;
 
+  /// How long the connection must stay open after the last copy for the vote to count as received.
   /// A validator that rejects a vote closes the connection within this time.
   private static final long REJECTION_WAIT_NS = 1_000_000_000L;
 
@@ -42,7 +44,8 @@ public final class VoteCast {
   /// counts.
   private static final int QUORUM_PERCENT = 60;
 
-  /// How long to wait for the remaining validators after a quorum of stake has received the vote.
+  /// How long to wait for the remaining validators after validators with a quorum of the stake have
+  /// received the vote.
   private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;
@@ -54,6 +57,8 @@ public final class VoteCast {
   /// The result of sending.
   public sealed interface Outcome {
     /// Nothing was sent.
+    ///
+    /// @param why the reason, for display
     record Refused(String why) implements Outcome {}
 
     /// The vote was recorded and sent.
@@ -91,8 +96,8 @@ public final class VoteCast {
     this.ranks = ranks;
   }
 
-  /// Sends the vote. Returns when every validator has received it or has banned the sender, shortly
-  /// after a quorum has received it, or after the timeout, whichever comes first.
+  /// Sends the vote. Returns when every validator has received it or has banned the sender, three
+  /// seconds after a quorum has received it, or shortly after the timeout, whichever comes first.
   ///
   /// @param addresses supplies the validators' Alpenglow addresses that are currently known from
   ///   gossip
@@ -113,8 +118,9 @@ public final class VoteCast {
     PortLoops loops =
         PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try (VotorDialler dialler =
-        VotorDialler.bind(loops, bindAddress(peers(addresses.get())), identity, _ -> {})) {
-      return send(vote, dialler, () -> peers(addresses.get()), timeout);
+        VotorDialler.bind(
+            loops, bindAddress(filterOtherValidators(addresses.get())), identity, _ -> {})) {
+      return send(vote, dialler, () -> filterOtherValidators(addresses.get()), timeout);
     } finally {
       loops.close();
     }
@@ -128,7 +134,9 @@ public final class VoteCast {
       throws IOException {
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     Map<Pubkey, InetSocketAddress> peers = addresses.get();
-    // A validator that rejects the sender closes its connection right after the handshake.
+    // Wait for the first connection, so that a vote that cannot be sent is not recorded. Stop early
+    // if every validator has banned the sender, which a validator signals by closing the connection
+    // right after the handshake.
     while (dialler.reachable() == 0 && !isSettled(dialler, peers.keySet(), 0)) {
       if (System.nanoTime() - deadlineNs > 0) {
         break;
@@ -139,7 +147,7 @@ public final class VoteCast {
     }
     if (dialler.reachable() == 0) {
       return new Outcome.Refused(
-          unreachableMessage(peers, closes(dialler, peers.keySet()), timeout)
+          unreachableMessage(peers, countCloseReasons(dialler, peers.keySet()), timeout)
               + "; the vote was not recorded");
     }
     Admission admission = history.admit(vote);
@@ -150,7 +158,8 @@ public final class VoteCast {
     byte[] datagram =
         VotorDatagrams.write(vote, key.sign(vote.payload(shredVersion)), shredVersion);
     Map<Pubkey, Progress> progress = new HashMap<>();
-    // A validator that connected at the last moment still gets its copies.
+    // Extend the deadline, so that a validator that connected at the last moment still gets all
+    // copies and has time to reject the vote.
     long endNs = deadlineNs + (COPIES + 1) * TICK_NS + REJECTION_WAIT_NS;
     while (true) {
       long nowNs = System.nanoTime();
@@ -177,22 +186,33 @@ public final class VoteCast {
       unreached.removeAll(reached);
       if (nowNs - endNs >= 0 || isSettled(dialler, unreached, reached.size())) {
         return new Outcome.Sent(
-            reached.size(), otherValidators(), peers.size(), percent, closes(dialler, unreached));
+            reached.size(),
+            otherValidators(),
+            peers.size(),
+            percent,
+            countCloseReasons(dialler, unreached));
       }
       LockSupport.parkNanos(TICK_NS);
     }
   }
 
-  /// Whether every validator has either been reached or has banned the sender.
-  private boolean isSettled(VotorDialler dialler, Set<Pubkey> peers, int reached) {
-    return reached + closes(dialler, peers).getOrDefault(VotorClose.BANNED, 0) >= otherValidators();
+  /// Whether every other validator has either been reached or has banned the sender.
+  ///
+  /// @param unreachedPeers the validators that were found in gossip but have not been reached
+  /// @param reachedCount the number of validators that have been reached
+  private boolean isSettled(VotorDialler dialler, Set<Pubkey> unreachedPeers, int reachedCount) {
+    return reachedCount
+            + countCloseReasons(dialler, unreachedPeers).getOrDefault(VotorClose.BANNED, 0)
+        >= otherValidators();
   }
 
   private int otherValidators() {
     return ranks.validators().size() - 1;
   }
 
-  private static Map<VotorClose, Integer> closes(VotorDialler dialler, Set<Pubkey> peers) {
+  /// Counts the peers that have closed a connection, by the reason of their latest close.
+  private static Map<VotorClose, Integer> countCloseReasons(
+      VotorDialler dialler, Set<Pubkey> peers) {
     Map<VotorClose, Integer> closes = new TreeMap<>();
     peers.forEach(
         peer -> dialler.lastClose(peer).ifPresent(why -> closes.merge(why, 1, Integer::sum)));
@@ -232,7 +252,9 @@ public final class VoteCast {
         : new InetSocketAddress("0.0.0.0", 0);
   }
 
-  private Map<Pubkey, InetSocketAddress> peers(Map<Pubkey, InetSocketAddress> gossipAddresses) {
+  /// Returns the addresses of the nodes that are in the validator set, except the sender's own.
+  private Map<Pubkey, InetSocketAddress> filterOtherValidators(
+      Map<Pubkey, InetSocketAddress> gossipAddresses) {
     Map<Pubkey, InetSocketAddress> peers = new HashMap<>(gossipAddresses);
     peers
         .keySet()

@@ -35,18 +35,19 @@ final class VoteContent {
   @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: vote to skip this slot")
   private @Nullable Long skip;
 
-  /// The Alpenglow vote; empty if a Tower vote is to be copied.
+  /// Returns the Alpenglow vote that the options specify, or empty if `--like` selects a Tower
+  /// vote.
   Optional<Vote> alpenglowVote() throws UserException {
     if (finalize != null) {
-      return Optional.of(Vote.of(VoteKind.FINALIZE, slot("--finalize", finalize)));
+      return Optional.of(Vote.of(VoteKind.FINALIZE, requireValidSlot("--finalize", finalize)));
     }
     if (skip != null) {
-      return Optional.of(Vote.of(VoteKind.SKIP, slot("--skip", skip)));
+      return Optional.of(Vote.of(VoteKind.SKIP, requireValidSlot("--skip", skip)));
     }
     return notarize == null ? Optional.empty() : Optional.of(parseNotarize(notarize));
   }
 
-  private static long slot(String option, long slot) throws UserException {
+  private static long requireValidSlot(String option, long slot) throws UserException {
     if (slot < 0) {
       throw new UserException(option + " " + slot + " is not a valid slot");
     }
@@ -58,7 +59,9 @@ final class VoteContent {
     try {
       long slot = Long.parseLong(text.substring(0, Math.max(0, colon)));
       return Vote.of(
-          VoteKind.NOTARIZE, slot("--notarize", slot), Hash.fromBase58(text.substring(colon + 1)));
+          VoteKind.NOTARIZE,
+          requireValidSlot("--notarize", slot),
+          Hash.fromBase58(text.substring(colon + 1)));
     } catch (IllegalArgumentException e) {
       throw new UserException(
           "--notarize \"" + text + "\" is not SLOT:BLOCK_ID, as in 460000001:9h8mZL...", e);
@@ -66,7 +69,7 @@ final class VoteContent {
   }
 
   /// Reads the Tower vote that `--like` specifies.
-  VoteReading.Vote like() throws UserException {
+  VoteReading.Vote readTowerVote() throws UserException {
     TransactionView view = TransactionFiles.transaction(like == null ? "" : like);
     if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {
       return vote;

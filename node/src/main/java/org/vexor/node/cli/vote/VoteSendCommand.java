@@ -152,7 +152,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
               guardDirectory,
               Duration.ofSeconds(timeoutSeconds));
     }
-    VoteReading.Vote towerVote = content.like();
+    VoteReading.Vote towerVote = content.readTowerVote();
     if ((quic || gossip) && !cluster.hasEntrypoints()) {
       throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
     }
@@ -193,6 +193,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit
+  /// code.
   private int report(VoteOutcome outcome, ClusterRpc rpc, Pubkey account) throws RpcException {
     PrintWriter out = spec.commandLine().getOut();
     return switch (outcome) {
@@ -240,6 +242,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     };
   }
 
+  /// Waits until the vote transaction is in a block, and prints the result.
+  ///
+  /// @return whether the vote landed without an error before the timeout
   private static boolean awaitLanding(VoteOutcome.Sent sent, ClusterRpc rpc, PrintWriter out)
       throws RpcException {
     long startNs = System.nanoTime();
@@ -264,6 +269,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   @Override
   public List<?> validate() throws UserException {
     var keypairs = new ArrayList<Keypair>();
+    // The path is empty if --identity is not set.
     if (!identity.toString().isEmpty()) {
       keypairs.add(TransactionFiles.keypair("--identity", identity));
     }

@@ -1,7 +1,8 @@
 /// `vexor vote send`: sends one Alpenglow vote ([VoteCast]) or a copy of a Tower vote. Start with
 /// [VoteSendCommand].
 ///
-/// The command runs on the main thread, and waits there for the connections and the result.
+/// The command runs on the main thread, which blocks while it waits for connections and for the
+/// result.
 @NullMarked
 package org.vexor.node.cli.vote;
 

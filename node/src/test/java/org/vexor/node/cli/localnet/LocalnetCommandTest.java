@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.cli.CliRun;
 
+/// Tests the output and the option checks of `vexor localnet`.
 final class LocalnetCommandTest {
   @Test
   void jsonHasALinePerSlotAndCountersThatReconcile() throws Exception {
@@ -27,6 +28,7 @@ final class LocalnetCommandTest {
     assertTrue(shreds.path("lost_by_injection").asLong() > 0, run.out());
     assertEquals("start", mapper.readTree(lines.getFirst()).path("event").asText());
     assertTrue(lines.stream().anyMatch(line -> line.contains("\"event\":\"discovered\"")));
+    // A slot that was reported can later be skipped by votes, and then does not count as produced.
     Set<Long> slots = new HashSet<>();
     for (String line : lines) {
       JsonNode event = mapper.readTree(line);

@@ -29,7 +29,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// The RPC methods that SDKs and `vexor run --rpc` call on a localnet.
+/// Tests the RPC methods that SDKs and `vexor run --rpc` call on a localnet.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LocalnetRpcTest {
   private static final long SOL = 1_000_000_000;
@@ -69,7 +69,9 @@ final class LocalnetRpcTest {
     assertEquals(
         cluster.localnet().cluster().members().stream().mapToLong(Cluster.Member::lamports).sum(),
         ranks.totalStake());
-    assertTrue(client.call("getRankMap", 1_000_000).path("value").isNull(), "of another epoch");
+    assertTrue(
+        client.call("getRankMap", 1_000_000).path("value").isNull(),
+        "a slot of another epoch must have no rank map");
     JsonNode genesis = client.call("getAgGenesisCert");
     assertEquals(0, genesis.at("/block/slot").asLong(-1));
     assertEquals(32, genesis.at("/block/blockId").size());
@@ -92,6 +94,7 @@ final class LocalnetRpcTest {
     assertEquals(2 * SOL, processedBalance(payer.pubkey()));
     cluster.awaitBlockWith(send(payer, payee, SOL));
     assertEquals(SOL, processedBalance(payee));
+    // The payer also paid a fee of 5,000 lamports.
     assertEquals(SOL - 5_000, processedBalance(payer.pubkey()));
     RpcException insufficientFunds =
         assertThrows(RpcException.class, () -> send(payer, payee, SOL));

@@ -17,7 +17,7 @@ import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
 /// A running localnet for tests, with three nodes by default. The nodes have QUIC TPU ports, and
-/// JSON-RPC and WebSocket share one port. It runs until it is closed.
+/// JSON-RPC and WebSocket share one port. The localnet runs until it is closed.
 public final class RunningLocalnet implements AutoCloseable {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 
@@ -61,7 +61,7 @@ public final class RunningLocalnet implements AutoCloseable {
     server = serve();
   }
 
-  /// Starts another RPC server, which the caller must close.
+  /// Starts a JSON-RPC server for this localnet on a free port. The caller must close it.
   public RpcServer serve() {
     try {
       return RpcServer.start(
@@ -79,19 +79,21 @@ public final class RunningLocalnet implements AutoCloseable {
 
   /// Waits for the first block.
   public void awaitBlock() {
-    await("a block", () -> localnet.view().blocks().latest().slot() > 0);
+    await("the first block", () -> localnet.view().blocks().latest().slot() > 0);
   }
 
   /// Waits until a block contains the transaction.
   public void awaitBlockWith(Signature signature) {
-    await("a block with it", () -> localnet.view().slotOf(signature).isPresent());
+    await(
+        "a block that contains the transaction",
+        () -> localnet.view().slotOf(signature).isPresent());
   }
 
   private static void await(String what, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new IllegalStateException("not in 20 s: " + what);
+        throw new IllegalStateException("timed out after 20 s waiting for " + what);
       }
       LockSupport.parkNanos(5_000_000);
     }

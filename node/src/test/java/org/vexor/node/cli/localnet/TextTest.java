@@ -10,6 +10,8 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 
 final class TextTest {
+  /// Returns the last summary line of a run with these numbers of complete blocks and skipped
+  /// slots.
   private static String verdict(long blocks, long skipped) {
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
     return Text.summary(

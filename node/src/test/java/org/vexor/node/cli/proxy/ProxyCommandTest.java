@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
 
+/// Tests the start-up output and the option checks of `vexor proxy`.
 final class ProxyCommandTest {
   @TempDir private Path directory;
 

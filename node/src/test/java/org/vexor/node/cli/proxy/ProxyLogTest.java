@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 
-/// Tests the `--log` option of `proxy` and `tunnel`. The commands run as separate processes,
-/// because only the main program installs the log.
+/// Tests the `--log` option of `vexor proxy` and `vexor tunnel`. The commands run as separate
+/// processes, because only the `main` method sets up logging.
 final class ProxyLogTest {
   @TempDir private Path directory;
 
@@ -42,6 +42,8 @@ final class ProxyLogTest {
     assertTrue(log().contains(" info    127.0.0.1:"), log());
   }
 
+  /// Runs `vexor tunnel socks` with a proxy port that is bound but not listening, and returns the
+  /// lines of its standard output.
   private List<String> tunnelToAClosedPort(String option) throws Exception {
     try (var reserved = new Socket()) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -50,6 +52,7 @@ final class ProxyLogTest {
     }
   }
 
+  /// Runs a command for three seconds with `--log`, and returns the lines of its standard output.
   private List<String> run(String... command) throws Exception {
     var arguments = new ArrayList<>(List.of(command));
     arguments.addAll(

@@ -36,8 +36,9 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests sending transactions when the RPC node's validator builds its own fork every two seconds,
-/// and the cluster abandons each of these forks.
+/// Tests sending transactions through an RPC node whose validator repeatedly produces blocks that
+/// the cluster abandons (dead forks). The first node, which serves RPC, is scheduled every two
+/// seconds to be isolated during its next leader window.
 final class DroppedForkTest {
   private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int BATCH_SIZE = 20;
@@ -60,7 +61,7 @@ final class DroppedForkTest {
                           .<Fault>mapToObj(i -> new Fault.Forked(0, i * 2_000_000_000L))
                           .toList()));
 
-  /// All produced blocks, including those of dead forks.
+  /// The blocks that the first node has seen, by slot, including those of dead forks.
   private final Map<Long, SeenBlock> blocks = new ConcurrentHashMap<>();
 
   @Test
@@ -94,7 +95,7 @@ final class DroppedForkTest {
     }
   }
 
-  /// The chain from a finalized block back to genesis.
+  /// Returns the block of `lastSlot` and all its ancestors, newest first.
   private List<SeenBlock> chain(long lastSlot) {
     List<SeenBlock> chain = new ArrayList<>();
     for (SeenBlock block = blocks.get(lastSlot);
@@ -105,9 +106,9 @@ final class DroppedForkTest {
     return chain;
   }
 
-  /// Sends transfers until there are enough of them and one has been in a dropped block. Every
-  /// second transfer uses the blockhash at the processed commitment level, which may belong to a
-  /// dead fork.
+  /// Sends transfers until at least [#MIN_TRANSFERS] have been sent and one of them has been in a
+  /// dead fork, or the wait for that has timed out. Every second transfer uses the blockhash at the
+  /// processed commitment level, which may belong to a dead fork.
   private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
@@ -125,6 +126,7 @@ final class DroppedForkTest {
                     .buildLegacy((i % 2 == 0 ? confirmed : processed).blockhash()),
                 List.of(payer));
         signatures.add(transfer.signatures().getFirst());
+        // The last valid slot passed to submit assumes a blockhash lifetime of 150 slots.
         assertEquals(
             Submission.ACCEPTED,
             landing.submit(signatures.getLast(), transfer.toByteArray(), confirmed.slot() + 150));
@@ -151,6 +153,6 @@ final class DroppedForkTest {
       }
       dropped += story.dropped().isEmpty() ? 0 : 1;
     }
-    assertTrue(dropped > 0, "some were in a block that was dropped");
+    assertTrue(dropped > 0, "at least one transfer must have been in a dead fork");
   }
 }

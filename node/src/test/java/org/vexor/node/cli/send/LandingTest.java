@@ -40,7 +40,8 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests a sender that gets its cluster data only from RPC, and sends to a localnet over QUIC.
+/// Tests [Landing], the transaction sender, when it gets its cluster data only from RPC and sends
+/// to a localnet over QUIC.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;
@@ -52,7 +53,7 @@ final class LandingTest {
     while (!condition.getAsBoolean() && System.nanoTime() - startNs < TIMEOUT_NS) {
       LockSupport.parkNanos(5_000_000);
     }
-    assertTrue(condition.getAsBoolean(), "in time");
+    assertTrue(condition.getAsBoolean(), "timed out waiting for the condition");
   }
 
   private final RunningLocalnet cluster = new RunningLocalnet();
@@ -66,11 +67,11 @@ final class LandingTest {
     cluster.close();
   }
 
-  private Landing landing() throws IOException {
-    return landing(rpc, line -> {});
+  private Landing startLanding() throws IOException {
+    return startLanding(rpc, line -> {});
   }
 
-  private Landing landing(ClusterRpc upstream, Consumer<String> warnings) throws IOException {
+  private Landing startLanding(ClusterRpc upstream, Consumer<String> warnings) throws IOException {
     cluster.awaitBlock();
     Landing landing =
         new Landing(
@@ -88,7 +89,7 @@ final class LandingTest {
 
   @Test
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
-    try (Landing landing = landing()) {
+    try (Landing landing = startLanding()) {
       List<Signature> signatures = send(landing, rpc);
       await(() -> landing.open() == 0);
       for (Signature signature : signatures) {
@@ -99,19 +100,19 @@ final class LandingTest {
       }
       LandingReport report = new LandingReport(landing, signatures, LandingRules.DEFAULT);
       assertTrue(report.isSuccess());
-      assertTrue(text(report).startsWith("20 transactions: 20 landed"), text(report));
+      assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
       assertTrue(landing.slotsHeard() > 0);
       assertReportsDuplicates(signatures.getFirst());
     }
   }
 
   private void assertReportsDuplicates(Signature landed) throws Exception {
-    try (Landing landing = landing()) {
+    try (Landing landing = startLanding()) {
       landing.landedBefore(landed, rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow());
       LandingReport report =
           new LandingReport(landing, List.of(landed, landed), LandingRules.DEFAULT);
       assertTrue(report.isSuccess());
-      assertTrue(text(report).contains("2 duplicates not sent"), text(report));
+      assertTrue(reportText(report).contains("2 duplicates not sent"), reportText(report));
     }
   }
 
@@ -123,7 +124,7 @@ final class LandingTest {
             new RpcClient(
                 URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = landing(new ClusterRpc(upstream), logged::add)) {
+        Landing landing = startLanding(new ClusterRpc(upstream), logged::add)) {
       failingServer.close();
       await(() -> logged.stream().anyMatch(line -> line.contains("RPC request failed")));
       await(() -> logged.stream().anyMatch(line -> line.contains("estimated from the clock")));
@@ -132,16 +133,17 @@ final class LandingTest {
           () ->
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));
-      assertEquals(20, landing.open(), "nobody told it that they landed");
+      assertEquals(20, landing.open(), "without RPC, all transactions must remain pending");
     }
   }
 
-  private static String text(LandingReport report) {
+  private static String reportText(LandingReport report) {
     StringWriter text = new StringWriter();
     report.text(new PrintWriter(text));
     return text.toString();
   }
 
+  /// Submits 20 distinct transfers, each valid for the blockhash lifetime of 150 slots.
   private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();

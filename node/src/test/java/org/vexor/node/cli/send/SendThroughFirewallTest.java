@@ -13,8 +13,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A sender on one host, and a leader and a proxy on another. A firewall blocks the direct path to
-/// the leader.
+/// Tests `vexor tpu send` with MASQUE fallback. The sender runs in one network namespace, and a TPU
+/// server (the leader) and a proxy run in another. A firewall blocks the direct path to the leader.
 @RequiresRoot
 final class SendThroughFirewallTest {
   private static final int LEADER_PORT = 22_009;
@@ -69,7 +69,7 @@ final class SendThroughFirewallTest {
       blockDirectPath(hosts);
       proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  allowed")));
       leader.await(() -> !leader.out().isEmpty() || !leader.err().isEmpty());
-      try (VexorProcess sender = sender(hosts)) {
+      try (VexorProcess sender = startSender(hosts)) {
         String fallback =
             sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY_PORT));
         assertTrue(fallback.contains("because the direct path failed"), fallback);
@@ -82,7 +82,7 @@ final class SendThroughFirewallTest {
     }
   }
 
-  private VexorProcess sender(VirtualHosts hosts) throws Exception {
+  private VexorProcess startSender(VirtualHosts hosts) throws Exception {
     return at(
         hosts.left(),
         "tpu",

@@ -28,7 +28,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// The input formats of transactions, keys and the Solana CLI configuration.
+/// Tests the input formats of transactions, keypairs and the Solana CLI configuration.
 final class TransactionFilesTest {
   private static final InputStream NO_INPUT = InputStream.nullInputStream();
 
@@ -89,6 +89,7 @@ final class TransactionFilesTest {
     assertTrue(errorMessage(text.toString()).startsWith(text + ": not a valid transaction"));
     assertTrue(errorMessage(directory.resolve("missing.txt").toString()).endsWith("no such file"));
     byte[] unsigned = transfer();
+    // Zero the signature, which follows the one-byte signature count.
     Arrays.fill(unsigned, 1, 65, (byte) 0);
     assertTrue(
         errorMessage(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
@@ -166,6 +167,7 @@ final class TransactionFilesTest {
     Files.writeString(config.file(), setting, StandardCharsets.UTF_16);
     assertEquals(payer, config.key().orElseThrow());
 
+    // In ISO 8859-1, the non-ASCII letter in the setting's comment is not valid UTF-8.
     Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
     assertThrows(UserException.class, config::key);
     for (String text :

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.Fixtures;
 
+/// Tests `vexor shreds decode` with captures from other implementations and with invalid input.
 final class DecodeCommandTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DEMO = "firedancer/demo-shreds.pcap";
@@ -120,7 +121,10 @@ final class DecodeCommandTest {
   void pohIsVerifiedFromTheParentBlock() throws IOException {
     JsonNode slots =
         decodeJson(Fixtures.solana("validator/agave-4.2.2-slots-45-46.bin").toString());
-    assertEquals("unknown", slots.get(0).get("poh").asText(), "the parent is not in the file");
+    assertEquals(
+        "unknown",
+        slots.get(0).get("poh").asText(),
+        "the first block's parent is not in the file, so its PoH cannot be verified");
     assertEquals("valid", slots.get(1).get("poh").asText());
     assertEquals(0, slots.get(0).get("rejected").size());
   }
@@ -202,7 +206,8 @@ final class DecodeCommandTest {
 
   @Test
   void malformedShredsAndOtherPacketsGiveOneErrorLine() throws IOException {
-    // Lengths of a common header, a ping, a minimal transaction and a data shred.
+    // The lengths of a common shred header, a gossip ping, a minimal transaction and a data shred.
+    // In each packet, byte 0 is the message type of a ping and byte 64 is the shred variant.
     for (int length : new int[] {83, 132, 134, 1203}) {
       for (int variant : new int[] {0x00, 0x66, 0x80, 0x90, 0x96, 0xa5}) {
         byte[] packet = new byte[length];

@@ -77,7 +77,8 @@ final class PacedSenderTest {
     assertEquals(DATAGRAMS.size(), send(DATAGRAMS, 1000));
     assertEquals(DATAGRAMS.size(), received.size());
     double seconds = nowNs / 1e9;
-    assertTrue(seconds > 0.29 && seconds < 0.32, "300 datagrams at 1000 a second: " + seconds);
+    assertTrue(
+        seconds > 0.29 && seconds < 0.32, "300 datagrams at 1000/s must take 0.3 s: " + seconds);
   }
 
   @Test

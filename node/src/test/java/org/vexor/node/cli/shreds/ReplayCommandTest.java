@@ -28,7 +28,7 @@ final class ReplayCommandTest {
 
   @TempDir private Path directory;
 
-  /// Writes a capture of random datagrams with u32 length prefixes.
+  /// Writes a capture of random datagrams, each with a 32-bit little-endian length prefix.
   private Path capture() throws IOException {
     var random = new Random(4);
     var content = ByteBuffer.allocate(COUNT * 1300).order(ByteOrder.LITTLE_ENDIAN);

@@ -17,7 +17,8 @@ final class ReplayPlanTest {
   private static final List<byte[]> ALL =
       IntStream.range(0, 1000).mapToObj(i -> new byte[] {(byte) i, (byte) (i >> 8)}).toList();
 
-  /// The number that each datagram carries.
+  /// Returns the original position in the capture of each datagram, which is its 16-bit
+  /// little-endian payload.
   private static List<Integer> numbers(List<byte[]> datagrams) {
     return datagrams.stream().map(d -> (d[0] & 0xff) | (d[1] & 0xff) << 8).toList();
   }
@@ -33,7 +34,7 @@ final class ReplayPlanTest {
       @ForAll long seed) {
     List<Integer> kept = plannedNumbers(loss, shuffle, seed);
     assertEquals(ALL.size(), kept.size() + ReplayPlan.create(ALL, loss, shuffle, seed).lost());
-    assertEquals(kept.size(), new HashSet<>(kept).size(), "none twice");
+    assertEquals(kept.size(), new HashSet<>(kept).size(), "no datagram may appear twice");
     assertEquals(kept, plannedNumbers(loss, shuffle, seed));
   }
 
@@ -60,7 +61,9 @@ final class ReplayPlanTest {
   void rejectsALossOutOfRange() {
     for (double loss : new double[] {-0.1, 1.1, Double.NaN}) {
       assertThrows(
-          IllegalArgumentException.class, () -> ReplayPlan.create(ALL, loss, false, 1), "" + loss);
+          IllegalArgumentException.class,
+          () -> ReplayPlan.create(ALL, loss, false, 1),
+          "loss " + loss);
     }
   }
 }

@@ -24,8 +24,8 @@ final class TransferLoadTest {
     assertEquals(TransactionRefusal.NONE, first.sanitize());
     assertNotEquals(first.signatures(), load.next().signatures());
     if (bytes > 0) {
-      // The size may be one byte short: one size cannot be encoded, because the memo's length
-      // prefix grows by a byte at that point.
+      // The transaction may be one byte shorter than requested: where the memo's length prefix
+      // grows from one byte to two, one size is skipped.
       assertTrue(first.lengthBytes() == bytes || first.lengthBytes() == bytes - 1);
     }
   }

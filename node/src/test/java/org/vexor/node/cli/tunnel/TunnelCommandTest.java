@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.cli.CliRun;
 
+/// Tests the output and the option checks of `vexor tunnel udp`, without a running proxy.
 final class TunnelCommandTest {
   @Test
   void opensItsPortsAndReportsAnUnreachableProxy() {

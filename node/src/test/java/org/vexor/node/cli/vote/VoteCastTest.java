@@ -33,6 +33,8 @@ import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.transport.VotorServer;
 import org.vexor.votor.voter.VoteHistory;
 
+/// Tests sending Alpenglow votes in a validator set of two with equal stakes: the sender, and a
+/// peer whose server runs on loopback.
 final class VoteCastTest {
   private static final int SHRED_VERSION = 5;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -36,6 +36,8 @@ final class VoteSendCommandTest {
   private final Keypair identity = Keypair.generate();
   private HttpServer rpc;
 
+  /// Writes the identity file, and starts a stub RPC server. It answers every request with an
+  /// Alpenglow genesis certificate for slot 459652999.
   @BeforeEach
   void start() throws IOException {
     KeypairFile.write(directory.resolve("id.json"), identity, false);
