@@ -31,8 +31,8 @@ import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
-/// The entry point of this library: a TPU client that resends each transaction until it lands or
-/// expires.
+/// The entry point of this library: a TPU client that resends each transaction until it lands (is
+/// included in a block) or expires.
 ///
 /// ```java
 /// try (var cluster = ClusterSender.connect("testnet")) {
@@ -41,8 +41,9 @@ import org.vexor.tpu.send.Submission;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. It starts the daemon threads of [Landing], besides those of the JDK's
-/// `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry rules.
+/// signature statuses. An instance runs on the daemon threads of a [Landing] and of the JDK's
+/// `HttpClient`. Thread-safe. Use [Landing] directly to supply your own leader addresses, blocks or
+/// retry rules.
 public final class ClusterSender implements AutoCloseable {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(15);
   private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
@@ -53,7 +54,7 @@ public final class ClusterSender implements AutoCloseable {
   /// blockhash (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped slots.
   private static final long MAX_BLOCKHASH_SLOTS = 200;
 
-  /// The steps that complete a transaction's future.
+  /// The history events that complete a transaction's future.
   private static final Set<Step> FINAL_STEPS =
       EnumSet.of(Step.REFUSED, Step.CONFIRMED, Step.FINALIZED, Step.EXPIRED, Step.ENDED);
 
@@ -122,20 +123,21 @@ public final class ClusterSender implements AutoCloseable {
     sweep(Set.of());
   }
 
-  /// Sends a signed transaction.
+  /// Serializes a signed transaction and sends it.
   ///
-  /// @return the outcome, as described for the overload that takes a serialized transaction
+  /// @return the outcome, as described for `send(byte[])`
   public CompletableFuture<TransactionStory> send(Transaction transaction) {
     return send(transaction.toByteArray());
   }
 
-  /// Sends a signed, serialized transaction. A duplicate of a pending, landed or expired one is not
-  /// sent again.
+  /// Sends a signed, serialized transaction. It is not sent again if it is a duplicate of a
+  /// transaction that is pending, has landed or has expired.
   ///
   /// @param transaction must not be modified afterwards
-  /// @return the outcome, once the transaction is confirmed or can no longer land. The future
-  ///   completes on an internal thread, which must not be blocked. It completes exceptionally if
-  ///   the sender has failed, or if later transactions have evicted this one from the history.
+  /// @return a future for the transaction's history. It completes when the transaction is
+  ///   confirmed, has expired, is refused or is abandoned. It may complete on an internal thread,
+  ///   which must not be blocked. It completes exceptionally if this sender has failed, or if later
+  ///   transactions have evicted this one from the history.
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     var view = new TransactionView();
@@ -204,9 +206,12 @@ public final class ClusterSender implements AutoCloseable {
     pendingFutures.keySet().forEach(this::completeFuture);
   }
 
-  /// Completes the futures of transactions that ended without a history event, for example after an
-  /// eviction from the history, and schedules the next sweep. A transaction must be untracked in
-  /// two consecutive sweeps, because it is also briefly untracked while [#send] is submitting it.
+  /// Completes the futures of transactions that [Landing] no longer tracks but for which no final
+  /// history event arrived, for example because their history was evicted. Then schedules the next
+  /// sweep.
+  ///
+  /// A transaction must be untracked in two consecutive sweeps, because it is also briefly
+  /// untracked while [#send] is submitting it.
   ///
   /// @param previouslyUntracked the signatures that were untracked at the previous sweep
   private void sweep(Set<Signature> previouslyUntracked) {
@@ -229,7 +234,8 @@ public final class ClusterSender implements AutoCloseable {
     return landing;
   }
 
-  /// Closes the client. Pending transactions complete with [Stage#ENDED].
+  /// Closes the client and completes all pending futures. A transaction that has not been seen in a
+  /// block ends in [Stage#ENDED].
   @Override
   public void close() {
     closed = true;

@@ -1,8 +1,8 @@
 /// Sends transactions and votes to leaders and tracks the outcome. The entry point is
 /// [ClusterSender].
 ///
-/// Contacts, blocks and time are injected through interfaces, so the module depends on neither
-/// gossip nor turbine. It uses Netty only through [org.vexor.quic].
+/// Leader addresses, blocks and time are injected through interfaces, so this module depends on
+/// neither the gossip nor the turbine module. It uses Netty only through [org.vexor.quic].
 @NullMarked
 @API(status = API.Status.STABLE)
 package org.vexor.tpu;

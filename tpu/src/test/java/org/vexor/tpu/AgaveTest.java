@@ -42,6 +42,7 @@ final class AgaveTest {
     lab.close();
   }
 
+  /// An Agave TPU server process, and the target at which it is reached.
   private record Server(AgavePeer peer, TpuTarget target) {
     private static Server start(int port, int seconds, String... extraArguments) throws Exception {
       var arguments = new ArrayList<String>();
@@ -67,6 +68,7 @@ final class AgaveTest {
     }
   }
 
+  /// Returns the value of the server's `--stake` option that gives the test client 1 SOL of stake.
   private String stakeArgument() {
     return lab.clientKey.publicKey() + "=1000000000";
   }
@@ -90,7 +92,7 @@ final class AgaveTest {
     }
   }
 
-  private static long bytes(List<SendRequest> transfers) {
+  private static long totalBytes(List<SendRequest> transfers) {
     return transfers.stream().mapToLong(each -> each.transaction().length).sum();
   }
 
@@ -101,8 +103,8 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
-          "all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
-      server.assertReceived(transfers.size(), bytes(transfers));
+          "the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
 
@@ -115,8 +117,8 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
-          "all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
-      server.assertReceived(transfers.size(), bytes(transfers));
+          "the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
 
@@ -125,20 +127,20 @@ final class AgaveTest {
     int port = freePort();
     QuicSender sender =
         lab.sender(NO_RETRIES.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
-    Server first = Server.start(port, 20, "--stake", stakeArgument());
-    List<SendRequest> before = transfers(100, first.target());
-    try (var _ = first.peer()) {
+    Server originalServer = Server.start(port, 20, "--stake", stakeArgument());
+    List<SendRequest> before = transfers(100, originalServer.target());
+    try (var _ = originalServer.peer()) {
       send(sender, before, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("the first batch", () -> lab.events.endings(Ending.DELIVERED) == before.size());
-      first.peer().kill();
+      TpuLab.await("the delivery of the transfers submitted before the restart", () -> lab.events.endings(Ending.DELIVERED) == before.size());
+      originalServer.peer().kill();
     }
-    List<SendRequest> after = transfers(100, first.target());
+    List<SendRequest> after = transfers(100, originalServer.target());
     send(sender, after, TRANSACTIONS_PER_SECOND);
-    Server second = Server.start(port, 5, "--stake", stakeArgument());
-    try (var _ = second.peer()) {
+    Server restartedServer = Server.start(port, 5, "--stake", stakeArgument());
+    try (var _ = restartedServer.peer()) {
       TpuLab.await(
-          "after", () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
-      second.assertReceived(after.size(), bytes(after));
+          "the delivery of the transfers submitted during the restart", () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
+      restartedServer.assertReceived(after.size(), totalBytes(after));
     }
   }
 
@@ -150,13 +152,13 @@ final class AgaveTest {
         Server.start(freePort(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(2, server.target());
-      QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
-      assertEquals(Submission.ACCEPTED, first.submit(transfers.getFirst()));
-      TpuLab.await("the delivery", () -> lab.events.endings(Ending.DELIVERED) == 1);
-      QuicSender second =
+      QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+      assertEquals(Submission.ACCEPTED, firstSender.submit(transfers.getFirst()));
+      TpuLab.await("the delivery by the first sender", () -> lab.events.endings(Ending.DELIVERED) == 1);
+      QuicSender secondSender =
           lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
-      assertEquals(Submission.ACCEPTED, second.submit(transfers.getLast()));
-      TpuLab.await("the failed delivery", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+      assertEquals(Submission.ACCEPTED, secondSender.submit(transfers.getLast()));
+      TpuLab.await("the second sender's transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
           lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
           lab.events.details::toString);
@@ -181,9 +183,10 @@ final class AgaveTest {
             "10")) {
       String finalReport = client.await("\"final\"");
       assertEquals("2000", AgavePeer.field(finalReport, "sent"), finalReport);
-      TpuLab.await("all transactions", () -> lab.received.count.get() == 2_000);
+      TpuLab.await("the delivery of all transactions", () -> lab.received.count.get() == 2_000);
       assertEquals(2_000, lab.received.transactions.size());
       assertEquals(2_000, server.counters().count(ServerEvent.RECEIVED));
+      // Each transaction that the Agave client sends has 215 bytes.
       assertTrue(lab.received.transactions.values().stream().allMatch(each -> each.length == 215));
     }
   }

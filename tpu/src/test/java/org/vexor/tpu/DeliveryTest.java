@@ -41,6 +41,7 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
+/// Tests delivery from a QUIC sender to a server: bursts, stream order and event loop setups.
 final class DeliveryTest {
   private static final SenderOptions NO_RETRIES =
       SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
@@ -57,11 +58,12 @@ final class DeliveryTest {
     lab.close();
   }
 
-  private SendRequest request(TpuTarget target, int bytes) {
-    return SendRequest.of(lab.transfer().signature(), new byte[bytes], SendRequest.NO_LIMIT)
+  private SendRequest request(TpuTarget target, int sizeBytes) {
+    return SendRequest.of(lab.transfer().signature(), new byte[sizeBytes], SendRequest.NO_LIMIT)
         .withTargets(List.of(target));
   }
 
+  /// Starts a sender, sends one transaction to `target`, and waits for its acknowledgement.
   private QuicSender connectedSender(LeaderPaths paths, TpuTarget target) {
     QuicSender sender =
         QuicSender.start(
@@ -95,7 +97,7 @@ final class DeliveryTest {
       TpuLab.await("100 more transactions in flight", () -> lab.events.sent.get() == 101);
       assertEquals(1, lab.events.acknowledged.get());
       network.impair(Impairment.NONE);
-      TpuLab.await("their retransmission", () -> lab.received.count.get() == 101);
+      TpuLab.await("the arrival of the 100 retransmitted transactions", () -> lab.received.count.get() == 101);
     }
   }
 
@@ -131,13 +133,14 @@ final class DeliveryTest {
                     var _ = sender.submit(request(target, 4_096));
                   }
                 });
-        TpuLab.await("all transactions", () -> handler.messages.get() == 21);
+        TpuLab.await("the arrival of all 21 transactions", () -> handler.messages.get() == 21);
       }
       assertEquals(0, handler.maxPartial.get());
     }
   }
 
-  /// Records how many other streams are partly received when a message completes.
+  /// Counts messages. Whenever one completes, it also records how many other streams are partly
+  /// received, and keeps the maximum.
   private static final class PartialStreams implements MessageHandler {
     final AtomicInteger messages = new AtomicInteger();
     final AtomicInteger maxPartial = new AtomicInteger();
@@ -187,7 +190,7 @@ final class DeliveryTest {
             lab.sender(Keypair.generate(), NO_RETRIES, LeaderSource.NONE)
                 .submit(lab.transfer(lab.target(server)));
         int expected = clients;
-        TpuLab.await("the acknowledgement", () -> lab.events.acknowledged.get() == expected);
+        TpuLab.await("the acknowledgement of the new client's transaction", () -> lab.events.acknowledged.get() == expected);
       }
       assertEquals(2, threads.size());
     }
@@ -196,22 +199,22 @@ final class DeliveryTest {
   @Test
   void doesNotShareItsPortWithAnotherServer() {
     try (PortLoops loops = twoLoops();
-        TpuServer first =
+        TpuServer server =
             TpuServer.start(
                 loops, TpuLab.anyPort(), 2, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received)) {
-      var refused =
+      var bindFailure =
           assertThrows(
               IllegalStateException.class,
               () ->
                   TpuServer.start(
                       loops,
-                      first.localAddress(),
+                      server.localAddress(),
                       2,
                       lab.serverKey,
                       UNLIMITED,
                       Stakes.NONE,
                       lab.received));
-      assertTrue(refused.toString().contains("in use"), refused::getMessage);
+      assertTrue(bindFailure.toString().contains("in use"), bindFailure::getMessage);
     }
   }
 

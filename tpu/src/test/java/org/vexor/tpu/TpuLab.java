@@ -59,8 +59,13 @@ public final class TpuLab implements AutoCloseable {
     public final AtomicInteger queued = new AtomicInteger();
     public final AtomicInteger sent = new AtomicInteger();
     public final AtomicInteger acknowledged = new AtomicInteger();
+
+    /// The number of failed attempts for each reason.
     public final Map<LossReason, AtomicInteger> lost = new ConcurrentHashMap<>();
+
     public final Queue<String> details = new ConcurrentLinkedQueue<>();
+
+    /// How each transaction ended.
     public final Map<Signature, Ending> ended = new ConcurrentHashMap<>();
 
     @Override
@@ -100,16 +105,21 @@ public final class TpuLab implements AutoCloseable {
     }
   }
 
-  /// The transactions that servers received, by first signature.
+  /// Records the transactions that servers receive.
   public static final class Received implements TransactionReceiver {
+    /// The distinct transactions, by first signature.
     public final Map<Signature, byte[]> transactions = new ConcurrentHashMap<>();
+
+    /// The number of transactions received, including duplicates.
     public final AtomicInteger count = new AtomicInteger();
+
     public final Queue<TransactionOrigin> origins = new ConcurrentLinkedQueue<>();
 
     @Override
     public void received(ByteBuffer transaction, TransactionOrigin origin) {
       byte[] bytes = new byte[transaction.remaining()];
       transaction.get(bytes);
+      // The first signature has 64 bytes and follows the one-byte signature count.
       if (bytes.length > 64) {
         transactions.put(Signature.of(bytes, 1), bytes);
       }
@@ -118,12 +128,14 @@ public final class TpuLab implements AutoCloseable {
     }
   }
 
+  /// Starts one event loop, which [#close] stops.
   public PortLoops loops() {
     PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     closers.add(loops::close);
     return loops;
   }
 
+  /// Returns a loopback address with an ephemeral port.
   public static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
@@ -144,16 +156,17 @@ public final class TpuLab implements AutoCloseable {
     return server;
   }
 
+  /// Starts a server with the default limits, for which [#clientKey] has all the stake.
   public TpuServer server() {
     return server(anyPort(), ServerLimits.DEFAULT, true);
   }
 
-  /// Starts a server that presents `tlsKey`, which need not be the leader's identity, and records
-  /// its transactions in `to`.
-  public TpuServer server(Keypair tlsKey, Received to) {
+  /// Starts a server that presents `tlsKey`, which need not be the leader's identity key, and
+  /// records its transactions in `receiver`. [#clientKey] has all the stake.
+  public TpuServer server(Keypair tlsKey, Received receiver) {
     TpuServer server =
         TpuServer.start(
-            loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allStakeFor(clientKey), to);
+            loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allStakeFor(clientKey), receiver);
     closers.add(server::close);
     return server;
   }
@@ -196,8 +209,8 @@ public final class TpuLab implements AutoCloseable {
     return sender;
   }
 
-  /// Creates a unique signed transfer.
-  public SendRequest transfer(TpuTarget... to) {
+  /// Returns a request to send a new, unique signed transfer to `targets`.
+  public SendRequest transfer(TpuTarget... targets) {
     transferCount++;
     var signer =
         new TransactionSigner() {
@@ -220,7 +233,7 @@ public final class TpuLab implements AutoCloseable {
             List.of(signer));
     return SendRequest.of(
             transaction.signatures().getFirst(), transaction.toByteArray(), SendRequest.NO_LIMIT)
-        .withTargets(List.of(to));
+        .withTargets(List.of(targets));
   }
 
   public static void await(String description, BooleanSupplier condition) {

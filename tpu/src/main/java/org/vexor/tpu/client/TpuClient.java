@@ -16,8 +16,9 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
-/// Sends transactions to the current leaders until they land or expire, and records their history.
-/// Thread-safe, except for [#doWork].
+/// Sends transactions to the current leaders until they land (are included in a block) or expire,
+/// and records their history. The caller reports inclusions and expiry. Thread-safe, except for
+/// [#doWork].
 public final class TpuClient {
   private final TransactionSender sender;
   private final LeaderTracker tracker;
@@ -26,8 +27,9 @@ public final class TpuClient {
 
   /// Creates a client.
   ///
-  /// @param sender must use [#leaders] as its source and `history` as its listener
-  /// @param clockNs the time source of the tracker's slot clock
+  /// @param sender must have been started with the [LeaderSource] that [#leaders] returns, and with
+  ///   `history` as its listener
+  /// @param clockNs the monotonic time source of the tracker's slot clock
   public TpuClient(
       TransactionSender sender,
       LeaderTracker tracker,
@@ -39,12 +41,13 @@ public final class TpuClient {
     this.clockNs = clockNs;
   }
 
-  /// Adapts a tracker to the [LeaderSource] of a sender.
+  /// Returns a [LeaderSource] that supplies the TPU addresses of the leaders that `tracker`
+  /// currently selects.
   public static LeaderSource leaders(LeaderTracker tracker, LongSupplier clockNs) {
-    return () -> targets(tracker.plan(clockNs.getAsLong()).targets());
+    return () -> toTpuTargets(tracker.plan(clockNs.getAsLong()).targets());
   }
 
-  private static List<TpuTarget> targets(List<PlannedLeader> leaders) {
+  private static List<TpuTarget> toTpuTargets(List<PlannedLeader> leaders) {
     List<TpuTarget> targets = new ArrayList<>(leaders.size());
     for (PlannedLeader leader : leaders) {
       leader
@@ -90,8 +93,8 @@ public final class TpuClient {
     return isFirstSighting;
   }
 
-  /// Reports a transaction in a block that is not final yet. Resending pauses until [#dropped] is
-  /// called.
+  /// Reports that a transaction is in a block that is not finalized yet, and pauses resending it.
+  /// Call [#settled] or [#dropped] once the outcome of the block is known.
   public void included(Signature signature, Sighting sighting) {
     boolean _ = sender.rest(signature);
     boolean _ = history.seen(signature, sighting);
@@ -103,18 +106,19 @@ public final class TpuClient {
     boolean _ = sender.resume(signature);
   }
 
-  /// Reports that a transaction's block is final.
+  /// Reports that a transaction's block is finalized. The sender stops tracking the transaction.
   public void settled(Signature signature) {
     boolean _ = sender.landed(signature);
   }
 
-  /// Reports that a transaction has expired without landing.
+  /// Records in the history that a transaction has expired without landing, and stops sending it.
   public void expired(Signature signature, String why) {
     history.expired(signature, why);
     boolean _ = sender.expire(signature);
   }
 
-  /// Stops sending a transaction whose outcome cannot be determined.
+  /// Stops sending a transaction whose outcome cannot be determined, and records `reason` in the
+  /// history.
   public void giveUp(Signature signature, String why) {
     history.givenUp(signature, why);
     boolean _ = sender.cancel(signature);
@@ -128,22 +132,22 @@ public final class TpuClient {
     return sender.expire(signature);
   }
 
-  /// Updates the sender's slot, and connects to the upcoming leaders. Call a few times per second,
-  /// from one thread.
+  /// Passes the current slot to the sender, and connects to the upcoming leaders. Call it a few
+  /// times per second, from one thread.
   ///
   /// @return the current leader plan, which also lists any missing slot, schedule or contact
   ///   information
   public LeaderPlan doWork() {
     LeaderPlan plan = tracker.plan(clockNs.getAsLong());
-    // Use the earliest estimate, so that no transaction expires while it can still land.
+    // Use the lower bound of the estimate, so that no transaction expires while it can still land.
     plan.estimate().ifPresent(estimate -> sender.slot(estimate.earliest()));
-    sender.warm(targets(Stream.concat(plan.targets().stream(), plan.warm().stream()).toList()));
+    sender.warm(toTpuTargets(Stream.concat(plan.targets().stream(), plan.warm().stream()).toList()));
     return plan;
   }
 
-  /// Whether the current leaders are known and all connected.
+  /// Returns whether at least one target leader is known, and every target leader is connected.
   public boolean isConnected() {
-    List<TpuTarget> currentTargets = targets(tracker.plan(clockNs.getAsLong()).targets());
+    List<TpuTarget> currentTargets = toTpuTargets(tracker.plan(clockNs.getAsLong()).targets());
     return !currentTargets.isEmpty() && currentTargets.stream().allMatch(sender::isConnected);
   }
 

@@ -31,7 +31,7 @@ public record Attempt(
     return new Attempt(target, slot, queuedNs, sentNs, OptionalLong.of(nowNs), lost);
   }
 
-  Attempt lost(String why) {
+  Attempt withFailure(String why) {
     return new Attempt(target, slot, queuedNs, sentNs, acknowledgedNs, Optional.of(why));
   }
 

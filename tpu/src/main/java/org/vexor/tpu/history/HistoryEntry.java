@@ -10,7 +10,8 @@ import org.vexor.tpu.send.TpuTarget;
 /// The mutable form of a [TransactionStory]: the delivery history of one transaction. Guarded by
 /// the lock of its [HistoryStripe].
 final class HistoryEntry {
-  /// The maximum number of attempts kept, and also of dropped slots. The oldest is removed first.
+  /// The maximum size of `attempts`, and also of `droppedSlots`. The oldest element is removed
+  /// first.
   private static final int MAX_ATTEMPTS = 16;
 
   private final Signature signature;
@@ -18,15 +19,20 @@ final class HistoryEntry {
   private final List<Attempt> attempts = new ArrayList<>(2);
   private Stage stage;
 
-  /// The furthest stage reached by sending alone; restored if the including fork is dropped.
+  /// The furthest stage that sending has reached, ignoring inclusion and expiry. `stage` reverts to
+  /// it if the fork that included the transaction is dropped.
   private Stage deliveryStage = Stage.ACCEPTED;
 
+  /// Why the transaction was refused, has expired or was abandoned; otherwise empty.
   private String reason = "";
+
+  /// The commitment level of the including block; empty until an RPC node reports it.
   private String commitment = "";
-  private Optional<Sighting> seen = Optional.empty();
+
+  private Optional<Sighting> inclusion = Optional.empty();
 
   /// The slots of dropped forks that included the transaction.
-  private final List<Long> dropped = new ArrayList<>(0);
+  private final List<Long> droppedSlots = new ArrayList<>(0);
 
   HistoryEntry(Signature signature, Stage stage, String reason, long nowNs) {
     this.signature = signature;
@@ -69,11 +75,12 @@ final class HistoryEntry {
   void lost(TpuTarget target, String failureReason) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
-      attempts.set(index, attempts.get(index).lost(failureReason));
+      attempts.set(index, attempts.get(index).withFailure(failureReason));
     }
   }
 
-  /// Ends the transaction at the given stage; returns false if it had already ended.
+  /// Sets the final stage and the reason for it. Returns false, and changes nothing, if sending has
+  /// already stopped.
   boolean end(Stage finalStage, String failureReason) {
     if (stage.isOver()) {
       return false;
@@ -87,7 +94,7 @@ final class HistoryEntry {
   ///
   /// @return false if the level is unchanged, or the transaction is not in a block
   boolean recordCommitment(String level) {
-    boolean isNew = seen.isPresent() && !commitment.equals(level);
+    boolean isNew = inclusion.isPresent() && !commitment.equals(level);
     commitment = isNew ? level : commitment;
     return isNew;
   }
@@ -96,30 +103,30 @@ final class HistoryEntry {
   ///
   /// @return false if the transaction was not in a block
   boolean dropped() {
-    if (seen.isEmpty()) {
+    if (inclusion.isEmpty()) {
       return false;
     }
-    if (dropped.size() == MAX_ATTEMPTS) {
-      dropped.removeFirst();
+    if (droppedSlots.size() == MAX_ATTEMPTS) {
+      droppedSlots.removeFirst();
     }
-    dropped.add(seen.get().slot());
-    seen = Optional.empty();
+    droppedSlots.add(inclusion.get().slot());
+    inclusion = Optional.empty();
     stage = deliveryStage;
     reason = "";
     commitment = "";
     return true;
   }
 
-  /// Records an inclusion in a block, and returns whether it is the first. Of a later sighting,
-  /// only the execution error is recorded.
+  /// Records an inclusion in a block, and returns whether the transaction was not in a block
+  /// before. If it was, only a missing execution error is copied from `sighting`.
   boolean seen(Sighting sighting) {
-    boolean isFirst = seen.isEmpty();
+    boolean isFirst = inclusion.isEmpty();
     if (isFirst) {
-      seen = Optional.of(sighting);
+      inclusion = Optional.of(sighting);
       stage = Stage.SEEN;
-    } else if (seen.get().error().isEmpty() && sighting.error().isPresent()) {
-      Sighting firstSighting = seen.get();
-      seen =
+    } else if (inclusion.get().error().isEmpty() && sighting.error().isPresent()) {
+      Sighting firstSighting = inclusion.get();
+      inclusion =
           Optional.of(
               new Sighting(
                   firstSighting.slot(),
@@ -136,7 +143,8 @@ final class HistoryEntry {
             attempt -> attempt.sentNs().isPresent() && attempt.target().identity().equals(leader));
   }
 
-  /// Advances the stage. It never moves backwards, even when a retry is queued.
+  /// Advances the stage to `nextStage`, unless it is already further. A queued retry therefore does
+  /// not move the stage backwards.
   private void moveTo(Stage next) {
     deliveryStage = next.ordinal() > deliveryStage.ordinal() ? next : deliveryStage;
     if (!stage.isOver() && next.ordinal() > stage.ordinal()) {
@@ -173,6 +181,6 @@ final class HistoryEntry {
 
   TransactionStory story() {
     return new TransactionStory(
-        signature, stage, acceptedNs, attempts, seen, reason, commitment, dropped);
+        signature, stage, acceptedNs, attempts, inclusion, reason, commitment, droppedSlots);
   }
 }

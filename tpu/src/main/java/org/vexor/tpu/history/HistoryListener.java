@@ -2,8 +2,8 @@ package org.vexor.tpu.history;
 
 import org.vexor.solana.Signature;
 
-/// Receives each event of a transaction, on the thread that caused it. It is called concurrently
-/// for different transactions, and must not block.
+/// Receives each event in the history of a transaction, on the thread that caused the event. It is
+/// called concurrently for different transactions, and must not block.
 @FunctionalInterface
 public interface HistoryListener {
   /// Ignores all events.
@@ -11,7 +11,7 @@ public interface HistoryListener {
 
   /// Called for each event.
   ///
-  /// @param detail the leader, the slot or the reason, for display
+  /// @param detail the leader, the slot or the reason, for display; may be empty
   void step(Signature signature, Step step, String detail);
 
   /// The kinds of event in a transaction's history. Most correspond to the [Stage] of the same
@@ -26,7 +26,11 @@ public interface HistoryListener {
     /// One delivery attempt to one leader failed.
     LOST,
     SEEN,
+
+    /// The block that includes the transaction reached `confirmed` commitment.
     CONFIRMED,
+
+    /// The block that includes the transaction reached `finalized` commitment.
     FINALIZED,
     /// The block that included the transaction was on a dead fork.
     DROPPED,

@@ -7,29 +7,29 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import org.vexor.solana.Signature;
 
-/// One lock stripe of a [TransactionHistory]: a bounded map that holds a share of its entries.
-/// Thread-safe.
+/// One lock stripe of a [TransactionHistory]: a bounded map that holds a subset of the history's
+/// entries. Thread-safe.
 final class HistoryStripe {
-  private final int limit;
+  private final int capacity;
   private final SequencedMap<Signature, HistoryEntry> entries = new LinkedHashMap<>();
   private long evicted;
   private long evictedPending;
 
-  HistoryStripe(int limit) {
-    this.limit = limit;
+  HistoryStripe(int capacity) {
+    this.capacity = capacity;
   }
 
-  /// Adds an entry, and evicts the oldest if the stripe is full. An existing entry is replaced only
-  /// if it was refused and the new one is not.
+  /// Adds an entry, and evicts the oldest if the stripe is full. If the signature already has an
+  /// entry, that entry is replaced only if it records a refusal and the new one does not.
   ///
-  /// @return false if an existing entry was kept instead
+  /// @return false if the existing entry was kept instead
   synchronized boolean add(Signature signature, HistoryEntry entry) {
     HistoryEntry existing = entries.get(signature);
     if (existing != null && (!existing.isRefused() || entry.isRefused())) {
       return false;
     }
     entries.remove(signature);
-    if (entries.size() >= limit) {
+    if (entries.size() >= capacity) {
       evicted++;
       if (!entries.pollFirstEntry().getValue().isSendingStopped()) {
         evictedPending++;
@@ -43,15 +43,15 @@ final class HistoryStripe {
     entries.computeIfPresent(signature, (_, entry) -> entry.hasUnknownOutcome() ? null : entry);
   }
 
-  /// Applies `action` to an entry, under the lock.
+  /// Applies `action` to the entry of `signature` while holding the stripe's lock.
   ///
-  /// @return its result; empty if there is no entry
+  /// @return the result of `action`; empty if there is no such entry
   synchronized <T> Optional<T> withEntry(Signature signature, Function<HistoryEntry, T> action) {
     HistoryEntry entry = entries.get(signature);
     return entry == null ? Optional.empty() : Optional.of(action.apply(entry));
   }
 
-  /// The most recently added entries, newest first.
+  /// Returns snapshots of at most `limit` of the most recently added entries, newest first.
   synchronized List<TransactionStory> latest(int limit) {
     return entries.sequencedValues().reversed().stream()
         .limit(limit)

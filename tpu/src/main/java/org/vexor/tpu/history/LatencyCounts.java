@@ -8,33 +8,33 @@ import org.HdrHistogram.Histogram;
 
 /// A cumulative latency histogram, in the form that Prometheus uses.
 ///
-/// @param upTo for each of [#BOUNDS_NS], the number of samples up to that bound
+/// @param upTo for each bound in [#BOUNDS_NS], the number of samples that do not exceed it
 /// @param count the number of samples
-/// @param sumNs the sum of all samples, accurate to 1 %
+/// @param sumNs the sum of all samples in nanoseconds, accurate to 1 %
 public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
   /// The upper bounds of the buckets. They range from 5 ms, the latency to a nearby leader, to 30
   /// s, about half the lifetime of a blockhash.
   public static final List<Long> BOUNDS_NS =
       List.of(
-          ms(5),
-          ms(10),
-          ms(25),
-          ms(50),
-          ms(100),
-          ms(250),
-          ms(500),
-          ms(1_000),
-          ms(2_500),
-          ms(5_000),
-          ms(10_000),
-          ms(30_000));
+          millisToNanos(5),
+          millisToNanos(10),
+          millisToNanos(25),
+          millisToNanos(50),
+          millisToNanos(100),
+          millisToNanos(250),
+          millisToNanos(500),
+          millisToNanos(1_000),
+          millisToNanos(2_500),
+          millisToNanos(5_000),
+          millisToNanos(10_000),
+          millisToNanos(30_000));
 
   public LatencyCounts {
     upTo = List.copyOf(upTo);
   }
 
-  private static long ms(long ms) {
-    return TimeUnit.MILLISECONDS.toNanos(ms);
+  private static long millisToNanos(long millis) {
+    return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /// Converts a histogram in which one recorded unit is `unitNs` nanoseconds.

@@ -3,10 +3,11 @@ package org.vexor.tpu.history;
 import org.HdrHistogram.Histogram;
 import org.vexor.solana.Pubkey;
 
-/// The counters and latencies of one leader. Guarded by the lock of its [LeaderTable].
+/// The delivery counters and latency histograms of one leader. Guarded by the lock of its
+/// [LeaderTable].
 final class LeaderRecord {
-  /// The precision of the histograms. Two significant digits give a resolution of 1 %, and take 9
-  /// KiB per histogram.
+  /// The precision of the histograms. Two significant digits give a resolution of 1 %, and take
+  /// about 24 KiB per histogram.
   private static final int SIGNIFICANT_DIGITS = 2;
 
   /// The histograms record microseconds, up to ten minutes.
@@ -16,10 +17,10 @@ final class LeaderRecord {
 
   private final Histogram acknowledgeLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
   private final Histogram landingLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
-  private long sent;
+  private long sentCount;
 
   void sent() {
-    sent++;
+    sentCount++;
   }
 
   void acknowledged(long latencyNs) {
@@ -37,7 +38,7 @@ final class LeaderRecord {
   LeaderStatistics statistics(Pubkey leader) {
     return new LeaderStatistics(
         leader,
-        sent,
+        sentCount,
         acknowledgeLatency.getTotalCount(),
         landingLatency.getTotalCount(),
         percentileNs(acknowledgeLatency, 50),

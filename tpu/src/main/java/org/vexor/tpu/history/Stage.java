@@ -1,8 +1,9 @@
 package org.vexor.tpu.history;
 
-/// The furthest stage that a transaction has reached in any attempt.
+/// The delivery state of a transaction. While it is being sent, this is the furthest stage that any
+/// of its attempts has reached.
 public enum Stage {
-  /// Not accepted; see [TransactionStory#reason].
+  /// Refused at submission; see [TransactionStory#reason].
   REFUSED,
   /// Accepted, and not queued for a leader yet.
   ACCEPTED,
@@ -14,9 +15,9 @@ public enum Stage {
   ACKNOWLEDGED,
   /// Included in a block.
   SEEN,
-  /// Expired without landing.
+  /// Expired without being included in a block.
   EXPIRED,
-  /// Ended for another reason; see [TransactionStory#reason].
+  /// No longer sent, and the outcome is unknown; see [TransactionStory#reason].
   ENDED;
 
   /// Whether the transaction is no longer being sent. It may still be seen in a block afterwards.

@@ -7,14 +7,14 @@ import org.vexor.tpu.leader.LeaderContacts;
 /// Supplies a transaction sender with leader addresses, slots and blocks from a source other than
 /// RPC, such as gossip and turbine. Thread-safe, except for [#start] and [#close].
 public interface ClusterFeed extends AutoCloseable {
-  /// Starts receiving.
+  /// Starts receiving from the cluster.
   ///
   /// @param leaders the leader schedule for verifying shreds
-  /// @param blocks receives each complete block
+  /// @param blockListener receives each complete block
   /// @throws org.vexor.packet.PortException if a port cannot be bound
   void start(SlotKeys leaders, CompleteBlocks blocks);
 
-  /// Returns the lookup for leader addresses. It finds no address before [#start].
+  /// Returns the source of leader addresses. Its lookups return empty until [#start] is called.
   LeaderContacts contacts();
 
   /// Whether this feed receives blocks.
@@ -29,13 +29,13 @@ public interface ClusterFeed extends AutoCloseable {
   /// A leader schedule lookup.
   @FunctionalInterface
   interface SlotKeys {
-    /// Writes the 32-byte public key of the slot's leader to the start of `target`.
+    /// Writes the 32-byte public key of the slot's leader to the start of `keyBuffer`.
     ///
-    /// @return false if the leader is unknown; `target` is then undefined
+    /// @return false if the leader is unknown; the contents of `keyBuffer` are then undefined
     boolean leader(long slot, byte[] target);
   }
 
-  /// Receives complete blocks, on the TVU thread.
+  /// Receives complete blocks, on the thread that reassembles them from shreds.
   @FunctionalInterface
   interface CompleteBlocks {
     /// Called for each complete block, on any fork.

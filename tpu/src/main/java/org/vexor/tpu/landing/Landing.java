@@ -48,8 +48,8 @@ import org.vexor.tpu.send.Submission;
 public final class Landing implements AutoCloseable {
   private static final long TICK_NS = 100_000_000;
 
-  /// The slot subscription is opened after this delay, or with the first transaction, so that it
-  /// does not slow down the start.
+  /// The slot subscription is opened after this delay, or with the first transaction if that comes
+  /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
 
   private final Optional<ClusterFeed> feed;
@@ -57,7 +57,7 @@ public final class Landing implements AutoCloseable {
   private final RpcFollower follower;
   private final ScheduleBook scheduleBook;
   private final ScheduleKeeper schedules;
-  private final TroubleLog troubles;
+  private final TroubleLog troubleLog;
   private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
@@ -70,15 +70,17 @@ public final class Landing implements AutoCloseable {
   private volatile Optional<String> pollFailure = Optional.empty();
   private volatile boolean closed;
 
-  /// Set when a slot begins. The previous block is complete then, so statuses are polled at once.
+  /// Set by each slot notification. The previous slot's block is then complete, so the RPC thread
+  /// polls the signature statuses at once.
   private volatile boolean slotBegan;
 
-  /// Fetches the epoch schedule and opens the paths to the leaders. Call [#start] next.
+  /// Fetches the epoch schedule and opens the network paths to the leaders. Call [#start] next.
   ///
-  /// @param clusterFeed an optional source of blocks and of gossip contacts, which take precedence
-  ///   over the RPC node's; this object starts and closes it
-  /// @param openPaths opens the paths to the leaders on the given event loops; this object closes
-  ///   them
+  /// @param clusterFeed an optional source of blocks and of leader addresses from gossip. Its
+  ///   addresses take precedence over the RPC node's. This object starts and closes the feed.
+  /// @param openPaths opens the network paths on the given event loops; this object closes the
+  ///   paths
+  /// @param listener receives the history events of each transaction
   /// @param problemListener receives a message when a problem begins and when it is resolved
   /// @throws IOException if the RPC node does not respond
   public Landing(
@@ -98,7 +100,7 @@ public final class Landing implements AutoCloseable {
     scheduleBook = new ScheduleBook(epochs);
     follower = new RpcFollower(rpc, clock, epochs);
     schedules = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
-    troubles = new TroubleLog(problemListener);
+    troubleLog = new TroubleLog(problemListener);
     List<LeaderContacts> contacts = new ArrayList<>();
     clusterFeed.ifPresent(source -> contacts.add(source.contacts()));
     contacts.add(follower);
@@ -141,14 +143,15 @@ public final class Landing implements AutoCloseable {
     }
   }
 
-  /// Completes with the cause if one of the threads dies. All pending transactions then end, and
-  /// new ones are refused; [#close] must still be called.
+  /// Returns a stage that completes with the exception if the sending thread or the RPC thread
+  /// dies. All pending transactions then end, and new ones are refused; [#close] must still be
+  /// called.
   public CompletionStage<Throwable> failure() {
     return failure.minimalCompletionStage();
   }
 
-  /// Subscribes to slots over the RPC node's WebSocket, which reports them up to a slot earlier
-  /// than polling. Call it before [#start].
+  /// Enables a slot subscription over the RPC node's WebSocket, which reports a new slot up to one
+  /// slot earlier than polling does. Call it before [#start].
   ///
   /// @param webSocket a `ws` or `wss` URL
   public void subscribeSlots(URI webSocket) {
@@ -182,12 +185,12 @@ public final class Landing implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the feed cannot bind a port
   public void start() {
-    feed.ifPresent(source -> source.start(this::leader, service::onBlock));
+    feed.ifPresent(source -> source.start(this::copyLeaderKey, service::onBlock));
     sendThread.start();
     rpcThread.start();
   }
 
-  private boolean leader(long slot, byte[] target) {
+  private boolean copyLeaderKey(long slot, byte[] target) {
     Optional<Pubkey> leader = scheduleBook.leader(slot);
     leader.ifPresent(key -> key.copyTo(target, 0));
     return leader.isPresent();
@@ -222,7 +225,7 @@ public final class Landing implements AutoCloseable {
       if (estimate.isPresent() && schedules.doWork(estimate.get().slot(), nowNs) > 0) {
         LockSupport.unpark(sendThread);
       }
-      troubles.update(troubles());
+      troubleLog.update(currentTroubles());
       if (slotBegan || nowNs - statusesDueNs >= 0) {
         slotBegan = false;
         pollStatuses();
@@ -241,14 +244,14 @@ public final class Landing implements AutoCloseable {
     }
   }
 
-  private List<Trouble> troubles() {
-    List<Trouble> all = new ArrayList<>(service.currentPlan().troubles());
-    rpcClient.troubles().stream().map(Trouble.NoAnswer::new).forEach(all::add);
-    slotFeed.flatMap(SlotFeed::trouble).map(Trouble.NoFeed::new).ifPresent(all::add);
-    return all;
+  private List<Trouble> currentTroubles() {
+    List<Trouble> troubles = new ArrayList<>(service.currentPlan().troubles());
+    rpcClient.troubles().stream().map(Trouble.NoAnswer::new).forEach(troubles::add);
+    slotFeed.flatMap(SlotFeed::trouble).map(Trouble.NoFeed::new).ifPresent(troubles::add);
+    return troubles;
   }
 
-  /// Sends a transaction until it is finalized or has expired.
+  /// Sends a transaction, and tracks it until it is finalized or has expired.
   ///
   /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node responds
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
@@ -276,7 +279,7 @@ public final class Landing implements AutoCloseable {
     return landedEarlier.contains(signature);
   }
 
-  /// Whether a transaction is still retried or polled.
+  /// Returns whether a transaction is still being retried, or its status is still being polled.
   public boolean isTracked(Signature signature) {
     return service.isTracked(signature);
   }
@@ -301,7 +304,8 @@ public final class Landing implements AutoCloseable {
     return clock.slotNs(System.nanoTime());
   }
 
-  /// The leaders that a transaction would be sent to now.
+  /// Returns the most recently computed selection of leaders, which is refreshed about every 100
+  /// ms.
   public LeaderPlan plan() {
     return service.plan();
   }
@@ -316,12 +320,14 @@ public final class Landing implements AutoCloseable {
     return service.history();
   }
 
-  /// The number of transactions that have neither ended nor reached [LandingRules#commitment].
+  /// Returns the number of tracked transactions that have not reached [LandingRules#commitment]
+  /// yet; see [SendTransactionService#open].
   public int open() {
     return service.open();
   }
 
-  /// Why RPC requests fail; empty while they succeed.
+  /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot
+  /// be fetched from the RPC node; empty if there is no such failure.
   public Optional<String> rpcTrouble() {
     return follower.trouble().or(schedules::trouble).or(() -> pollFailure);
   }

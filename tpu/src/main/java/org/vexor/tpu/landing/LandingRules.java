@@ -3,12 +3,13 @@ package org.vexor.tpu.landing;
 import java.util.List;
 import org.vexor.tpu.leader.FanOut;
 
-/// How transactions are sent, and which commitment counts as landed.
+/// The rules for sending transactions and for deciding that they have landed.
 ///
 /// @param fanOut how many leaders receive each transaction
-/// @param strictKeys whether the public key in a leader's TLS certificate must be its identity;
-///   this excludes Firedancer, which presents a random key
-/// @param commitment `processed`, `confirmed` or `finalized`
+/// @param strictKeys whether the public key in a leader's TLS certificate must be the leader's
+///   identity key. This excludes Firedancer leaders, which present a random key.
+/// @param commitment the commitment level at which a transaction counts as landed: `processed`,
+///   `confirmed` or `finalized`
 /// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
 ///   an RPC node would do. Otherwise it is resent until its nonce is used, for up to seven days.
 public record LandingRules(
@@ -28,7 +29,7 @@ public record LandingRules(
     }
   }
 
-  /// Rules that resend a durable-nonce transaction until its nonce is used.
+  /// Creates rules under which a durable-nonce transaction is resent until its nonce is used.
   public LandingRules(FanOut fanOut, boolean strictKeys, String commitment) {
     this(fanOut, strictKeys, commitment, false);
   }
@@ -37,7 +38,8 @@ public record LandingRules(
     return new LandingRules(other, strictKeys, commitment, limitsNonceRetries);
   }
 
-  /// Whether `reached` is at least the commitment of these rules; false for an empty string.
+  /// Returns whether `reachedCommitment` is at least the commitment level that these rules require;
+  /// false for an empty string.
   public boolean isSatisfiedBy(String reached) {
     return COMMITMENTS.indexOf(reached) >= COMMITMENTS.indexOf(commitment);
   }

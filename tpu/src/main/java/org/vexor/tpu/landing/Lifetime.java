@@ -8,7 +8,8 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.TransactionView;
 
-/// What limits the time in which a transaction can land: a recent blockhash or a durable nonce.
+/// The recent blockhash or durable nonce that determines how long a transaction can be included in
+/// a block.
 sealed interface Lifetime {
   /// The number of blocks for which a blockhash is valid (Agave's `MAX_PROCESSING_AGE`).
   int MAX_PROCESSING_AGE = 150;
@@ -55,9 +56,9 @@ sealed interface Lifetime {
         || firstInstruction.accountCount() == 0) {
       return new OfBlockhash(blockhash);
     }
-    int account = transaction[firstInstruction.accountsOffset()] & 0xff;
-    return account < view.accountCount()
-        ? new OfNonce(Pubkey.of(transaction, view.accountOffset(account)), blockhash)
+    int accountIndex = transaction[firstInstruction.accountsOffset()] & 0xff;
+    return accountIndex < view.accountCount()
+        ? new OfNonce(Pubkey.of(transaction, view.accountOffset(accountIndex)), blockhash)
         : new OfBlockhash(blockhash);
   }
 }

@@ -11,17 +11,18 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
 /// Asks the RPC node whether transaction lifetimes (blockhashes and durable nonces) are still
-/// valid, with exponential backoff for each. Not thread-safe.
+/// valid. The interval between the checks of a valid lifetime grows exponentially. Not thread-safe.
 ///
-/// A lagging node reports a blockhash that it has not reached yet as invalid, too. An "invalid"
-/// response is therefore trusted only if the node's confirmed slot has reached the lifetime's
-/// horizon: a slot by which the blockhash or nonce certainly existed.
+/// A lagging node also reports a blockhash as invalid if it has not reached that block yet. An
+/// "invalid" response is therefore trusted only if the node's confirmed slot has reached the
+/// lifetime's horizon: a slot by which the blockhash or nonce certainly existed.
 final class LifetimeChecker {
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 8_000_000_000L;
 
   /// The maximum number of requests per poll, which bounds the load when there are many distinct
-  /// blockhashes. Blockhashes that are not checked still expire, based on the block height.
+  /// blockhashes. A blockhash that is never checked here still expires, because [TransactionPool]
+  /// also tracks the block height.
   private static final int MAX_REQUESTS = 4;
 
   /// When a node reports a lifetime as valid at some slot, the horizon is lowered to that slot plus
@@ -31,6 +32,7 @@ final class LifetimeChecker {
   private final ClusterRpc rpc;
   private final Map<Lifetime, Check> checks = new HashMap<>();
 
+  /// When a lifetime is checked next, and its lowest known horizon.
   private static final class Check {
     private long dueNs;
     private long backoffNs = MIN_BACKOFF_NS;
@@ -49,7 +51,7 @@ final class LifetimeChecker {
   /// that are not in `horizons`.
   ///
   /// @param horizons the horizon slot of each lifetime in use
-  /// @param expired receives an expired lifetime and the confirmed slot at which it was invalid
+  /// @param onExpired receives an expired lifetime and the confirmed slot at which it was invalid
   void poll(Map<Lifetime, Long> horizons, long nowNs, BiConsumer<Lifetime, Long> expired)
       throws RpcException {
     checks.keySet().retainAll(horizons.keySet());

@@ -12,14 +12,18 @@ import org.vexor.tpu.send.SendRequest;
 
 /// The state of one transaction in the [TransactionPool]. Guarded by the pool's lock.
 final class PooledTransaction {
+  /// Marks a slot, slot count or block height that is not known or has no limit.
   static final long UNKNOWN = Long.MAX_VALUE;
 
   final Signature signature;
   final Lifetime lifetime;
+
+  /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
+
   final long addedNs;
 
-  /// After this slot, the transaction is abandoned if no RPC node responds.
+  /// The request's last valid slot. After it, the transaction is abandoned if no RPC node responds.
   final long abandonSlot;
 
   /// A slot by which the transaction's blockhash or nonce certainly existed.
@@ -36,10 +40,10 @@ final class PooledTransaction {
   /// sampled at or after `submittedSlot`.
   long skippedAtSubmission = UNKNOWN;
 
-  /// An upper bound of the blockhash's last valid block height.
+  /// An upper bound of the blockhash's last valid block height, or [#UNKNOWN].
   long lastValidBlockHeight = UNKNOWN;
 
-  /// A confirmed slot after which the transaction cannot land.
+  /// A confirmed slot after which the transaction cannot land; [#UNKNOWN] until it has expired.
   long expiredAtSlot = UNKNOWN;
 
   /// Retries do not end before this time, because ending them would discard a first attempt that is
@@ -49,9 +53,10 @@ final class PooledTransaction {
   boolean retriesEnded;
   long lastPolledNs;
 
-  /// When the RPC node first reported the current inclusion.
+  /// When the RPC node first reported the transaction in a block. Cleared if that block is dropped.
   OptionalLong reportedNs = OptionalLong.empty();
 
+  /// The block that currently includes the transaction, if any.
   Optional<Sighting> inclusion = Optional.empty();
 
   /// The commitment level reported by the RPC node; empty until that node has executed the
@@ -63,12 +68,13 @@ final class PooledTransaction {
     var view = new TransactionView();
     boolean isValid = view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE;
     signature = request.signature();
-    // No block has the zero hash, so a malformed transaction expires.
+    // A malformed transaction gets the zero blockhash, which no block has, so it expires.
     lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
     feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
     abandonSlot = request.lastValidSlot();
     this.horizonSlot = horizonSlot;
     addedNs = nowNs;
+    // Differs from `nowNs`, so that a poll at this same instant includes the transaction.
     lastPolledNs = nowNs - 1;
   }
 
@@ -77,9 +83,10 @@ final class PooledTransaction {
   }
 
   /// Returns how many slots `slot` is past the last retry slot, which is extended by the slots
-  /// skipped since submission. Zero or negative while retries should continue.
+  /// skipped since submission. The result is zero or negative while retries should continue.
   ///
-  /// @param skipped the latest sample of the total number of slots that the cluster has skipped
+  /// @param totalSkippedSlots the latest sample of the total number of slots that the cluster has
+  ///   skipped
   long slotsPastRetries(long slot, long skipped) {
     long extension =
         skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);

@@ -7,9 +7,11 @@ import java.util.TreeSet;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 
-/// The slots of recent blockhashes, and the recent slots that the finalized chain has skipped.
-/// Thread-safe.
+/// Records the slots of recent blockhashes, and the recent slots that the finalized chain has
+/// skipped. Thread-safe.
 final class RecentBlocks {
+  /// The maximum number of blockhashes kept, and the number of recent slots for which skips are
+  /// kept.
   private static final int CAPACITY = 1_024;
 
   private final Map<Hash, Long> slotByBlockhash = BoundedMaps.fifo(CAPACITY);
@@ -19,7 +21,7 @@ final class RecentBlocks {
     slotByBlockhash.merge(blockhash, slot, Math::min);
   }
 
-  /// Records that the slots between a finalized block and its parent have no block.
+  /// Records the slots between a finalized block and its parent as skipped.
   synchronized void finalized(long slot, long parentSlot) {
     for (long skippedSlot = Math.max(parentSlot + 1, slot - CAPACITY);
         skippedSlot < slot;

@@ -31,13 +31,14 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
 /// Sends transactions to the leaders and retries each until it is finalized or has expired, like
-/// Agave's service of this name. Execution results come only from the RPC node.
+/// Agave's `SendTransactionService`. Execution results come only from the RPC node.
 ///
-/// The service has no threads and fetches neither slots, schedules nor contacts: its owner supplies
-/// them and calls [#doWork] and [#poll]. [Landing] is a ready-made owner. Thread-safe, except that
-/// each of those two methods must be called by one thread at a time.
+/// The service has no threads, and does not fetch slots, leader schedules or leader addresses. Its
+/// owner supplies them, and calls [#doWork] and [#poll]; [Landing] is such an owner. Thread-safe,
+/// except that each of those two methods must be called by one thread at a time.
 public final class SendTransactionService implements AutoCloseable {
-  /// The maximum number of transactions in the retry pool. Further ones are sent only once.
+  /// The maximum number of transactions in the retry pool. While the pool is full, new transactions
+  /// are sent only once.
   public static final int MAX_POOL_SIZE = 65_536;
 
   private final Cluster cluster;
@@ -45,12 +46,15 @@ public final class SendTransactionService implements AutoCloseable {
   private final LeaderTracker tracker;
   private final TpuClient client;
   private final RecentBlocks blocks = new RecentBlocks();
-  private final StatusCache statuses;
+  private final StatusCache statusCache;
   private final TransactionPool pool;
   private final StatusPoller poller;
   private final int maxPoolSize;
   private final LongAdder poolOverflows = new LongAdder();
+
+  /// The upper bound of the slot estimate when the pool's deadlines were last checked.
   private long advancedSlot = -1;
+
   private volatile LeaderPlan plan =
       new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
 
@@ -68,7 +72,7 @@ public final class SendTransactionService implements AutoCloseable {
       LongSupplier clockNs,
       boolean receivesBlocks) {}
 
-  /// Starts the transport to the leaders.
+  /// Starts the [TransactionSender] that delivers transactions to the leaders.
   @FunctionalInterface
   public interface SenderFactory {
     TransactionSender start(SenderOptions options, LeaderSource leaders, SendListener listener);
@@ -88,6 +92,8 @@ public final class SendTransactionService implements AutoCloseable {
     }
   }
 
+  /// Creates a service and starts its sender. The listener receives the history events of each
+  /// transaction.
   public SendTransactionService(
       Cluster cluster, SenderFactory senders, LandingRules rules, HistoryListener listener) {
     this(cluster, senders, rules, listener, MAX_POOL_SIZE);
@@ -112,8 +118,8 @@ public final class SendTransactionService implements AutoCloseable {
             cluster.leaders(),
             listener);
     // The sender's capacity is twice the pool's, to leave space for transactions that are sent only
-    // once. Its timeout is longer than the pool's timeouts, so that the pool ends transactions
-    // first.
+    // once. The sender's timeout is longer than the pool's timeouts, so that the pool decides when
+    // a transaction ends.
     sender =
         senders.start(
             SenderOptions.DEFAULT
@@ -123,11 +129,11 @@ public final class SendTransactionService implements AutoCloseable {
             TpuClient.leaders(tracker, clockNs),
             history);
     client = new TpuClient(sender, tracker, history, clockNs);
-    statuses =
+    statusCache =
         new StatusCache(
             cluster.rpc(), blocks, clockNs, () -> cluster.clock().slotNs(clockNs.getAsLong()));
     pool = new TransactionPool(sender, history, blocks, rules, cluster.receivesBlocks());
-    poller = new StatusPoller(cluster.rpc(), statuses, pool, clockNs.getAsLong());
+    poller = new StatusPoller(cluster.rpc(), statusCache, pool, clockNs.getAsLong());
   }
 
   /// Updates the leader plan, connects to upcoming leaders, and stops retrying transactions that
@@ -141,18 +147,20 @@ public final class SendTransactionService implements AutoCloseable {
     }
   }
 
-  /// Queries the RPC node about the transactions in the pool. Blocks; call it once per slot.
+  /// Queries the RPC node about the transactions in the pool. This method blocks; call it once per
+  /// slot.
   ///
-  /// @throws RpcException if a request fails; the next call repeats it
+  /// @throws RpcException if a request fails; a later call repeats the request
   public void poll() throws RpcException {
     poller.poll(cluster.clockNs().getAsLong());
   }
 
-  /// Sends a transaction, and retries it if the pool has capacity. A duplicate of a pending one is
-  /// sent once more.
+  /// Sends a transaction, and retries it if the pool has capacity. A duplicate of a pending
+  /// transaction triggers one more send.
   ///
-  /// @param request the transaction to send. Its `lastValidSlot` ends tracking only while no RPC
-  ///   node responds, because skipped slots can extend the life of a blockhash beyond that slot.
+  /// @param request the transaction to send. It is refused if its `lastValidSlot` has already
+  ///   passed. Once it is accepted, that slot ends its tracking only during an RPC outage, because
+  ///   skipped slots can extend the lifetime of a blockhash.
   public Submission submit(SendRequest request) {
     long nowNs = cluster.clockNs().getAsLong();
     Signature signature = request.signature();
@@ -172,8 +180,8 @@ public final class SendTransactionService implements AutoCloseable {
             request.retries());
     // A transaction in stage ENDED has an unknown outcome, so it may be sent again.
     history().forgetIfEnded(signature);
-    // Requests without retries are tracked only for their history. They may fill only half of the
-    // pool, so that they cannot crowd out requests with retries.
+    // Requests without retries are pooled only to record their outcome. They are pooled only while
+    // the pool is less than half full, so that they cannot crowd out requests with retries.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
     if (pool.size() >= capacity && !pool.contains(signature)) {
       return sendOnce(requestWithoutSlotLimit);
@@ -222,19 +230,22 @@ public final class SendTransactionService implements AutoCloseable {
   }
 
   /// Returns the RPC node's statuses of up to 256 transactions. A status that is not finalized is
-  /// at most one slot old. May block.
+  /// cached for less than one slot. May block.
+  ///
+  /// @param searchHistory whether a signature without a recent status is looked up in the RPC
+  ///   node's transaction history
   public ClusterRpc.Statuses statuses(List<Signature> signatures, boolean searchHistory)
       throws RpcException {
-    return statuses.get(signatures, searchHistory);
+    return statusCache.get(signatures, searchHistory);
   }
 
   /// Returns a cached status that is finalized or was fetched in the last three seconds. Does not
   /// block.
   public Optional<SignatureStatus> cachedStatus(Signature signature) {
-    return statuses.peek(signature);
+    return statusCache.peek(signature);
   }
 
-  /// The leaders that a transaction would be sent to now.
+  /// Returns the selection of leaders that the last [#doWork] computed.
   public LeaderPlan plan() {
     return plan;
   }
@@ -243,7 +254,8 @@ public final class SendTransactionService implements AutoCloseable {
     return client.history();
   }
 
-  /// The number of transactions that have neither ended nor reached [LandingRules#commitment].
+  /// Returns the number of pooled transactions that have not reached [LandingRules#commitment] yet.
+  /// During an RPC outage, a transaction that was seen in a block is counted for only 15 s.
   public int open() {
     return pool.unconfirmedCount(cluster.clockNs().getAsLong());
   }

@@ -14,16 +14,17 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 
-/// Signature statuses from the RPC node, shared by the retry loop and by clients, so that each
-/// signature is requested about once per slot. Thread-safe; no lock is held during a request.
+/// Caches signature statuses from the RPC node. [StatusPoller] and the callers of
+/// [SendTransactionService#statuses] share it, so that each signature is requested about once per
+/// slot. Thread-safe; no lock is held during a request.
 final class StatusCache {
   /// The maximum number of signatures in one `getSignatureStatuses` request.
   static final int MAX_SIGNATURES = 256;
 
   private static final int CAPACITY = 1 << 15;
 
-  /// The maximum age of a non-finalized status that [#peek] returns; its fork may have been dropped
-  /// since.
+  /// The maximum age of a non-finalized status that [#peek] returns. An older status may refer to a
+  /// fork that has been dropped since.
   private static final long MAX_STALE_NS = 3_000_000_000L;
 
   private final ClusterRpc rpc;
@@ -32,6 +33,8 @@ final class StatusCache {
   private final LongSupplier slotNs;
   private final Map<Signature, Entry> entries = BoundedMaps.lru(CAPACITY);
 
+  /// A cached result: the status, if the RPC node had one, and the slot that the node had reached
+  /// when it responded.
   private record Entry(Optional<SignatureStatus> status, long contextSlot, long fetchedNs) {
     boolean isFinalized() {
       return status.filter(candidate -> candidate.commitment().equals("finalized")).isPresent();
@@ -46,12 +49,14 @@ final class StatusCache {
   }
 
   /// Returns the statuses of up to [#MAX_SIGNATURES] transactions, with at most one RPC request.
-  /// The result's slot is the lowest context slot at which any non-finalized status was fetched.
+  /// The result's slot is a slot at which all of the returned statuses hold, although they may have
+  /// been fetched at different context slots.
   ///
   /// @param searchHistory whether a signature without a recent status is looked up in the RPC
   ///   node's transaction history
   ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
-    // Less than a slot, so that polling once per slot always refreshes the entries.
+    // The maximum age is less than a slot, so that polling once per slot always refreshes the
+    // entries.
     long maxAgeNs = slotNs.getAsLong() * 3 / 4;
     Map<Signature, Entry> found = new HashMap<>();
     List<Signature> missing = new ArrayList<>();
@@ -71,7 +76,8 @@ final class StatusCache {
         }
       }
     }
-    // A finalized status holds at every later slot, so its context slot is left out of the minimum.
+    // Use the lowest context slot. A finalized status also holds at every later slot, so it is left
+    // out of the minimum.
     long slot =
         found.values().stream()
             .filter(entry -> !entry.isFinalized())

@@ -11,8 +11,8 @@ import org.vexor.solana.rpc.RpcException;
 /// Makes the RPC requests that a [TransactionPool] needs: signature statuses, the block height, and
 /// the validity of blockhashes and durable nonces. Not thread-safe.
 final class StatusPoller {
-  /// The maximum number of status requests per step of a poll. Transactions that do not fit are
-  /// handled by later polls.
+  /// The maximum number of batches of signatures that one poll checks for statuses, and separately
+  /// for expiry. Later polls handle the remaining transactions.
   private static final int MAX_REQUESTS = 4;
 
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
@@ -23,6 +23,7 @@ final class StatusPoller {
   private final LifetimeChecker lifetimes;
   private long heightDueNs;
 
+  /// The slot and the block height of one block.
   private record Height(long slot, long blockHeight) {}
 
   @FunctionalInterface
@@ -38,15 +39,16 @@ final class StatusPoller {
     heightDueNs = nowNs;
   }
 
-  /// Polls the statuses, and then runs the other steps. If one of those other steps fails, for
-  /// example because the provider does not offer its RPC method, the rest still run.
+  /// Polls the signature statuses, and then runs three steps: it polls the block height, checks
+  /// blockhashes and nonces, and reports expired transactions. If one of the three fails, for
+  /// example because the provider does not offer its RPC method, the others still run.
   ///
   /// @throws RpcException the first failure
   void poll(long nowNs) throws RpcException {
     pollStatuses(nowNs);
     Map<Lifetime, Long> horizons = pool.horizons();
-    // While no transaction is waiting, postpone the block height request. Most transactions then
-    // land before it is needed.
+    // While no transaction is waiting for inclusion, postpone the block height request. Most
+    // transactions then land before that request is due.
     if (horizons.isEmpty()) {
       heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
     }
@@ -97,7 +99,8 @@ final class StatusPoller {
   }
 
   /// Searches the RPC node's transaction history for the transactions that can no longer land, and
-  /// reports those that are not found as expired.
+  /// reports those that are not found as expired. If the node has no transaction history, only its
+  /// recent statuses are searched.
   private void reportExpired(long nowNs) throws RpcException {
     for (int request = 0; request < MAX_REQUESTS; request++) {
       List<PooledTransaction> candidates = pool.expiryCandidates();

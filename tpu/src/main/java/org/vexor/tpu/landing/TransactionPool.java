@@ -23,13 +23,14 @@ import org.vexor.tpu.send.TransactionSender;
 ///
 /// Ending the retries and reporting expiry are separate decisions. Retries end at a conservative
 /// (early) estimate of the last valid slot. Expiry is reported only when an RPC node has proved it,
-/// because the user may then sign a replacement, and both transactions must not land.
+/// because the user may then sign a replacement, and the original must not land as well.
 final class TransactionPool {
   /// The poll interval of transactions that have reached the commitment that [LandingRules]
   /// requires; others are polled each slot.
   private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
 
-  /// During an RPC outage, an included transaction counts as unconfirmed for at most this long.
+  /// [#unconfirmedCount] stops counting an included transaction once both its inclusion and the
+  /// last RPC response are older than this.
   private static final long CONFIRMATION_TIMEOUT_NS = 15_000_000_000L;
 
   /// After an RPC outage of this length, transactions past their last valid slot are abandoned.
@@ -48,7 +49,7 @@ final class TransactionPool {
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
   /// The time allowed for the first attempt, including its QUIC handshake, before retries may be
-  /// ended. It is shorter than the retry interval.
+  /// ended. It is shorter than the retry interval, so no retry is sent during this time.
   private static final long FIRST_ATTEMPT_NS = 800_000_000;
 
   /// How many slots the RPC node must be past a block received from turbine before a missing status
@@ -56,11 +57,11 @@ final class TransactionPool {
   /// whole block.
   private static final int REPLAY_SLOTS = 4;
 
-  /// How far the RPC node is assumed to lag at most, when it is the only source of the current
-  /// slot.
+  /// How many slots the RPC node is assumed to lag at most, when it is the only source of the
+  /// current slot.
   private static final int MAX_RPC_LAG_SLOTS = 32;
 
-  /// How long a durable-nonce transaction is still polled after its last retry.
+  /// For how many slots a durable-nonce transaction is still polled after its last retry slot.
   private static final int NONCE_LINGER_SLOTS = 32;
 
   private final TransactionSender sender;
@@ -72,7 +73,10 @@ final class TransactionPool {
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
+  /// When the RPC node last returned statuses, or when the pool last ceased to be empty.
   private long lastRpcResponseNs;
+
+  /// The total number of slots that the cluster has skipped (slot minus block height).
   private long skippedSlots;
 
   TransactionPool(
@@ -123,7 +127,8 @@ final class TransactionPool {
       entry.retriesEnded = false;
       scheduleRetries(entry, slot, nowNs);
       boolean _ = sender.resume(signature);
-      boolean _ = sender.again(signature); // resume() sends nothing if no retry is left
+      // Send explicitly, because resume() sends nothing if no retry is left.
+      boolean _ = sender.again(signature);
     }
   }
 
@@ -233,7 +238,8 @@ final class TransactionPool {
     boolean _ = sender.cancel(entry.signature);
   }
 
-  /// Takes the next signatures to poll; none is returned twice for the same `nowNs`.
+  /// Returns the next batch of signatures whose status is due, and marks them as polled at `nowNs`.
+  /// No signature is returned twice for the same `nowNs`.
   synchronized List<Signature> nextToPoll(long nowNs) {
     List<PooledTransaction> due =
         entries.values().stream()
@@ -251,7 +257,8 @@ final class TransactionPool {
     return due.stream().map(entry -> entry.signature).toList();
   }
 
-  /// Applies the RPC node's statuses of these signatures.
+  /// Applies the RPC node's statuses of these signatures. An unconfirmed inclusion is reverted if
+  /// the node has passed its slot and has no status for the transaction.
   synchronized void onStatuses(
       List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
     lastRpcResponseNs = nowNs;
@@ -330,7 +337,8 @@ final class TransactionPool {
     }
   }
 
-  /// Expires the transactions whose lifetime was invalid at a confirmed slot.
+  /// Marks all transactions with this blockhash or nonce as expired, after the RPC node reported it
+  /// as invalid at the confirmed `slot`.
   synchronized void onExpiredLifetime(Lifetime lifetime, long slot) {
     for (PooledTransaction entry : entries.values()) {
       if (entry.lifetime.equals(lifetime)) {
@@ -354,8 +362,8 @@ final class TransactionPool {
         .toList();
   }
 
-  /// Reports one of the [#expiryCandidates] as expired, provided that the RPC node that did not
-  /// find it had reached the slot of its expiry.
+  /// Reports one of the [#expiryCandidates] as expired after the RPC node did not find it. Does
+  /// nothing if that node had not yet reached the slot at which the transaction expired.
   ///
   /// @param contextSlot the context slot of the response that had no status
   /// @param evidence describes the failed lookup, for the history

@@ -26,7 +26,7 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
   ///
   /// @param paths the network paths to the leaders. They must have been opened with a staked
   ///   identity. The caller closes them after this object.
-  /// @param lines receives a message with the delivery result of each vote; called on an event loop
+  /// @param resultListener receives a message with the delivery result of each vote; must not block
   VoteQuic(LeaderPaths paths, Consumer<String> lines) {
     sender =
         QuicSender.start(

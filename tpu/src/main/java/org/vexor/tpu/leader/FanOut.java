@@ -3,11 +3,13 @@ package org.vexor.tpu.leader;
 /// How many leaders receive a transaction. A leader window is the four consecutive slots of one
 /// leader.
 ///
-/// @param leaders the number of distinct current and upcoming leaders; 1 to [#MOST_LEADERS]
+/// @param leaders the number of distinct current and upcoming leaders to send to; 1 to
+///   [#MOST_LEADERS]. More are used if the current slot is so uncertain that more leaders could be
+///   current.
 /// @param overlapSlots how many slots before its window the next leader counts as current, to cover
 ///   the transaction's time in flight
-/// @param warmWindows the number of further windows to whose leaders connections are opened in
-///   advance
+/// @param warmWindows for how many windows after those of the target leaders connections are opened
+///   in advance
 public record FanOut(int leaders, int overlapSlots, int warmWindows) {
   /// The maximum value of `leaders`.
   public static final int MOST_LEADERS = 16;

@@ -6,9 +6,10 @@ import org.vexor.solana.Pubkey;
 
 /// The addresses at which a leader accepts transactions and votes.
 ///
-/// @param tpu for transactions over QUIC
-/// @param vote for votes over UDP
-/// @param voteQuic for votes over QUIC
+/// @param identity the leader's public key
+/// @param tpu the address for transactions over QUIC
+/// @param vote the address for votes over UDP
+/// @param voteQuic the address for votes over QUIC
 public record LeaderContact(
     Pubkey identity,
     Optional<InetSocketAddress> tpu,

@@ -11,7 +11,8 @@ public interface LeaderContacts {
   /// selected, so an address change takes effect at once.
   Optional<LeaderContact> contact(Pubkey identity);
 
-  /// Returns a source that, for each node, uses the first of `sources` that has an address for it.
+  /// Returns a source that looks up a node in each of `sources` in order, and returns the first
+  /// contact that has an address.
   static LeaderContacts firstOf(List<LeaderContacts> sources) {
     List<LeaderContacts> all = List.copyOf(sources);
     return identity ->

@@ -11,8 +11,8 @@ import java.util.function.LongFunction;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 
-/// Selects the leaders to send to, from the current slot, the schedule and the known contacts.
-/// Thread-safe.
+/// Selects the leaders to send to, from the current slot, the leader schedule and the known leader
+/// addresses. Thread-safe.
 public final class LeaderTracker {
   /// The maximum number of leader windows (a leader's consecutive slots) that are searched for
   /// reachable leaders.
@@ -23,6 +23,7 @@ public final class LeaderTracker {
   private final LeaderContacts contacts;
   private final FanOut fanOut;
 
+  /// Creates a tracker that looks up leaders in a [ScheduleBook].
   public LeaderTracker(
       SlotClock clock, ScheduleBook schedules, LeaderContacts contacts, FanOut fanOut) {
     this(clock, schedules::leader, contacts, fanOut);
@@ -30,7 +31,7 @@ public final class LeaderTracker {
 
   /// Creates a tracker.
   ///
-  /// @param leaders returns the leader of a slot; must be thread-safe and must not block
+  /// @param leaderOfSlot returns the leader of a slot; must be thread-safe and must not block
   public LeaderTracker(
       SlotClock clock,
       LongFunction<Optional<Pubkey>> leaders,
@@ -74,15 +75,19 @@ public final class LeaderTracker {
       nextWindowStart += LEADER_WINDOW_SLOTS;
     }
     for (int i = 0; i < fanOut.warmWindows(); i++) {
-      builder.warm(nextWindowStart);
+      builder.addWarmLeader(nextWindowStart);
       nextWindowStart += LEADER_WINDOW_SLOTS;
     }
-    return builder.plan(estimate);
+    return builder.build(estimate);
   }
 
+  /// Collects the distinct leaders and the problems of one plan.
   private final class PlanBuilder {
     private final SequencedMap<Pubkey, PlannedLeader> targets = new LinkedHashMap<>();
+
+    /// The upcoming leaders to connect to in advance.
     private final SequencedMap<Pubkey, PlannedLeader> warm = new LinkedHashMap<>();
+
     private final SequencedMap<Pubkey, Trouble> unreachable = new LinkedHashMap<>();
     private final List<Trouble> troubles = new ArrayList<>();
     private final long lastNeededSlot;
@@ -101,7 +106,7 @@ public final class LeaderTracker {
       }
     }
 
-    void warm(long slot) {
+    void addWarmLeader(long slot) {
       add(warm, slot);
     }
 
@@ -126,7 +131,7 @@ public final class LeaderTracker {
               () -> unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot)));
     }
 
-    LeaderPlan plan(SlotEstimate estimate) {
+    LeaderPlan build(SlotEstimate estimate) {
       troubles.addAll(unreachable.values());
       return new LeaderPlan(
           Optional.of(estimate),

@@ -12,12 +12,15 @@ import org.vexor.solana.rpc.ClusterNode;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Polls an RPC node for the slot and the cluster's contacts, and keeps the last contacts during an
-/// outage. Thread-safe, except for [#doWork], which can block for up to the RPC timeout per
-/// request.
+/// Polls an RPC node for the current slot and for the addresses ("contacts") of the cluster's
+/// nodes. It keeps the last known contacts during an outage. Thread-safe, except for [#doWork],
+/// which can block for up to the RPC timeout per request.
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
+
+  /// How long a slot notification from another source suspends slot polling.
   private static final long POLL_SUSPENSION_NS = 2_000_000_000L;
+
   private static final long MAX_BACKOFF_NS = 15_000_000_000L;
 
   private final ClusterRpc rpc;
@@ -35,7 +38,8 @@ public final class RpcFollower implements LeaderContacts {
 
   /// Creates a follower without an epoch schedule.
   ///
-  /// @param clock receives the polled slots
+  /// @param clock receives the polled slots, and the slot duration from the RPC node's performance
+  ///   samples
   public RpcFollower(ClusterRpc rpc, SlotClock clock) {
     this(rpc, clock, Optional.empty());
   }
@@ -54,8 +58,8 @@ public final class RpcFollower implements LeaderContacts {
     this.epochs = epochs;
   }
 
-  /// Reports that another source, such as a slot subscription, has just delivered a slot. This
-  /// suspends slot polling for 2 s.
+  /// Reports that another source, such as a slot subscription, has just delivered a slot. For the
+  /// next 2 s, the slot is polled only together with another request that is due.
   public void told(long nowNs) {
     lastSlotNotificationNs = nowNs;
     hasSlotNotification = true;
@@ -92,7 +96,8 @@ public final class RpcFollower implements LeaderContacts {
         nextContactsPollNs = nowNs + CONTACTS_PERIOD_NS;
         responses++;
       } else if (!isSlotDurationRequested) {
-        // Fetched after the contacts, so that it does not delay the first transaction.
+        // The slot duration is fetched in a later poll than the contacts, so that it does not delay
+        // the first transaction.
         isSlotDurationRequested = true;
         fetchSlotDuration(slot);
       }
@@ -139,7 +144,7 @@ public final class RpcFollower implements LeaderContacts {
     return contacts.size();
   }
 
-  /// Why the latest request failed; empty if it succeeded.
+  /// Returns why the latest poll of the slot or the contacts failed; empty if it succeeded.
   public Optional<String> trouble() {
     return trouble;
   }

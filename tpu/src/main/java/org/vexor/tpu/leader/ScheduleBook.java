@@ -10,10 +10,12 @@ import org.vexor.solana.cluster.LeaderSchedule;
 
 /// The leader schedules of a few consecutive epochs. Thread-safe; reads are lock-free.
 public final class ScheduleBook {
-  /// Enough for the previous, the current and the next epoch.
+  /// The maximum number of schedules kept: enough for the previous, the current and the next epoch.
   private static final int MAX_SCHEDULES = 3;
 
   private final Epochs epochs;
+
+  /// The schedules, latest epoch first.
   private volatile List<LeaderSchedule> schedules = List.of();
 
   public ScheduleBook(Epochs epochs) {
@@ -25,7 +27,8 @@ public final class ScheduleBook {
     return epochs;
   }
 
-  /// Adds or replaces the schedule of an epoch, and evicts the oldest if there are too many.
+  /// Adds or replaces the schedule of an epoch. If there are then more than three schedules, the
+  /// one of the earliest epoch is evicted.
   public synchronized void add(LeaderSchedule schedule) {
     schedules =
         Stream.concat(

@@ -9,8 +9,8 @@ import org.vexor.solana.cluster.LeaderSchedule;
 /// Loads the leader schedule of the current epoch, and that of the next epoch before it begins. Not
 /// thread-safe. [#doWork] blocks while the [ScheduleSource] fetches a schedule.
 public final class ScheduleKeeper {
-  /// How many slots before the end of an epoch the next schedule is loaded. Validators know that
-  /// schedule an epoch in advance.
+  /// How many slots before the end of an epoch the next schedule is loaded, but never earlier than
+  /// the middle of the epoch. Validators know each schedule one epoch in advance.
   private static final long PREFETCH_SLOTS = 9_000;
 
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
@@ -23,7 +23,10 @@ public final class ScheduleKeeper {
   private long backoffNs = MIN_BACKOFF_NS;
   private long notBeforeNs;
   private boolean isBackingOff;
+
+  /// The epoch whose loaded schedule is incomplete, or [#NO_EPOCH].
   private long epochWithGaps = NO_EPOCH;
+
   private volatile Optional<String> trouble = Optional.empty();
 
   /// Creates a loader.
@@ -49,6 +52,8 @@ public final class ScheduleKeeper {
     return loaded + (isNearEpochEnd ? load(epoch + 1, nowNs) : 0);
   }
 
+  /// Loads an epoch's schedule unless it is already loaded and complete. Returns the number of
+  /// schedules loaded, 0 or 1.
   private int load(long epoch, long nowNs) {
     if (book.covers(book.epochs().firstSlot(epoch)) && epoch != epochWithGaps) {
       return 0;
@@ -94,7 +99,8 @@ public final class ScheduleKeeper {
     backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
   }
 
-  /// Returns why a needed schedule is missing or incomplete, or empty if none is. Thread-safe.
+  /// Returns why the latest load failed or returned an incomplete schedule; empty if it succeeded.
+  /// Thread-safe.
   public Optional<String> trouble() {
     return trouble;
   }

@@ -19,12 +19,12 @@ public interface ScheduleSource {
   /// @throws IOException if the source cannot be read
   Optional<LeaderSchedule> schedule(long epoch) throws IOException;
 
-  /// Fetches schedules with `getLeaderSchedule`.
+  /// Returns a source that fetches schedules with the RPC method `getLeaderSchedule`.
   static ScheduleSource rpc(ClusterRpc rpc, Epochs epochs) {
     return epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs);
   }
 
-  /// Computes schedules from each epoch's stakes, as validators do.
+  /// Returns a source that computes schedules from each epoch's stakes, as validators do.
   static ScheduleSource stakes(StakesOfEpoch stakes, Epochs epochs) {
     return epoch -> {
       List<StakedLeader> staked = stakes.stakes(epoch);
@@ -36,8 +36,8 @@ public interface ScheduleSource {
     };
   }
 
-  /// Returns a source that reads the schedule of epoch `ofEpoch` from a file, and has no other
-  /// epoch. See [LeaderScheduleJson] for the format.
+  /// Returns a source that reads the schedule of `fileEpoch` from a file, and has no schedule for
+  /// any other epoch. See [LeaderScheduleJson] for the format.
   static ScheduleSource file(Path file, long ofEpoch, Epochs epochs) {
     return epoch ->
         epoch == ofEpoch

@@ -3,9 +3,10 @@ package org.vexor.tpu.leader;
 import java.util.Optional;
 import org.vexor.tpu.leader.SlotEstimate.Basis;
 
-/// Estimates the current slot from shreds and RPC, and extrapolates by time when neither reports.
-/// Shreds take precedence, because an RPC node reports only what it has replayed. Thread-safe;
-/// [#observe] takes a lock, so call it per slot and not per shred.
+/// Estimates the current slot from two sources, received shreds and an RPC node, and extrapolates
+/// from elapsed time when neither reports a new slot. Shreds take precedence, because an RPC node
+/// reports only what it has replayed. Thread-safe; [#observe] takes a lock, so call it per slot and
+/// not per shred.
 public final class SlotClock {
   /// The slot duration assumed until another is known.
   public static final long DEFAULT_SLOT_NS = 250_000_000L;
@@ -26,7 +27,8 @@ public final class SlotClock {
   /// elapsed.
   private static final long DRIFT_DIVISOR = 20;
 
-  /// The limit of an estimate's uncertainty; a wider range would be useless for selecting leaders.
+  /// The maximum distance between an estimated slot and either of its bounds. A wider range would
+  /// be useless for selecting leaders.
   private static final long MAX_UNCERTAINTY_SLOTS = 64;
 
   private final SlotTrack shreds;
@@ -46,9 +48,11 @@ public final class SlotClock {
     rpc.assume(slotNs);
   }
 
-  /// Reports that a source has seen `slot` begin.
+  /// Reports that a source has seen `slot` begin. A slot far from the expected one is ignored until
+  /// further reports agree with it, and is then accepted as a correction.
   ///
-  /// @return true if this was the source's first slot or a correction, not a normal advance
+  /// @return true if this was the source's first slot or a correction; false if the slot advanced
+  ///   normally or was ignored
   public synchronized boolean observe(SlotSource source, long slot, long nowNs) {
     return track(source).observe(slot, nowNs) == SlotTrack.Change.SET;
   }
@@ -73,7 +77,8 @@ public final class SlotClock {
         : Optional.empty();
   }
 
-  /// The slot duration in nanoseconds, as measured on the active source.
+  /// Returns the slot duration in nanoseconds. It is measured from shreds while they arrive, and
+  /// otherwise from the RPC node's slots. Until there is a measurement, it is the assumed duration.
   public synchronized long slotNs(long nowNs) {
     return (isLive(shreds, nowNs) || !rpc.hasSlot() ? shreds : rpc).slotNs();
   }

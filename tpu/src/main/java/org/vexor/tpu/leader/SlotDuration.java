@@ -15,7 +15,9 @@ final class SlotDuration {
 
   private static final long MAX_NS = 1_000_000_000L;
 
+  /// A ring buffer of the sampled slots; `sampleTimesNs` has the time at which each was reported.
   private final long[] slots = new long[MAX_SAMPLES];
+
   private final long[] timesNs = new long[MAX_SAMPLES];
   private int count;
   private long slotNs;
@@ -44,7 +46,8 @@ final class SlotDuration {
     }
   }
 
-  /// Discards the samples after a discontinuity.
+  /// Discards the samples. Call it when the slot number has jumped, so that no measurement spans
+  /// the jump.
   void clearSamples() {
     count = 0;
   }

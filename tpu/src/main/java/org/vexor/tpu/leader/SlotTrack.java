@@ -3,11 +3,12 @@ package org.vexor.tpu.leader;
 /// Tracks the current slot as reported by one source, with outlier rejection: a slot far from the
 /// expected one is accepted only when further reports agree with it. Not thread-safe.
 final class SlotTrack {
-  /// The accepted deviation from the expected slot. Leaders skip windows, and blocks arrive in
-  /// bursts.
+  /// How many slots a report may deviate from the expected slot without being an outlier.
+  /// Deviations are normal, because leaders skip their slots and blocks arrive in bursts.
   static final long TOLERATED_SLOTS = 8;
 
-  /// The number of mutually consistent outliers after which their slot is accepted as a correction.
+  /// The number of consecutive, mutually consistent outliers after which the last one is accepted
+  /// as a correction of the current slot.
   static final int CONFIRMATIONS = 3;
 
   /// The tolerance grows by one slot for every `DRIFT_DIVISOR` slots elapsed, because leaders'
@@ -37,6 +38,7 @@ final class SlotTrack {
     SET
   }
 
+  /// Processes a slot that the source reported at `nowNs`, and returns its effect.
   Change observe(long observed, long nowNs) {
     if (!hasSlot) {
       return set(observed, nowNs);
@@ -89,6 +91,7 @@ final class SlotTrack {
     return Change.SET;
   }
 
+  /// Sets the slot duration to assume until it is measured.
   void assume(long slotNs) {
     duration.assume(slotNs);
   }
@@ -101,17 +104,17 @@ final class SlotTrack {
     return duration.slotNs();
   }
 
-  /// The highest accepted slot.
+  /// Returns the most recently accepted slot.
   long slot() {
     return slot;
   }
 
-  /// The highest accepted slot, extrapolated to `nowNs`.
+  /// Returns the most recently accepted slot, extrapolated to `nowNs`.
   long slotAt(long nowNs) {
     return slot + Math.max(0, nowNs - slotReportedNs) / duration.slotNs();
   }
 
-  /// The time since the highest accepted slot was first reported.
+  /// Returns the time since the current value of [#slot] was accepted.
   long ageNs(long nowNs) {
     return Math.max(0, nowNs - slotReportedNs);
   }

@@ -24,7 +24,9 @@ public sealed interface Trouble {
     }
   }
 
-  /// RPC requests fail.
+  /// Requests to an RPC node fail, or the node lags behind.
+  ///
+  /// @param why a description of the failure or the lag
   record NoAnswer(String why) implements Trouble {
     @Override
     public String toString() {
@@ -32,7 +34,9 @@ public sealed interface Trouble {
     }
   }
 
-  /// The slot subscription has failed.
+  /// The WebSocket slot subscription has failed.
+  ///
+  /// @param why a description of the failure
   record NoFeed(String why) implements Trouble {
     @Override
     public String toString() {

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /// Logs each [Trouble] once when it begins and once when it is resolved. Not thread-safe.
 public final class TroubleLog {
-  /// Extracts the URL from "METHOD of URL: REASON", so that each RPC node is tracked separately.
+  /// Extracts the URL from an RPC error message of the form "METHOD of URL: REASON", so that the
+  /// problems of each RPC node are tracked separately.
   private static final Pattern RPC_URL = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
 
   private static final int MAX_ACTIVE = 1024;

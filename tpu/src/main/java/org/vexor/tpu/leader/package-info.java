@@ -6,9 +6,10 @@
 /// gossip, RPC ─▶ LeaderContacts ─────────────────────┘
 /// ```
 ///
-/// A slot estimate carries its uncertainty, which grows while no source confirms it. A plan uses
-/// whatever is still known, and lists what is missing. Times are nanoseconds of one monotonic
-/// clock. Only [ScheduleKeeper] and [RpcFollower] block. Entry type: [LeaderTracker].
+/// A slot estimate has a lower and an upper bound, which move apart while no source reports a new
+/// slot. A [LeaderPlan] uses whatever is still known, and lists what is missing. Times are
+/// nanoseconds of one monotonic clock. Only [ScheduleKeeper], [ScheduleSource] and [RpcFollower]
+/// block. Entry type: [LeaderTracker].
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.leader;

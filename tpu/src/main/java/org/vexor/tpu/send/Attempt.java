@@ -1,8 +1,8 @@
 package org.vexor.tpu.send;
 
-/// One attempt to send a transaction to one target.
+/// One attempt to send a transaction to one target leader.
 ///
-/// @param pending the transaction
+/// @param pending the state of the transaction
 /// @param queuedNs when the attempt was queued
 /// @param closedConnections how many connections have closed while the attempt was in flight
 record Attempt(Pending pending, TpuTarget target, long queuedNs, int closedConnections) {

@@ -10,17 +10,18 @@ enum CloseCode {
   /// with the usual backoff.
   DROPPED(Duration.ZERO, true),
 
-  /// Code 2: either this IP address exceeded the server's connection rate limit, which refills
-  /// every 7.5 s, or the server's admission rules reject this identity. Neither changes quickly,
-  /// hence the long pause.
+  /// Code 2: either this IP address exceeded the server's rate limit of one new connection per 7.5
+  /// s, or the server's admission rules reject this identity. Neither changes quickly, so the
+  /// reconnect delay is long.
   DISALLOWED(Duration.ofSeconds(10), true),
 
   /// Code 3: the server counted more streams than it granted. This sender obeys the stream limit,
   /// so the two sides' counts must have diverged; it pauses briefly before reconnecting.
   TOO_MANY_STREAMS(Duration.ofSeconds(1), true),
 
-  /// Code 4: too many connections from this identity or IP address, including those of other
-  /// processes. An address may open 8 connections per minute.
+  /// Code 4: the server has too many connections from this identity or IP address, including those
+  /// of other processes. The reconnect delay is long, because a server allows each address only 8
+  /// new connections per minute.
   TOO_MANY_CONNECTIONS(Duration.ofSeconds(10), true),
 
   /// Code 5: a stream was not a valid transaction. Transactions in flight are not resent to this
@@ -38,6 +39,8 @@ enum CloseCode {
     this.isRetryable = isRetryable;
   }
 
+  /// Returns the constant for a close reason. The constants are declared in the order of their
+  /// codes, starting at 1.
   static CloseCode of(CloseReason reason) {
     boolean isTpuCode =
         reason.kind() == CloseReason.Kind.PEER_APPLICATION

@@ -9,23 +9,27 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// Sends votes to the leaders' `tpu_vote` ports, one unacknowledged UDP datagram each.
+/// Sends votes to the leaders' `tpu_vote` ports. Each vote is one UDP datagram, which the leader
+/// does not acknowledge.
 ///
-/// [#offer] is thread-safe. The engine's thread calls [#doWork], and also polls the engine.
+/// [#offer] is thread-safe. [#doWork] must be called by the thread that polls the [PacketEngine].
 public final class DatagramVotes {
   /// The largest datagram that a vote port accepts (`PACKET_DATA_SIZE` of solana-packet).
   public static final int MAX_BYTES = 1_232;
 
-  /// Enough for the votes of several slots to all target leaders.
+  /// The queue capacity, which is enough for the votes of several slots to all target leaders.
   private static final int QUEUE_CAPACITY = 256;
 
   private final PacketEngine engine;
   private final PacketPort port;
   private final MpscAtomicArrayQueue<Vote> queue = new MpscAtomicArrayQueue<>(QUEUE_CAPACITY);
-  private final LongAdder refused = new LongAdder();
+  private final LongAdder refusedCount = new LongAdder();
+
+  /// A vote that was dequeued while the send buffers were full. It is sent first by the next
+  /// [#doWork].
   private @Nullable Vote unsentVote;
 
-  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
+  @SuppressWarnings("ArrayRecordComponent") // Vote instances are never compared.
   private record Vote(byte[] transaction, Endpoint to) {}
 
   /// Opens a port on `engine`.
@@ -48,14 +52,14 @@ public final class DatagramVotes {
     if (isQueued) {
       engine.wakeup();
     } else {
-      refused.increment();
+      refusedCount.increment();
     }
     return isQueued;
   }
 
-  /// Sends the queued votes, on the engine's thread.
+  /// Sends the queued votes until the port's send buffers are full. Call it on the engine's thread.
   ///
-  /// @return the number of votes taken from the queue
+  /// @return the number of votes that were sent, or dropped because the port rejected them
   public int doWork() {
     int sent = 0;
     Vote next = unsentVote == null ? queue.poll() : unsentVote;
@@ -76,7 +80,7 @@ public final class DatagramVotes {
       return false;
     }
     if (offset < 0) {
-      refused.increment();
+      refusedCount.increment();
       return true;
     }
     MemorySegment.copy(
@@ -94,9 +98,9 @@ public final class DatagramVotes {
     return port;
   }
 
-  /// Returns the number of votes that were dropped because they were empty or too large, or the
-  /// queue was full. Thread-safe.
+  /// Returns the number of votes that were dropped because they were empty or too large, the queue
+  /// was full, or the port was closed. Thread-safe.
   public long refused() {
-    return refused.sum();
+    return refusedCount.sum();
   }
 }

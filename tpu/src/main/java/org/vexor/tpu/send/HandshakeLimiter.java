@@ -22,9 +22,9 @@ final class HandshakeLimiter {
   /// For each destination, the time at which it will have regained its full burst.
   private final Map<InetSocketAddress, Long> reservedUntilNs = new HashMap<>();
 
-  /// Reserves a handshake.
+  /// Reserves a handshake with `destination`.
   ///
-  /// @return how long to wait before starting it
+  /// @return how long the caller must wait before starting the handshake
   synchronized Duration reserve(InetSocketAddress destination, long nowNs) {
     if (reservedUntilNs.size() >= PRUNE_THRESHOLD) {
       reservedUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);

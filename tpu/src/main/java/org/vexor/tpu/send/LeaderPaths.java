@@ -60,10 +60,11 @@ public final class LeaderPaths implements Connector, AutoCloseable {
         loops, local, ports, identity, Optional::empty, _ -> RoutePolicy.DIRECT_ONLY, _ -> {});
   }
 
-  /// Opens direct paths as [#direct] does, and adds a tunnel. A policy chooses between them.
+  /// Opens direct paths as [#direct] does, and adds a tunnel. A policy chooses between the direct
+  /// route and the tunnel.
   ///
   /// @param tunnel returns the tunnel route, if available; called for each connection. The route
-  ///   must connect with the [#tls] options of the same identity.
+  ///   must connect with the options that [#tls] returns for `identity`.
   /// @param policy returns the routing policy for a leader's address; called for each connection
   /// @param observer receives each routing decision; must not block
   /// @throws IllegalStateException if the address cannot be bound
@@ -105,16 +106,17 @@ public final class LeaderPaths implements Connector, AutoCloseable {
     return selector.better(present, request);
   }
 
-  /// Sets an action to run when these paths close, such as closing their tunnel.
+  /// Sets the action to run when these paths close, such as closing their tunnel. It replaces any
+  /// earlier action.
   ///
-  /// @param last runs after the ports are closed
+  /// @param action runs after the ports are closed
   /// @return this
   public LeaderPaths closing(Runnable last) {
     onClose = last;
     return this;
   }
 
-  /// A timer on the event loops of these paths.
+  /// Returns a timer that runs its tasks on the event loops of these paths.
   public Timer timer() {
     return timer;
   }

@@ -2,11 +2,12 @@ package org.vexor.tpu.send;
 
 import java.util.List;
 
-/// Supplies the current and upcoming leaders, so that a retry goes to the leaders at the time of
-/// the retry. It is called for each transaction, and must be thread-safe and fast.
+/// Supplies the current and upcoming leaders. A sender queries it for each submission and each
+/// retry, so it must be thread-safe and fast.
 @FunctionalInterface
 public interface LeaderSource {
-  /// Supplies no leaders: each request names its targets, and retries go to the same ones.
+  /// Supplies no leaders. Each request must then name its targets, and its retries go to those
+  /// targets.
   LeaderSource NONE = List::of;
 
   /// Distinct leaders in order of preference; empty while none is known.

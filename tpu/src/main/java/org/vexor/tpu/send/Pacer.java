@@ -3,18 +3,20 @@ package org.vexor.tpu.send;
 import java.util.concurrent.TimeUnit;
 import org.vexor.base.TokenBucket;
 
-/// Spreads a connection's congestion window over its round-trip time (RFC 9002 §7.7). quiche would
-/// send the whole window at once, which overflows the queue of a slow link. Confined to the
-/// connection's event loop.
+/// Spreads a connection's congestion window over its round-trip time (RFC 9002 §7.7). Without
+/// pacing, the QUIC library (quiche) would send the whole window at once, which overflows the queue
+/// of a slow link. Confined to the connection's event loop.
 final class Pacer {
-  /// The pacing rate in congestion windows per round trip, as in RFC 9002 and quinn. It exceeds one
-  /// so that variations of the round-trip time do not leave the window unused.
+  /// The pacing rate in congestion windows per round trip, the value that RFC 9002 suggests and the
+  /// quinn library uses. It exceeds one so that variations of the round-trip time do not leave the
+  /// window unused.
   private static final double WINDOWS_PER_RTT = 1.25;
 
-  /// Ten full packets may always be sent at once.
+  /// The minimum burst size: ten 1,200-byte packets.
   private static final int MIN_BURST_BYTES = 12_000;
 
-  /// A burst holds at least this much sending time, because a timer is not more precise.
+  /// A burst may hold the bytes that the pacing rate allows in this time, because timers cannot
+  /// schedule shorter delays reliably.
   private static final double BURST_SECONDS = 0.002;
 
   private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);

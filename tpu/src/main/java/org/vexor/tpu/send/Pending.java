@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.vexor.solana.Signature;
 
 /// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
-/// attempt per target. Thread-safe.
+/// attempt per target leader. Thread-safe.
 final class Pending {
   private final SendRequest request;
   private final long submittedNs;
@@ -44,7 +44,8 @@ final class Pending {
     return request.transaction();
   }
 
-  /// Returns whether the transaction ends after its first round, and may then be submitted again.
+  /// Returns whether the transaction was submitted with [TransactionSender#submitOnce]. It is then
+  /// sent in a single round, and a later submission is not treated as a duplicate.
   boolean isOneShot() {
     return isOneShot;
   }
@@ -53,7 +54,8 @@ final class Pending {
     return submittedNs;
   }
 
-  /// Pauses resending while a block holds the transaction, or resumes it.
+  /// Pauses or resumes resending. A transaction is paused, for example, while it is in a block that
+  /// is not finalized.
   synchronized void setPaused(boolean isPaused) {
     paused = isPaused;
   }
@@ -97,6 +99,7 @@ final class Pending {
     return ending();
   }
 
+  /// Returns how the transaction ends if its last round has just completed; otherwise empty.
   private Optional<Ending> ending() {
     if (!isLastRound || ended || !outstanding.isEmpty()) {
       return Optional.empty();

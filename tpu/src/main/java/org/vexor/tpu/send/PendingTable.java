@@ -6,20 +6,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.vexor.solana.Signature;
 
-/// Tracks the pending transactions and the recently delivered ones, and reports their events to the
-/// counters and the listener. Thread-safe.
+/// Tracks the pending transactions, and reports their events to the counters and the listener. It
+/// also keeps the signatures of recently delivered or landed transactions, to detect duplicates.
+/// Thread-safe.
 final class PendingTable {
   private final ConcurrentMap<Signature, Pending> pending = new ConcurrentHashMap<>();
   private final RecentSignatures recent;
   private final SenderCounters counters = new SenderCounters();
   private final SendListener listener;
   private final int capacity;
+
+  /// The current slot; `Long.MIN_VALUE` until [#advance] is first called.
   private volatile long slot = Long.MIN_VALUE;
 
   /// Creates an empty table.
   ///
-  /// @param capacity the maximum number of pending transactions, and separately of recently
-  ///   delivered signatures, which are kept to detect duplicates
+  /// @param capacity the maximum number of pending transactions, and separately of the signatures
+  ///   that are kept to detect duplicates
   PendingTable(int capacity, SendListener listener) {
     this.capacity = capacity;
     this.recent = new RecentSignatures(capacity);
@@ -54,7 +57,7 @@ final class PendingTable {
     return request.lastValidSlot() < slot;
   }
 
-  /// Advances the slot, and expires the transactions that can no longer land.
+  /// Advances the current slot, and expires the transactions that are past their last valid slot.
   synchronized void advance(long currentSlot) {
     if (currentSlot <= slot) {
       return;

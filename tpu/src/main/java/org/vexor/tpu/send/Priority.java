@@ -1,7 +1,7 @@
 package org.vexor.tpu.send;
 
-/// The order in which queued transactions are sent when a leader limits the rate. Each priority is
-/// FIFO.
+/// The order in which queued transactions are sent when a leader limits the rate. Transactions of
+/// equal priority are sent in FIFO order.
 public enum Priority {
   /// For votes, and other transactions that are worthless when late.
   HIGH,

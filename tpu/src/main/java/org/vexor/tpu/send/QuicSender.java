@@ -19,9 +19,9 @@ public final class QuicSender implements TransactionSender {
   /// The interval of timeout and resend checks.
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /// Without pending transactions, the target queues are checked only once in this many ticks.
-  /// Checking a thousand idle queues on each tick would cost as much CPU time as maintaining their
-  /// connections.
+  /// While no transaction is pending, the target queues are checked for timeouts only once in this
+  /// many ticks. Checking a thousand idle queues on each tick would cost as much CPU time as
+  /// maintaining their connections.
   private static final int IDLE_SCAN_TICKS = 10;
 
   private final SenderOptions options;
@@ -68,11 +68,9 @@ public final class QuicSender implements TransactionSender {
 
   /// Starts a sender.
   ///
-  /// @param connector opens the connections; usually [org.vexor.quic.path.PathSelector#connect],
-  ///   over QUIC clients that present the sender's identity
-  ///   ([org.vexor.quic.tls.TlsOptions#solana])
-  /// @param timer runs the sender's periodic checks, which are short; usually on the event loops of
-  ///   those clients
+  /// @param connector opens the QUIC connections, which must present the sender's identity
+  ///   ([org.vexor.quic.tls.TlsOptions#solana]); usually a [LeaderPaths]
+  /// @param timer runs the sender's periodic checks, which are short; usually [LeaderPaths#timer]
   /// @param observer notified of each state change of a connection
   public static QuicSender start(
       Connector connector,
@@ -123,11 +121,13 @@ public final class QuicSender implements TransactionSender {
     return submission;
   }
 
-  /// The request's own targets, or else the current leaders.
+  /// Returns the request's own targets, or the current leaders if it has none.
   private List<TpuTarget> targets(SendRequest request) {
     return request.targets().isEmpty() ? leaders.leaders() : request.targets();
   }
 
+  /// Starts a round of attempts, one for each target, and schedules the next round unless this is
+  /// the last.
   private void sendRound(Pending pending, List<TpuTarget> targets, long nowNs) {
     startAttempts(pending, targets, nowNs);
     boolean isLastRound = pending.isOneShot() || options.resendEvery().isZero();
@@ -153,7 +153,7 @@ public final class QuicSender implements TransactionSender {
     Resend next = resends.peek();
     while (next != null && nowNs - next.atNs() >= 0) {
       resends.remove();
-      again(next.pending(), nowNs);
+      onResendDue(next.pending(), nowNs);
       next = resends.peek();
     }
     ticks++;
@@ -170,7 +170,7 @@ public final class QuicSender implements TransactionSender {
   /// Handles a resend that is due: ends the transaction if it has timed out, and otherwise starts
   /// the next round of attempts. The round is empty if the transaction is paused or has no retries
   /// left.
-  private void again(Pending pending, long nowNs) {
+  private void onResendDue(Pending pending, long nowNs) {
     if (pending.hasEnded()) {
       return;
     }

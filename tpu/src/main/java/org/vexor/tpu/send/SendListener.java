@@ -13,7 +13,7 @@ public interface SendListener {
 
   /// The transaction was written to a QUIC stream.
   ///
-  /// @param waitedNs the time since it was queued
+  /// @param queueTimeNs the time since it was queued
   default void sent(Signature signature, TpuTarget target, long waitedNs) {}
 
   /// The target's QUIC stack acknowledged the whole transaction. The leader may still drop it.

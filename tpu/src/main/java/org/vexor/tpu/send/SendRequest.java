@@ -11,7 +11,7 @@ import org.vexor.solana.Signature;
 ///   unknown
 /// @param targets the leaders for the first send; empty to use the sender's [LeaderSource]
 /// @param retries the maximum number of automatic retries, or [#ANY]
-@SuppressWarnings("ArrayRecordComponent") // instances are never compared
+@SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
 public record SendRequest(
     Signature signature,
     byte[] transaction,

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of a transaction sender. Thread-safe.
 ///
-/// The number of accepted transactions equals those pending plus all endings. The number of queued
-/// attempts equals those acknowledged, plus all losses, plus those in progress.
+/// Each accepted transaction is either pending or counted under one [Ending]. Each queued attempt
+/// (one transaction to one leader) is in progress, acknowledged, or counted under one [LossReason].
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
   private final Map<Ending, LongAdder> endings = new EnumMap<>(Ending.class);
@@ -28,11 +28,12 @@ public final class SenderCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // the constructor adds every key
+  @SuppressWarnings("NullAway") // The constructor adds a counter for every key.
   private static <K> LongAdder counterFor(Map<K, LongAdder> adders, K key) {
     return adders.get(key);
   }
 
+  /// Counts a submission result, and returns it.
   Submission add(Submission submission) {
     counterFor(submissions, submission).increment();
     return submission;

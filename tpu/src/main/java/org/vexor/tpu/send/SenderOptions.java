@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.vexor.quic.cache.CacheOptions;
 
-/// The limits and timeouts of a sender.
+/// The limits and timeouts of a transaction sender. A target is a leader to which it sends.
 ///
 /// @param pending the maximum number of pending transactions
 /// @param waiting the queue capacity per target
 /// @param underWay the maximum number of in-flight (unacknowledged) transactions per target
 /// @param resendEvery the retry interval; zero disables retries
 /// @param giveUpAfter the timeout of a transaction, regardless of its last valid slot
-/// @param patience the unreachable timeout: how long a queued attempt waits for a connection
-/// @param silence the acknowledgement timeout, after which a connection is closed
-/// @param anyCertificate selects the targets whose TLS key need not be their identity. Firedancer
-///   generates a new key at each start, so its leaders are reachable only this way.
+/// @param patience the unreachable timeout: how long a queued transaction waits for a connection
+/// @param silence the acknowledgement timeout: a connection with unacknowledged transactions is
+///   closed if no packet arrives for this long
+/// @param anyCertificate selects the targets whose TLS key need not be their identity key.
+///   Firedancer generates a new key at each start, so its leaders are reachable only this way.
 /// @param cache the options of the connection cache
 public record SenderOptions(
     int pending,
@@ -26,8 +27,9 @@ public record SenderOptions(
     Duration silence,
     Predicate<TpuTarget> anyCertificate,
     CacheOptions cache) {
-  /// The default options: a retry every 2 s, as in Agave's send-transaction-service; a timeout of
-  /// 60 s, the longest life of a blockhash (150 slots of 0.4 s); and any TLS key is accepted.
+  /// The default options. The retry interval is 2 s, as in Agave's send-transaction-service. The
+  /// transaction timeout is 60 s, about the lifetime of a blockhash (150 slots of 0.4 s). The
+  /// unreachable timeout is 5 s, and the acknowledgement timeout is 3 s. Any TLS key is accepted.
   public static final SenderOptions DEFAULT =
       new SenderOptions(
           65_536,
@@ -105,7 +107,7 @@ public record SenderOptions(
     return withUnreachableTimeout(time);
   }
 
-  /// Returns a copy in which a queued attempt waits at most this long for a connection.
+  /// Returns a copy in which a queued transaction waits at most this long for a connection.
   public SenderOptions withUnreachableTimeout(Duration time) {
     return new SenderOptions(
         pending, waiting, underWay, resendEvery, giveUpAfter, time, silence, anyCertificate, cache);

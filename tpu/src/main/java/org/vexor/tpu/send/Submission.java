@@ -5,7 +5,8 @@ public enum Submission {
   /// The transaction was accepted. The listener will receive its [Ending].
   ACCEPTED,
 
-  /// The same signature is pending, or was delivered recently.
+  /// A transaction with the same signature is pending, or was recently delivered or has recently
+  /// landed.
   DUPLICATE,
 
   /// The transaction has no bytes.

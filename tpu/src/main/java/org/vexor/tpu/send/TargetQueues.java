@@ -10,10 +10,11 @@ import org.vexor.quic.Application;
 import org.vexor.quic.cache.Target;
 import org.vexor.quic.tls.Ed25519Key;
 
-/// The queues of a sender's targets, created on demand. Thread-safe.
+/// Holds one queue of send attempts for each target leader of a sender. Queues are created on
+/// demand. Thread-safe.
 final class TargetQueues {
-  /// A queue is removed after this long without use. The connection cache closes idle connections
-  /// sooner.
+  /// A queue is removed after this long without use. By default, the connection cache closes idle
+  /// connections sooner.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Map<TpuTarget, Target> targets = new ConcurrentHashMap<>();
@@ -43,6 +44,8 @@ final class TargetQueues {
         target, _ -> new TargetQueue(target, table, options, clockNs.getAsLong()));
   }
 
+  /// Returns the connection cache's key for a leader: its address and, unless any certificate is
+  /// accepted, the TLS key that it must present.
   private Target connectionTarget(TpuTarget target) {
     return new Target(
         target.address(),

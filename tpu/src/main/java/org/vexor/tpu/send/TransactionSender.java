@@ -3,18 +3,23 @@ package org.vexor.tpu.send;
 import java.util.Collection;
 import org.vexor.solana.Signature;
 
-/// Sends transactions and retries them until they land or expire. Thread-safe.
+/// Sends transactions to leaders, and retries them until they land (are included in a block) or
+/// expire. A transaction is pending from its acceptance until it ends with an [Ending].
+/// Thread-safe.
 public interface TransactionSender extends AutoCloseable {
   /// The maximum transaction size, which is that of a version 1 transaction (SIMD-0385). Other
   /// versions are limited to 1,232 bytes.
   int MAX_TRANSACTION_BYTES = 4_096;
 
-  /// Accepts or refuses a transaction. Later events go to the listener.
+  /// Submits a transaction, and returns whether it was accepted. The later events of an accepted
+  /// transaction go to the sender's [SendListener].
   Submission submit(SendRequest request);
 
-  /// Sends a transaction to the current leaders once. It is not retried, and its signature is not
-  /// kept for duplicate detection. It ends as [Ending#DELIVERED] or [Ending#UNDELIVERED]. The
-  /// default implementation only calls [#submit] with zero retries.
+  /// Sends a transaction once. It is not retried, and its signature is not kept for duplicate
+  /// detection. It normally ends as [Ending#DELIVERED] or [Ending#UNDELIVERED].
+  ///
+  /// The default implementation only calls [#submit] with zero retries, so the transaction may stay
+  /// pending and its signature may be kept.
   default Submission submitOnce(SendRequest request) {
     return submit(request.withRetries(0));
   }
@@ -51,7 +56,8 @@ public interface TransactionSender extends AutoCloseable {
   /// @return false if it is not pending
   boolean cancel(Signature signature);
 
-  /// Ends a transaction that is known to have expired before its last valid slot.
+  /// Ends a transaction as [Ending#EXPIRED] without waiting for its last valid slot. Call it when
+  /// the transaction is known to have expired.
   ///
   /// @return false if it is not pending
   boolean expire(Signature signature);

@@ -41,13 +41,13 @@ final class ClientConnection implements MessageHandler {
   }
 
   @Override
-  public void opened(QuicConnection opened, MessageReceiver reader) {
-    Optional<Pubkey> identity = opened.peer().ed25519().map(key -> Pubkey.of(key.bytes()));
+  public void opened(QuicConnection newConnection, MessageReceiver reader) {
+    Optional<Pubkey> identity = newConnection.peer().ed25519().map(publicKey -> Pubkey.of(publicKey.bytes()));
     long stake = identity.map(server::effectiveStake).orElse(0L);
-    origin = new TransactionOrigin(opened.remoteAddress(), identity, stake);
-    connection = Optional.of(opened);
+    origin = new TransactionOrigin(newConnection.remoteAddress(), identity, stake);
+    connection = Optional.of(newConnection);
     receiver = Optional.of(reader);
-    if (server.admit(this, opened)) {
+    if (server.admit(this, newConnection)) {
       quota = Optional.of(server.quota(stake));
       boolean _ = reader.read(System.nanoTime());
     }
@@ -129,7 +129,7 @@ final class ClientConnection implements MessageHandler {
   }
 
   @Override
-  public void closed(QuicConnection closed, CloseReason reason) {
+  public void closed(QuicConnection closedConnection, CloseReason reason) {
     receiver = Optional.empty();
     server.onConnectionClosed(this);
   }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The tables of a TPU server's staked and unstaked connections, which evict connections when they
-/// are full. Thread-safe. A single lock is enough, because each connection is only admitted and
-/// removed once.
+/// The tables of a TPU server's staked and unstaked connections. A full table evicts connections to
+/// admit new ones. Thread-safe. A single lock is enough, because it is taken per connection and not
+/// per transaction.
 final class ClientTable {
   /// The fraction of unstaked connections that an eviction keeps. Agave evicts a tenth at a time.
   private static final double RETAINED_FRACTION = 0.9;
@@ -18,7 +18,7 @@ final class ClientTable {
   private final ServerLimits limits;
   private final Map<Object, Integer> countsByPeer = new HashMap<>();
 
-  /// The staked connections. Both sets are in order of arrival.
+  /// The connections in the staked table. This set and `unstaked` are both in order of arrival.
   private final Set<ClientConnection> staked = new LinkedHashSet<>();
 
   private final Set<ClientConnection> unstaked = new LinkedHashSet<>();
@@ -37,8 +37,8 @@ final class ClientTable {
     }
   }
 
-  /// Admits or refuses a connection. A staked client that cannot evict one with less stake goes
-  /// into the unstaked table.
+  /// Admits or refuses a connection. If the staked table is full and has no connection with less
+  /// stake to evict, a staked client goes into the unstaked table.
   synchronized Admission admit(ClientConnection client) {
     if (countsByPeer.getOrDefault(client.key(), 0) >= peerLimit(client)) {
       return Admission.refused(ServerEvent.TOO_MANY);
@@ -60,8 +60,8 @@ final class ClientTable {
     return client.isStaked() ? limits.perIdentity() : limits.perAddress();
   }
 
-  /// Returns whether the staked table has space for `client`. If it is full, evicts the connection
-  /// with the lowest stake, provided that this is less than the client's.
+  /// Returns whether the staked table has space for `client`. If the table is full, first evicts
+  /// the connection with the lowest stake, provided that its stake is less than the client's.
   private boolean evictLowerStake(ClientConnection client, List<ClientConnection> evicted) {
     if (staked.size() < limits.stakedConnections()) {
       return true;

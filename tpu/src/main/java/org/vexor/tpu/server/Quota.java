@@ -2,9 +2,10 @@ package org.vexor.tpu.server;
 
 import org.vexor.base.FixedWindow;
 
-/// The stream quota of one connection in the current throttling window of 100 ms. Event loop only.
+/// Limits how many streams (transactions) the server reads from one connection in each throttling
+/// window of 100 ms. Confined to the connection's event loop.
 final class Quota {
-  /// Agave's STREAM_THROTTLING_INTERVAL.
+  /// The length of a throttling window, equal to Agave's `STREAM_THROTTLING_INTERVAL`.
   static final long WINDOW_NS = 100_000_000;
 
   private static final int WINDOWS_PER_SECOND = 10;

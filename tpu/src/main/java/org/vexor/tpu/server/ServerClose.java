@@ -1,6 +1,7 @@
 package org.vexor.tpu.server;
 
-/// The application close codes of a TPU server (agave streamer/src/nonblocking/quic.rs).
+/// The QUIC application close codes of a TPU server, with their reason phrases (Agave's
+/// streamer/src/nonblocking/quic.rs).
 enum ServerClose {
   DROPPED(1, "dropped"),
   DISALLOWED(2, "disallowed"),

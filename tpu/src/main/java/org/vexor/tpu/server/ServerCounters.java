@@ -15,7 +15,7 @@ public final class ServerCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds every event.
+  @SuppressWarnings("NullAway") // The constructor adds a counter for every event.
   void add(ServerEvent event) {
     counts.get(event).increment();
   }
@@ -25,7 +25,7 @@ public final class ServerCounters {
     bytes.add(length);
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds every event.
+  @SuppressWarnings("NullAway") // The constructor adds a counter for every event.
   public long count(ServerEvent event) {
     return counts.get(event).sum();
   }

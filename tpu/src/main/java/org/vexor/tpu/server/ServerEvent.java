@@ -12,8 +12,8 @@ public enum ServerEvent {
   /// address has too many connections.
   TOO_MANY,
 
-  /// A connection was refused with close code 2, because the server is configured to admit no
-  /// unstaked clients.
+  /// A connection was refused with close code 2, because the server admits no unstaked clients, and
+  /// the client either has no stake or too little for the full table of staked connections.
   DISALLOWED,
 
   /// A connection was closed with close code 1 to make space for a new one.

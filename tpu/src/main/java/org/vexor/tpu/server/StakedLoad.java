@@ -11,8 +11,14 @@ import java.util.concurrent.atomic.LongAdder;
 final class StakedLoad {
   private static final long INTERVAL_NS = 5_000_000;
   private static final int INTERVALS_PER_SECOND = 200;
+
+  /// The weight of the newest interval in an exponential moving average over 40 intervals.
   private static final double SMOOTHING = 2.0 / (40 + 1);
+
+  /// The fraction of the server's capacity that is reserved for unstaked clients.
   private static final double UNSTAKED_FRACTION = 0.2;
+
+  /// The fraction of the staked clients' capacity from which the server counts as saturated.
   private static final double SATURATION_THRESHOLD = 0.95;
 
   private final double capacityPerInterval;

@@ -2,7 +2,8 @@ package org.vexor.tpu.server;
 
 import org.vexor.solana.Pubkey;
 
-/// The stake distribution. It is queried on event loops once per connection, and must not block.
+/// The stake distribution. A [TpuServer] queries it on its event loops for each new connection, so
+/// it must not block.
 public interface Stakes {
   /// The distribution in which no identity has stake.
   Stakes NONE =

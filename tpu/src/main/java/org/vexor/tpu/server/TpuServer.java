@@ -66,12 +66,12 @@ public final class TpuServer implements AutoCloseable {
                 .withDatagramQueue(0)
                 .withMigration(false),
             limits.admission(),
-            new Application.Messages(this::client, limits.transactionBytes(), limits.patience()));
+            new Application.Messages(this::newClientConnection, limits.transactionBytes(), limits.patience()));
   }
 
   /// Binds the port and starts serving.
   ///
-  /// @param ports the number of event loops that share the port
+  /// @param loopCount the number of event loops that share the port
   /// @param stakes queried for each new connection
   /// @throws IllegalStateException if the address cannot be bound
   public static TpuServer start(
@@ -87,7 +87,7 @@ public final class TpuServer implements AutoCloseable {
     return server;
   }
 
-  private ClientConnection client(QuicConnection connection) {
+  private ClientConnection newClientConnection(QuicConnection connection) {
     return new ClientConnection(
         this, new TransactionOrigin(connection.remoteAddress(), Optional.empty(), 0));
   }
@@ -99,8 +99,8 @@ public final class TpuServer implements AutoCloseable {
     }
   }
 
-  /// Returns the stake with which an identity is treated. It is 0 if the identity's share of the
-  /// total rate would be less than one transaction per 100 ms throttling window.
+  /// Returns the identity's stake, or 0 if the stake is too small to count. That is the case if its
+  /// share of the total rate would be less than one transaction per 100 ms throttling window.
   long effectiveStake(Pubkey identity) {
     long stake = stakes.of(identity);
     long perWindow = limits.perSecond() / 10;

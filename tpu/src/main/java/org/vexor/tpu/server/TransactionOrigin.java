@@ -4,8 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
 
-/// The sender of a transaction; one instance per connection.
+/// The client that sent a transaction. All transactions of a connection share one instance.
 ///
+/// @param remote the client's address
 /// @param identity the client's authenticated key; empty if it sent no certificate
-/// @param stake the stake of that key when it connected, or 0
+/// @param stake the stake of that key in lamports when the client connected; 0 if the server treats
+///   the client as unstaked
 public record TransactionOrigin(InetSocketAddress remote, Optional<Pubkey> identity, long stake) {}

@@ -13,7 +13,7 @@ import org.vexor.solana.Pubkey;
 
 /// One fixed-size record ("cell") of the [VoteGuard] file. The layout is little-endian: magic (8
 /// bytes), sequence u64, slot u64, has-root u64, root u64, bank hash (32 bytes), vote account (32
-/// bytes), and the SHA-256 of the preceding bytes (32 bytes).
+/// bytes), the SHA-256 of the preceding bytes (32 bytes), and zero padding.
 ///
 /// @param sequence starts at 1; of a file's two cells, the one with the higher sequence is newer
 record GuardCell(long sequence, LastVote vote) {

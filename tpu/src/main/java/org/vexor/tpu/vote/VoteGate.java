@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.vote.TowerSync;
 
-/// Double-vote protection: admits only votes for increasing slots. Not thread-safe.
+/// Double-vote protection: admits a vote only if its slot is higher than that of the last admitted
+/// vote, and its root is not lower. Not thread-safe.
 public interface VoteGate {
   /// Checks a vote, and records it if it is admitted.
   ///

@@ -140,7 +140,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     return file;
   }
 
-  /// Releases the file lock.
+  /// Closes the file, which releases its lock.
   @Override
   public void close() throws IOException {
     channel.close();

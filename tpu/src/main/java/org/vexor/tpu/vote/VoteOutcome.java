@@ -19,11 +19,16 @@ public sealed interface VoteOutcome {
   }
 
   /// Double-vote protection refused the vote, and nothing was sent.
+  ///
+  /// @param why the reason for the refusal
+  /// @param last the most recently recorded vote
   record Refused(GuardVerdict why, Optional<LastVote> last) implements VoteOutcome {}
 
-  /// No leader with a usable address is known. The vote was not recorded, and may be sent again.
+  /// No leader with a usable address is known, and gossip is not enabled. The vote was not
+  /// recorded, and may be sent again.
   ///
-  /// @param troubles the missing information that may explain this
+  /// @param troubles the problems, such as a missing leader schedule, that may explain why no
+  ///   leader is known
   record NobodyKnown(List<Trouble> troubles) implements VoteOutcome {
     public NobodyKnown {
       troubles = List.copyOf(troubles);

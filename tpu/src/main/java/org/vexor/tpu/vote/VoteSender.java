@@ -17,7 +17,7 @@ import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteDelivery.Way;
 
-/// Signs Tower votes and sends them over the configured transports. Not thread-safe.
+/// Signs Tower BFT votes and sends them over the configured transports. Not thread-safe.
 public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;
@@ -64,10 +64,10 @@ public final class VoteSender {
     List<VoteDelivery> deliveries = new ArrayList<>();
     transports
         .datagrams()
-        .ifPresent(udp -> plan.targets().forEach(to -> deliver(udp, bytes, to, deliveries)));
+        .ifPresent(udp -> plan.targets().forEach(leader -> deliverOverUdp(udp, bytes, leader, deliveries)));
     transports
         .streams()
-        .ifPresent(quic -> deliver(quic, signature, bytes, plan.targets(), deliveries));
+        .ifPresent(quic -> deliverOverQuic(quic, signature, bytes, plan.targets(), deliveries));
     long slot = vote.tower().lockouts().getLast().slot();
     boolean gossiped =
         transports.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
@@ -85,23 +85,23 @@ public final class VoteSender {
     return Transaction.sign(message, List.of(voter.payer(), voter.authorizedVoter()));
   }
 
-  private static void deliver(
+  private static void deliverOverUdp(
       VoteDatagrams udp, byte[] bytes, PlannedLeader leader, List<VoteDelivery> deliveries) {
     leader
         .contact()
         .vote()
         .ifPresent(
-            to ->
+            address ->
                 deliveries.add(
                     new VoteDelivery(
                         leader.contact().identity(),
                         leader.slot(),
                         Way.UDP,
-                        to,
-                        udp.send(bytes, to))));
+                        address,
+                        udp.send(bytes, address))));
   }
 
-  private static void deliver(
+  private static void deliverOverQuic(
       VoteStreams streams,
       Signature signature,
       byte[] bytes,
@@ -121,10 +121,10 @@ public final class VoteSender {
             .toList();
     boolean isAccepted = streams.send(signature, bytes, targets);
     for (int i = 0; i < targets.size(); i++) {
-      TpuTarget to = targets.get(i);
+      TpuTarget target = targets.get(i);
       deliveries.add(
           new VoteDelivery(
-              to.identity(), reachable.get(i).slot(), Way.QUIC, to.address(), isAccepted));
+              target.identity(), reachable.get(i).slot(), Way.QUIC, target.address(), isAccepted));
     }
   }
 }

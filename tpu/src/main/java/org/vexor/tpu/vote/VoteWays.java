@@ -5,9 +5,10 @@ import org.vexor.tpu.leader.PlannedLeader;
 
 /// The transports over which votes are sent.
 ///
-/// @param datagrams sends over UDP to the next leaders, which is Agave's default
+/// @param datagrams sends over UDP to the upcoming leaders, which is Agave's default
 ///   (core/src/voting_service.rs)
-/// @param streams sends over QUIC to the next leaders, which accept that only from staked clients
+/// @param streams sends over QUIC to the upcoming leaders, which accept QUIC votes only from staked
+///   clients
 /// @param gossip publishes to the whole cluster
 public record VoteWays(
     Optional<VoteDatagrams> datagrams, Optional<VoteStreams> streams, Optional<VoteGossip> gossip) {
@@ -33,8 +34,7 @@ public record VoteWays(
     return new VoteWays(datagrams, streams, Optional.of(gossipPublisher));
   }
 
-  /// Returns whether the leader has a vote address for the UDP or QUIC transport, whichever is
-  /// enabled.
+  /// Returns whether the leader has a vote address for at least one enabled transport, UDP or QUIC.
   boolean canReach(PlannedLeader leader) {
     return (datagrams.isPresent() && leader.contact().vote().isPresent())
         || (streams.isPresent() && leader.contact().voteQuic().isPresent());

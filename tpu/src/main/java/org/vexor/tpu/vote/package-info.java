@@ -7,9 +7,9 @@
 ///                                                                      └▶ gossip
 /// ```
 ///
-/// The caller supplies the content of a vote, which is not validated against any chain. No vote is
-/// sent before its slot is on disk, and a recorded slot is never voted for again, even after a
-/// crash. Entry types: [VoteSender], [VoteGuard].
+/// The caller supplies the content of a vote, which is not validated against any chain. With a
+/// [VoteGuard], no vote is sent before its slot is on disk, and a recorded slot is never voted for
+/// again, even after a crash. Entry types: [VoteSender], [VoteGuard].
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.vote;

@@ -40,8 +40,8 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// Tests delivery when leaders fail, change their address or change with the epoch while
-/// transactions are pending. The tests set the slot; the connections are real.
+/// Tests the delivery of pending transactions when a leader stops or changes its address, and when
+/// the epoch changes. The slot clock is set manually, and the QUIC connections run over loopback.
 final class LeaderChangesTest {
   private static final long SLOT_NS = 400_000_000L;
   private static final Epochs EPOCHS = new Epochs(64, false);
@@ -118,7 +118,7 @@ final class LeaderChangesTest {
     book.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
   }
 
-  private void slot(long slot) {
+  private void setSlot(long slot) {
     nowNs.set(slot * SLOT_NS);
     boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());
   }
@@ -133,7 +133,7 @@ final class LeaderChangesTest {
 
   private void awaitArrival(Signature signature, Keypair leader) {
     TpuLab.await(
-        "arrival",
+        "the arrival of the transaction at the leader",
         () ->
             received.containsKey(leader.publicKey())
                 && received.get(leader.publicKey()).transactions.containsKey(signature));
@@ -150,13 +150,13 @@ final class LeaderChangesTest {
     TpuServer firstServer = startServer(first);
     TpuServer next = startServer(second);
     schedule(0, first, second);
-    slot(8);
+    setSlot(8);
     awaitArrival(submit(), first);
     firstServer.close();
     Signature lost = submit();
-    slot(9);
-    assertEquals(0, next.connections(), "the first validator is still the leader");
-    slot(12);
+    setSlot(9);
+    assertEquals(0, next.connections(), "the second leader must get no connection before its window");
+    setSlot(12);
     awaitArrival(lost, second);
     land(lost, 12);
     List<Attempt> attempts = history.find(lost).orElseThrow().attempts();
@@ -169,7 +169,7 @@ final class LeaderChangesTest {
     TpuServer before = startServer(first);
     startServer(second);
     schedule(0, first, second);
-    slot(8);
+    setSlot(8);
     awaitArrival(submit(), first);
     before.close();
     Signature lost = submit();
@@ -187,11 +187,11 @@ final class LeaderChangesTest {
     startServer(first);
     TpuServer next = startServer(second);
     schedule(0, first, first);
-    slot(62);
+    setSlot(62);
     awaitArrival(submit(), first);
     assertEquals(0, next.connections());
     schedule(1, second, second);
-    slot(64);
+    setSlot(64);
     awaitArrival(submit(), second);
   }
 
@@ -200,7 +200,7 @@ final class LeaderChangesTest {
     startServer(first);
     startServer(second);
     schedule(0, first, second);
-    slot(44); // the second leader has slots 44 to 47
+    setSlot(44); // The second leader has slots 44 to 47.
     Signature early = submit();
     awaitArrival(early, second);
     // Three consecutive slot reports correct the clock to slot 10. The first leader has slots 8 to

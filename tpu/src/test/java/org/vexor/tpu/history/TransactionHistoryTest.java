@@ -25,6 +25,9 @@ final class TransactionHistoryTest {
   private final List<Step> steps = new ArrayList<>();
   private long nowNs;
   private long slot = 100;
+
+  /// The history under test. The first leader has slots 100 to 103 and the second has slots 104 to
+  /// 107; they keep alternating every four slots.
   private final TransactionHistory history =
       new TransactionHistory(
           64,
@@ -120,7 +123,7 @@ final class TransactionHistoryTest {
     history.ended(signature(1), Ending.EXPIRED);
     assertTrue(history.seen(signature(1), sighting(150, MS)));
     assertEquals(Stage.SEEN, story(1).stage());
-    assertFalse(history.seen(signature(1), sighting(151, MS)), "a second sighting is ignored");
+    assertFalse(history.seen(signature(1), sighting(151, MS)), "a second sighting must be ignored");
     assertEquals(150, story(1).seen().orElseThrow().slot());
   }
 

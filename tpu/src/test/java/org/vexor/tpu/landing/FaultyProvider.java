@@ -19,8 +19,8 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// A mock RPC node for a cluster with one leader. About half of its responses have one of the
-/// faults that real RPC providers show.
+/// A mock RPC node for a cluster with one leader. It injects a random [Fault] into about half of
+/// its responses.
 final class FaultyProvider implements AutoCloseable {
   private static final int SLOTS_PER_EPOCH = 8_192;
   private static final long SLOT_MS = 250;
@@ -33,13 +33,24 @@ final class FaultyProvider implements AutoCloseable {
   private final Map<Signature, Long> slotBySignature = new ConcurrentHashMap<>();
   private final Map<Fault, Integer> injectedFaults = new EnumMap<>(Fault.class);
 
-  /// The kinds of faulty response.
+  /// The kinds of faulty response, which are modeled on real RPC providers.
   enum Fault {
+    /// HTTP status 429.
     TOO_MANY_REQUESTS,
+
+    /// HTTP status 200 with JSON-RPC error code 429.
     TOO_MANY_REQUESTS_IN_JSON,
+
+    /// The JSON-RPC error of an unhealthy node, code -32005.
     NODE_IS_BEHIND,
+
+    /// The result is `null`.
     NULL,
+
+    /// Numbers are encoded as JSON strings.
     NUMBERS_AS_TEXTS,
+
+    /// The fields `confirmations`, `confirmationStatus` and `tpuVote` are missing.
     WITHOUT_SOME_FIELDS,
 
     /// The leader schedule covers only half of the epoch.
@@ -68,38 +79,38 @@ final class FaultyProvider implements AutoCloseable {
 
   /// Records the transaction as included in the current slot.
   void landed(Signature signature) {
-    slotBySignature.putIfAbsent(signature, slot());
+    slotBySignature.putIfAbsent(signature, currentSlot());
   }
 
   synchronized boolean hasInjectedAll() {
     return injectedFaults.size() == Fault.values().length;
   }
 
-  private long slot() {
+  private long currentSlot() {
     return 100 + (System.currentTimeMillis() - startMs) / SLOT_MS;
   }
 
   private synchronized void respond(HttpExchange exchange) throws IOException {
     JsonNode request = mapper.readTree(exchange.getRequestBody());
-    JsonNode result = result(request.path("method").asText(), request.path("params"));
+    JsonNode result = correctResult(request.path("method").asText(), request.path("params"));
     if (random.nextBoolean()) {
-      send(exchange, 200, result(result));
+      send(exchange, 200, successResponse(result));
       return;
     }
     Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
     injectedFaults.merge(fault, 1, Integer::sum);
     switch (fault) {
       case TOO_MANY_REQUESTS -> send(exchange, 429, "slow down");
-      case TOO_MANY_REQUESTS_IN_JSON -> send(exchange, 200, error(429, "slow down"));
-      case NODE_IS_BEHIND -> send(exchange, 200, error(-32005, "Node is behind by 42 slots"));
+      case TOO_MANY_REQUESTS_IN_JSON -> send(exchange, 200, errorResponse(429, "slow down"));
+      case NODE_IS_BEHIND -> send(exchange, 200, errorResponse(-32005, "Node is behind by 42 slots"));
       case NULL -> send(exchange, 200, "{\"result\":null}");
       case NUMBERS_AS_TEXTS ->
-          send(exchange, 200, result(result).replaceAll("(?<=[:,\\[])(\\d+)(?=[,}\\]])", "\"$1\""));
+          send(exchange, 200, successResponse(result).replaceAll("(?<=[:,\\[])(\\d+)(?=[,}\\]])", "\"$1\""));
       case WITHOUT_SOME_FIELDS -> {
         for (String field : new String[] {"confirmations", "confirmationStatus", "tpuVote"}) {
           result.findParents(field).forEach(parent -> ((ObjectNode) parent).remove(field));
         }
-        send(exchange, 200, result(result));
+        send(exchange, 200, successResponse(result));
       }
       case HALF -> {
         if (result.path(leader.identity().toString()) instanceof ArrayNode slots) {
@@ -107,7 +118,7 @@ final class FaultyProvider implements AutoCloseable {
             slots.remove(slots.size() - 1);
           }
         }
-        send(exchange, 200, result(result));
+        send(exchange, 200, successResponse(result));
       }
       case PAGE -> send(exchange, 502, "<html>Bad Gateway</html>");
       case NOTHING -> send(exchange, 200, "");
@@ -115,11 +126,11 @@ final class FaultyProvider implements AutoCloseable {
     }
   }
 
-  private static String result(JsonNode result) {
+  private static String successResponse(JsonNode result) {
     return "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":" + result + "}";
   }
 
-  private static String error(int code, String message) {
+  private static String errorResponse(int code, String message) {
     return "{\"error\":{\"code\":%d,\"message\":\"%s\"}}".formatted(code, message);
   }
 
@@ -130,8 +141,8 @@ final class FaultyProvider implements AutoCloseable {
     exchange.close();
   }
 
-  private JsonNode result(String method, JsonNode params) throws IOException {
-    long currentSlot = slot();
+  private JsonNode correctResult(String method, JsonNode params) throws IOException {
+    long currentSlot = currentSlot();
     String context = "{\"context\":{\"slot\":" + currentSlot + "},\"value\":%s}";
     return switch (method) {
       case "getEpochSchedule" ->

@@ -49,7 +49,7 @@ final class FaultyProviderTest {
   private static void await(String description, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, description);
+      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting until " + description);
       LockSupport.parkNanos(5_000_000);
     }
   }
@@ -110,7 +110,7 @@ final class FaultyProviderTest {
         var sender = ClusterSender.connect(provider.url().toString())) {
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));
-      var cause = new IllegalStateException("as planned");
+      var cause = new IllegalStateException("simulated thread failure");
       Thread.getAllStackTraces().keySet().stream()
           .filter(
               thread -> thread.getName().equals("landing-rpc") && !existingThreads.contains(thread))

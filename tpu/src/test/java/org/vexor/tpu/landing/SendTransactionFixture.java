@@ -46,8 +46,8 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
 /// The base class for tests of [SendTransactionService]. It runs the service and its real retry
-/// loop on a manual clock, against a scripted RPC node. No leader is reachable, so an attempt
-/// counts as sent when it is queued.
+/// loop on a manual clock, against a mock RPC node that the tests control through the fields of
+/// this class. No leader is reachable, so an attempt counts as sent when it is queued.
 abstract class SendTransactionFixture {
   static final JsonMapper JSON = new JsonMapper();
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
@@ -59,16 +59,27 @@ abstract class SendTransactionFixture {
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::atNs));
   final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
+
+  /// The history events of all transactions, except `QUEUED` and `LOST`.
   final List<Step> steps = new ArrayList<>();
+
   final List<String> requests = new ArrayList<>();
+
+  /// The statuses that the RPC node returns for any status request.
   final Map<Signature, Map<String, Object>> recentStatuses = new HashMap<>();
+
+  /// The statuses that the RPC node returns only when asked to search its transaction history.
   final Map<Signature, Map<String, Object>> archivedStatuses = new HashMap<>();
+
   Predicate<Hash> isBlockhashValid = _ -> true;
   boolean hasHistory = true;
   boolean isRpcDown;
   long balance = 1;
   long lagSlots;
+
+  /// The difference between the RPC node's slot and its block height.
   long skippedSlots;
+
   long slot = 1_000;
   private long nowNs;
   private int transactionCount;
@@ -160,6 +171,8 @@ abstract class SendTransactionFixture {
     return JSON.valueToTree(Map.of("context", Map.of("slot", rpcSlot), "value", value));
   }
 
+  /// Advances the clock slot by slot. In each slot, runs the service, its due timer tasks and one
+  /// RPC poll.
   void advanceSlots(int slots) {
     for (int i = 0; i < slots; i++) {
       slot++;
@@ -182,7 +195,7 @@ abstract class SendTransactionFixture {
   }
 
   /// Returns a request for a new transaction. The nth transaction uses `hash(n)` as its blockhash.
-  SendRequest request() {
+  SendRequest newRequest() {
     transactionCount++;
     var signature =
         Signature.of(

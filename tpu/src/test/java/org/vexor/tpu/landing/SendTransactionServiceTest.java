@@ -19,7 +19,7 @@ import org.vexor.tpu.send.Submission;
 final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void tracksAnIncludedTransactionUntilItIsFinalized() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     recentStatuses.put(signature, status(slot, "processed"));
     advanceSlots(20);
     assertEquals(1, service.open());
@@ -36,7 +36,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aReceivedBlockPausesRetriesButHasNoResult() throws Exception {
     lagSlots = 30;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     long includedSlot = slot;
     service.onBlock(includedSlot, List.of(signature));
     advanceSlots(20);
@@ -59,13 +59,13 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void resendsWhenTheRpcNodeHasPassedADroppedFork() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     recentStatuses.put(signature, status(slot, "processed"));
     advanceSlots(1);
     recentStatuses.clear();
     lagSlots = 10;
     advanceSlots(5);
-    assertEquals(Stage.SEEN, story(signature).stage(), "a lagging node has not reached the block");
+    assertEquals(Stage.SEEN, story(signature).stage(), "the inclusion must be kept while the RPC node has not reached the block");
     lagSlots = 0;
     advanceSlots(1);
     assertEquals(Step.DROPPED, steps.getLast());
@@ -74,7 +74,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void theFinalizedChainOverridesAnRpcNodeOnADeadFork() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     long deadSlot = slot;
     recentStatuses.put(signature, status(deadSlot, "processed"));
     advanceSlots(2);
@@ -87,7 +87,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void aConfirmedTransactionIsNotDroppedAfterAFailover() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     recentStatuses.put(signature, status(slot, "confirmed"));
     advanceSlots(1);
     recentStatuses.clear();
@@ -97,20 +97,20 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void expiresManyBlockhashesByBlockHeightInOnePass() {
-    List<Signature> all = Stream.generate(() -> submit(request())).limit(POOL_SIZE).toList();
+    List<Signature> all = Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE).toList();
     long submittedSlot = slot;
     advanceSlots(150);
     assertEquals(POOL_SIZE, service.open());
     advanceSlots(12);
-    for (Signature each : all) {
-      assertEquals(Stage.EXPIRED, story(each).stage());
-      assertTrue(sent(each).size() > 15 && sent(each).getLast() <= submittedSlot + 150);
+    for (Signature signature : all) {
+      assertEquals(Stage.EXPIRED, story(signature).stage());
+      assertTrue(sent(signature).size() > 15 && sent(signature).getLast() <= submittedSlot + 150);
     }
   }
 
   @Test
   void skippedSlotsExtendTheRetries() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     long submittedSlot = slot;
     for (int i = 0; i < 90; i++) {
       advanceSlots(2);
@@ -125,18 +125,18 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     service.onBlockhash(slot - 100, hash(1));
     long lastValid = slot + 50;
     isRpcDown = true;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     advanceSlots(100);
     assertTrue(
         sent(signature).size() > 5 && sent(signature).getLast() <= lastValid,
         sent(signature).toString());
-    assertEquals(1, service.open(), "only an RPC node can prove that it did not land");
+    assertEquals(1, service.open(), "the transaction must stay pending until an RPC node proves its expiry");
   }
 
   @Test
   void aResubmissionIsSentAfterTheRetriesHaveEnded() {
     service.onBlockhash(slot - 150, hash(1));
-    SendRequest request = request();
+    SendRequest request = newRequest();
     Signature signature = submit(request);
     advanceSlots(20);
     assertEquals(1, sent(signature).size());
@@ -148,7 +148,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void aLaggingNodeCannotExpireABlockhashThatItHasNotReached() {
     lagSlots = 60;
     isBlockhashValid = _ -> false;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     advanceSlots(55);
     assertEquals(1, service.open());
     advanceSlots(15);
@@ -158,7 +158,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aTransactionThatLandedLongAgoIsNotExpired() {
     isBlockhashValid = _ -> false;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     archivedStatuses.put(signature, status(5, "finalized"));
     advanceSlots(20);
     assertEquals("finalized", story(signature).commitment());
@@ -169,7 +169,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     isBlockhashValid = _ -> false;
     balance = 0;
     hasHistory = false;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     advanceSlots(20);
     assertEquals(
         "EXPIRED: its blockhash expired; the RPC node has no transaction history, and found it in"
@@ -182,7 +182,8 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aLongOutageEndsATransactionAsUnknown() {
     isRpcDown = true;
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
+    // The outage timeout is 60 s, which is 240 slots of 250 ms.
     advanceSlots(239);
     assertEquals(1, service.open());
     advanceSlots(2);
@@ -193,8 +194,9 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aTransactionWithAnUnknownOutcomeStartsAfreshWhenResubmitted() {
     isRpcDown = true;
-    SendRequest request = request();
+    SendRequest request = newRequest();
     Signature signature = submit(request);
+    // Pass the outage timeout of 240 slots (60 s), so that the transaction is abandoned.
     advanceSlots(241);
     submit(SendRequest.of(signature, request.transaction(), SendRequest.NO_LIMIT));
     assertEquals(Stage.QUEUED, story(signature).stage());
@@ -203,15 +205,15 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aFullPoolStillSendsEachTransactionOnce() {
     for (int i = 0; i < POOL_SIZE; i++) {
-      submit(request().withRetries(0));
+      submit(newRequest().withRetries(0));
     }
     advanceSlots(2);
     List<Signature> retried =
-        Stream.generate(() -> submit(request())).limit(POOL_SIZE / 2).toList();
-    SendRequest overflow = request();
+        Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE / 2).toList();
+    SendRequest overflow = newRequest();
     submit(overflow);
     advanceSlots(20);
-    assertTrue(retried.stream().allMatch(each -> sent(each).size() > 1));
+    assertTrue(retried.stream().allMatch(signature -> sent(signature).size() > 1));
     assertEquals(1, sent(overflow.signature()).size());
     assertEquals(1, service.poolOverflows());
     submit(overflow);
@@ -220,7 +222,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void clientsShareTheStatusRequestsOfTheRetryLoop() throws RpcException {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     advanceSlots(1);
     assertEquals(slot, service.statuses(List.of(signature, signature), false).slot());
     assertEquals(List.of("getSignatureStatuses"), requests);
@@ -228,10 +230,10 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void closingEndsEveryTransaction() {
-    Signature signature = submit(request());
+    Signature signature = submit(newRequest());
     service.close();
     assertEquals(Stage.ENDED, story(signature).stage());
     assertEquals(0, service.open());
-    assertEquals(Submission.CLOSED, service.submit(request()));
+    assertEquals(Submission.CLOSED, service.submit(newRequest()));
   }
 }

@@ -67,7 +67,8 @@ final class LeaderTrackerTest {
     return LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders);
   }
 
-  private LeaderPlan plan(long slot) {
+  /// Advances the clock to `slot`, and returns the plan after logging its problems.
+  private LeaderPlan planAtSlot(long slot) {
     clock.observe(SlotSource.SHREDS, slot, slot * SLOT_NS);
     LeaderPlan plan = tracker.plan(slot * SLOT_NS);
     log.update(plan.troubles());
@@ -81,7 +82,7 @@ final class LeaderTrackerTest {
   @Test
   void sendsToTheCurrentAndTheNextLeaderAndWarmsThoseAfter() {
     book.add(schedule(0));
-    LeaderPlan plan = plan(8);
+    LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(key(2), key(3)), identities(plan.targets()));
     assertEquals(List.of(key(4), key(5), key(6)), identities(plan.warm()));
     assertTrue(plan.troubles().isEmpty());
@@ -102,11 +103,11 @@ final class LeaderTrackerTest {
   void reportsAndSkipsALeaderWithoutAnAddress() {
     book.add(schedule(0));
     contacts.remove(key(3));
-    LeaderPlan plan = plan(8);
+    LeaderPlan plan = planAtSlot(8);
     assertEquals(List.of(key(2), key(4)), identities(plan.targets()));
     assertEquals(List.of(new Trouble.NoAddress(key(3), 12)), plan.troubles());
     setTpuPort(3, 9_000);
-    plan(9);
+    planAtSlot(9);
     assertEquals(2, logged.size(), logged.toString());
     assertTrue(logged.getLast().startsWith("resolved: leader " + key(3)), logged.toString());
   }
@@ -114,9 +115,9 @@ final class LeaderTrackerTest {
   @Test
   void usesAChangedAddressAtOnce() {
     book.add(schedule(0));
-    plan(8);
+    planAtSlot(8);
     setTpuPort(2, 9_999);
-    assertEquals(9_999, plan(9).targets().getFirst().contact().tpu().orElseThrow().getPort());
+    assertEquals(9_999, planAtSlot(9).targets().getFirst().contact().tpu().orElseThrow().getPort());
   }
 
   @Test
@@ -124,11 +125,11 @@ final class LeaderTrackerTest {
     ScheduleKeeper keeper = new ScheduleKeeper(book, epoch -> Optional.of(schedule(epoch)));
     assertEquals(1, keeper.doWork(10, 0));
     assertEquals(1, keeper.doWork(40, 0));
-    LeaderPlan plan = plan(62);
+    LeaderPlan plan = planAtSlot(62);
     assertEquals(
         List.of(key(15), key(14)),
         identities(plan.targets()),
-        "validator 15 leads before and after the epoch boundary");
+        "leader 15 has the windows on both sides of the boundary, and must be listed once");
     assertEquals(List.of(), plan.troubles());
   }
 
@@ -138,7 +139,7 @@ final class LeaderTrackerTest {
         new ScheduleKeeper(book, epoch -> epoch == 0 ? Optional.of(schedule(0)) : Optional.empty());
     keeper.doWork(40, 0);
     assertTrue(keeper.trouble().orElseThrow().contains("epoch 1"));
-    LeaderPlan plan = plan(61);
+    LeaderPlan plan = planAtSlot(61);
     assertEquals(List.of(key(15)), identities(plan.targets()));
     assertEquals(List.of(new Trouble.NoSchedule(64)), plan.troubles());
   }
@@ -173,7 +174,7 @@ final class LeaderTrackerTest {
     assertTrue(logged.getFirst().contains("estimated from the clock"), logged.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
     log.update(tracker.plan(29 * SLOT_NS).troubles());
-    assertEquals(2, logged.size(), "the recovery is logged");
+    assertEquals(2, logged.size(), "the recovery must be logged");
   }
 
   @Test
@@ -182,7 +183,7 @@ final class LeaderTrackerTest {
     for (long slot = 8; slot <= 20; slot++) {
       clock.observe(SlotSource.RPC, slot - 8, slot * SLOT_NS);
     }
-    LeaderPlan plan = plan(20);
+    LeaderPlan plan = planAtSlot(20);
     assertTrue(
         identities(plan.targets()).containsAll(List.of(key(5), key(4), key(3))),
         plan.targets().toString());

@@ -81,7 +81,7 @@ final class RpcFollowerTest {
     assertEquals(
         List.of("getSlot", "getClusterNodes"),
         requestedMethods,
-        "the first poll makes only the requests needed for sending");
+        "the first poll must fetch only the slot and the leader addresses");
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.told(nowNs);
     follower.doWork(() -> nowNs);
@@ -89,6 +89,6 @@ final class RpcFollowerTest {
     assertEquals(250_000_000, clock.slotNs(nowNs));
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.doWork(() -> nowNs);
-    assertEquals(4, requestedMethods.size(), "slot notifications suspend polling");
+    assertEquals(4, requestedMethods.size(), "no request must be made shortly after a slot notification");
   }
 }

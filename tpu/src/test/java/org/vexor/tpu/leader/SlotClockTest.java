@@ -23,6 +23,8 @@ final class SlotClockTest {
     }
   }
 
+  /// At the start of each slot in the range, reports that slot plus `slotOffset` from the RPC
+  /// source.
   private void observeRpc(long first, long last, long slotOffset) {
     for (long slot = first; slot <= last; slot++) {
       clock.observe(SlotSource.RPC, slot + slotOffset, slot * SLOT_NS);
@@ -49,7 +51,7 @@ final class SlotClockTest {
     observeShreds(100, 120);
     SlotEstimate estimate = estimateAt(124 * SLOT_NS + 1);
     assertEquals(124, estimate.slot());
-    assertEquals(120, estimate.earliest(), "the leader may be merely late");
+    assertEquals(120, estimate.earliest(), "the lower bound must stay at the last observed slot");
     assertEquals(Basis.SHREDS, estimate.basis());
   }
 
@@ -73,7 +75,7 @@ final class SlotClockTest {
     assertEquals(111, combined.slot());
     assertEquals(Basis.SHREDS, combined.basis());
     assertEquals(
-        81, combined.earliest(), "the estimate's range covers both sources while they disagree");
+        81, combined.earliest(), "the estimate's range must cover both sources while they disagree");
   }
 
   @Test
@@ -81,7 +83,7 @@ final class SlotClockTest {
     observeRpc(100, 120, 0);
     assertFalse(clock.observe(SlotSource.RPC, 151, 121 * SLOT_NS));
     assertEquals(
-        121, estimateAt(121 * SLOT_NS).slot(), "a single observation of the jump is not accepted");
+        121, estimateAt(121 * SLOT_NS).slot(), "a single observation of the jump must be ignored");
     assertFalse(clock.observe(SlotSource.RPC, 152, 122 * SLOT_NS));
     assertTrue(clock.observe(SlotSource.RPC, 153, 123 * SLOT_NS));
     assertEquals(153, estimateAt(123 * SLOT_NS).slot());

@@ -35,12 +35,12 @@ final class DatagramVotesTest {
                           .asSlice(datagram.offset(), datagram.length())
                           .toArray(ValueLayout.JAVA_BYTE)));
       var votes = new DatagramVotes(sending, Endpoint.loopback(0));
-      // Ten votes are more than the port's four send buffers hold.
+      // The sending engine has only four send buffers, so ten votes need several `doWork` calls.
       for (int i = 0; i < 10; i++) {
         assertTrue(votes.offer(new byte[] {1, (byte) i}, port.localEndpoint()));
       }
       TpuLab.await(
-          "all votes",
+          "the arrival of all 10 votes",
           () -> {
             int _ = votes.doWork();
             int _ = sending.doWork();

@@ -12,7 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
-/// Checks the limiter against a leader's rate limit.
+/// Tests that [HandshakeLimiter] stays within a leader's limit of 8 handshakes per minute.
 final class HandshakeLimiterTest {
   private static final InetSocketAddress DESTINATION = port(9);
   private static final long MINUTE_NS = 60_000_000_000L;
@@ -27,6 +27,7 @@ final class HandshakeLimiterTest {
       @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 20_000_000_000L) Long> pausesNs) {
     HandshakeLimiter handshakes = new HandshakeLimiter();
     List<Long> startsNs = new ArrayList<>();
+    // Start below zero, because System.nanoTime() can be negative.
     long nowNs = -5;
     for (long pause : pausesNs) {
       nowNs += pause;
@@ -35,7 +36,7 @@ final class HandshakeLimiterTest {
       long withinMinute = startsNs.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
       assertTrue(
           withinMinute <= LEADER_LIMIT_PER_MINUTE,
-          () -> "handshakes within one minute: " + withinMinute);
+          () -> "too many handshakes within one minute: " + withinMinute);
     }
   }
 

@@ -27,7 +27,7 @@ final class PacerTest {
     // The minimum burst is 12,000 bytes (ten 1,200-byte packets). It covers 12 messages, so the
     // 13th still starts without delay.
     assertEquals(0, send(pacer, 13, 0));
-    // 1.25 windows per 100 ms are 2,000 bytes per millisecond.
+    // 1.25 windows per 100 ms are 2,000 bytes per millisecond, so 100 messages take 50 ms.
     assertEquals(50, (double) send(pacer, 100, 0) / 1e6, 0.001);
   }
 
@@ -41,6 +41,7 @@ final class PacerTest {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
     long _ = send(pacer, 13, 0);
     pacer.update(2 * WINDOW_BYTES, 50 * MS);
+    // Twice the window in half the time is four times the rate: 100 messages take 12.5 ms.
     assertEquals(12.5, (double) send(pacer, 100, 0) / 1e6, 0.001);
   }
 
@@ -48,6 +49,7 @@ final class PacerTest {
   void savesNoMoreThanOneBurstWhileIdle() {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
     long laterNs = 60_000 * MS;
+    // One burst allows 13 messages, so the 14th must be delayed.
     assertTrue(send(pacer, 14, laterNs) > laterNs);
   }
 }

@@ -32,7 +32,7 @@ final class RouteChangeTest {
     lab.close();
   }
 
-  /// A connector that offers a better route on the first three calls of `better`.
+  /// A connector that offers a replacement connection on the first three calls of [#better].
   private static final class SwitchingConnector implements Connector {
     private final LeaderPaths paths;
     private final AtomicInteger remaining = new AtomicInteger(3);
@@ -74,13 +74,13 @@ final class RouteChangeTest {
         assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
         int submittedSoFar = submitted;
         TpuLab.await(
-            "not too many", () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
+            "fewer than 100 transactions to be undelivered", () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
       }
       int submittedTotal = submitted;
-      TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
+      TpuLab.await("the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
       assertEquals(submittedTotal, lab.received.count.get());
       assertTrue(
-          lab.events.lost.isEmpty(), () -> lab.events.lost + " " + List.copyOf(lab.events.details));
+          lab.events.lost.isEmpty(), () -> "no attempt must be lost: " + lab.events.lost + " " + List.copyOf(lab.events.details));
     }
   }
 }

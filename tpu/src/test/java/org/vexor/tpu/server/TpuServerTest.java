@@ -39,14 +39,14 @@ final class TpuServerTest {
     TpuServer server = server(ServerLimits.DEFAULT, false);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     sender.warm(List.of(lab.target(server)));
-    TpuLab.await("a client", () -> server.connections() == 1);
+    TpuLab.await("the server to admit the connection", () -> server.connections() == 1);
     long startNs = System.nanoTime();
     for (int i = 0; i < 60; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     }
     TpuLab.await("60 received transactions", () -> lab.received.count.get() == 60);
     long elapsedNs = System.nanoTime() - startNs;
-    assertTrue(elapsedNs >= Quota.WINDOW_NS, () -> "took " + elapsedNs + " ns");
+    assertTrue(elapsedNs >= Quota.WINDOW_NS, () -> "throttling must delay the transactions, but they took only " + elapsedNs + " ns");
     assertTrue(server.counters().count(ServerEvent.THROTTLED) >= 2);
     assertEquals(1, server.counters().count(ServerEvent.UNSTAKED));
     assertEquals(0, lab.received.origins.peek().stake());
@@ -57,7 +57,7 @@ final class TpuServerTest {
     TpuServer server = server(ServerLimits.DEFAULT.withConnectionsOfOne(1, 1), false);
     QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
     first.warm(List.of(lab.target(server)));
-    TpuLab.await("a client", () -> server.connections() == 1);
+    TpuLab.await("the server to admit the connection", () -> server.connections() == 1);
     QuicSender second =
         lab.sender(
             Keypair.generate(),
@@ -66,7 +66,7 @@ final class TpuServerTest {
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
     TpuLab.await(
         "the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
-    TpuLab.await("the undelivered transaction", () -> lab.events.ended.size() == 1);
+    TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
     assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
     assertTrue(
         lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
@@ -74,7 +74,7 @@ final class TpuServerTest {
     assertEquals(
         1,
         server.counters().count(ServerEvent.TOO_MANY),
-        "the sender backs off before reconnecting");
+        "the sender must back off before reconnecting");
   }
 
   @Test
@@ -83,7 +83,7 @@ final class TpuServerTest {
     QuicSender sender =
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("the undelivered transaction", () -> lab.events.ended.size() == 1);
+    TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));
     assertEquals(0, lab.received.count.get());
   }
@@ -95,23 +95,25 @@ final class TpuServerTest {
     TpuServer server = server(ServerLimits.DEFAULT, true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest small = lab.transfer(lab.target(server));
-    var large =
+    var oversizedRequest =
         new SendRequest(
             small.signature(),
             new byte[ServerLimits.DEFAULT.transactionBytes() + 1],
             SendRequest.NO_LIMIT,
             small.priority(),
             small.targets());
-    assertEquals(Submission.ACCEPTED, sender.submit(large));
-    TpuLab.await("an outcome", () -> lab.events.ended.size() == 1);
+    assertEquals(Submission.ACCEPTED, sender.submit(oversizedRequest));
+    TpuLab.await("the transaction to end", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.TOO_LARGE));
+    // Depending on timing, the sender first sees the connection close, the stopped stream or the
+    // acknowledgement.
     assertEquals(
         1,
         lab.events.losses(LossReason.INVALID)
             + lab.events.losses(LossReason.STOPPED)
             + lab.events.endings(Ending.DELIVERED));
     TpuLab.await(
-        "the end of the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
+        "the server to close the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
   }
 
   @Test
@@ -119,18 +121,18 @@ final class TpuServerTest {
     TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(4_096), true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest small = lab.transfer(lab.target(server));
-    byte[] large = new byte[4_096];
-    large[4_095] = 1;
+    byte[] largeTransaction = new byte[4_096];
+    largeTransaction[4_095] = 1;
     assertEquals(
         Submission.ACCEPTED,
         sender.submit(
             new SendRequest(
                 small.signature(),
-                large,
+                largeTransaction,
                 SendRequest.NO_LIMIT,
                 small.priority(),
                 small.targets())));
-    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
     assertEquals(4_096, server.counters().bytes());
   }
 }

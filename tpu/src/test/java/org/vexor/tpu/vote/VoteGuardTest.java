@@ -44,17 +44,16 @@ final class VoteGuardTest {
         Hash.of(hash));
   }
 
-  /// A child process that records a vote for slot 7, and then waits to be killed before it could
-  /// send the vote.
+  /// The main class of a child process that records a vote for slot 7, and then waits until the
+  /// test kills it. This simulates a crash between recording a vote and sending it.
   static final class Victim {
     private Victim() {}
 
     public static void main(String[] arguments) throws IOException {
       try (VoteGuard guard = VoteGuard.open(Path.of(arguments[0]), ACCOUNT)) {
         System.out.println(guard.admit(tower(3, 6, 7)));
-        int _ =
-            System.in
-                .read(); // blocks until the process is killed; the test writes nothing to stdin
+        // Blocks until the process is killed, because the test writes nothing to stdin.
+        int _ = System.in.read();
       }
     }
   }
@@ -67,7 +66,7 @@ final class VoteGuardTest {
       assertEquals(
           GuardVerdict.SAME_SLOT,
           guard.admit(tower(2, 4, 5)),
-          "a different vote for the same slot");
+          "a different vote for the same slot must be refused");
       assertEquals(GuardVerdict.LOWER_SLOT, guard.admit(tower(-1, 4)));
       assertEquals(GuardVerdict.NO_SLOT, guard.admit(tower(-1)));
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(4, 5, 6)));
@@ -129,8 +128,9 @@ final class VoteGuardTest {
     }
     byte[] intactFile = Files.readAllBytes(file);
     byte[] tornFile = intactFile.clone();
-    // The second vote is in the first cell. Simulate a write of that cell that stopped after
-    // `writtenBytes`. The vote survives only if its fields and checksum were all written.
+    // The second vote is in the first cell of the file. Simulate a write of that cell that stopped
+    // after `writtenBytes`. The vote survives only if all of its data was written: the magic (8
+    // bytes), four longs, the bank hash and vote account (64), and the checksum (32).
     for (int writtenBytes = 0; writtenBytes < GuardCell.LENGTH; writtenBytes += 37) {
       Arrays.fill(tornFile, writtenBytes, GuardCell.LENGTH, (byte) 0x5a);
       System.arraycopy(intactFile, 0, tornFile, 0, writtenBytes);
@@ -138,7 +138,7 @@ final class VoteGuardTest {
       long expected = writtenBytes > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
       try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(
-            Optional.of(expected), guard.last().map(LastVote::slot), "torn after " + writtenBytes);
+            Optional.of(expected), guard.last().map(LastVote::slot), "last vote after a write of only " + writtenBytes + " bytes");
       }
     }
   }

@@ -73,15 +73,16 @@ final class VoteSenderTest {
         ways);
   }
 
-  private static PlannedLeader leader(long slot, int port) {
+  /// Returns a leader whose QUIC vote port is `udpVotePort + 100`.
+  private static PlannedLeader leader(long slot, int udpVotePort) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     return new PlannedLeader(
         slot,
         new LeaderContact(
             Keypair.generate().publicKey(),
             Optional.empty(),
-            Optional.of(new InetSocketAddress(loopback, port)),
-            Optional.of(new InetSocketAddress(loopback, port + 100))));
+            Optional.of(new InetSocketAddress(loopback, udpVotePort)),
+            Optional.of(new InetSocketAddress(loopback, udpVotePort + 100))));
   }
 
   private static VoteInstruction.Vote vote(long root, long... slots) {
@@ -119,8 +120,8 @@ final class VoteSenderTest {
         sender(
             udpAndGossip()
                 .withStreams(
-                    (signature, transaction, to) -> {
-                      quicTargets.addAll(to);
+                    (signature, transaction, voteTargets) -> {
+                      quicTargets.addAll(voteTargets);
                       return streams.add(transaction);
                     }));
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
@@ -128,7 +129,7 @@ final class VoteSenderTest {
     assertEquals(2, datagrams.size());
     assertEquals(1, streams.size());
     assertEquals(
-        List.of(9_101, 9_102), quicTargets.stream().map(port -> port.address().getPort()).toList());
+        List.of(9_101, 9_102), quicTargets.stream().map(target -> target.address().getPort()).toList());
   }
 
   @Test
