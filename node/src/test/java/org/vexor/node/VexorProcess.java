@@ -115,7 +115,9 @@ public final class VexorProcess implements AutoCloseable {
     return err.stream()
         .filter(matcher)
         .findFirst()
-        .orElseThrow(() -> new AssertionError("the process exited without printing a matching line: " + err));
+        .orElseThrow(
+            () ->
+                new AssertionError("the process exited without printing a matching line: " + err));
   }
 
   /// Polls until the condition holds.

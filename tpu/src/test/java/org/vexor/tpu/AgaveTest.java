@@ -103,7 +103,8 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
-          "the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+          "the delivery of all transactions",
+          () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -117,7 +118,8 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
-          "the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+          "the delivery of all transactions",
+          () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), totalBytes(transfers));
     }
   }
@@ -131,7 +133,9 @@ final class AgaveTest {
     List<SendRequest> before = transfers(100, originalServer.target());
     try (var _ = originalServer.peer()) {
       send(sender, before, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("the delivery of the transfers submitted before the restart", () -> lab.events.endings(Ending.DELIVERED) == before.size());
+      TpuLab.await(
+          "the delivery of the transfers submitted before the restart",
+          () -> lab.events.endings(Ending.DELIVERED) == before.size());
       originalServer.peer().kill();
     }
     List<SendRequest> after = transfers(100, originalServer.target());
@@ -139,7 +143,8 @@ final class AgaveTest {
     Server restartedServer = Server.start(port, 5, "--stake", stakeArgument());
     try (var _ = restartedServer.peer()) {
       TpuLab.await(
-          "the delivery of the transfers submitted during the restart", () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
+          "the delivery of the transfers submitted during the restart",
+          () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
       restartedServer.assertReceived(after.size(), totalBytes(after));
     }
   }
@@ -154,11 +159,14 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(2, server.target());
       QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, firstSender.submit(transfers.getFirst()));
-      TpuLab.await("the delivery by the first sender", () -> lab.events.endings(Ending.DELIVERED) == 1);
+      TpuLab.await(
+          "the delivery by the first sender", () -> lab.events.endings(Ending.DELIVERED) == 1);
       QuicSender secondSender =
           lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, secondSender.submit(transfers.getLast()));
-      TpuLab.await("the second sender's transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+      TpuLab.await(
+          "the second sender's transaction to end as undelivered",
+          () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
           lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
           lab.events.details::toString);

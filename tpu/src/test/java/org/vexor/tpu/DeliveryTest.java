@@ -97,7 +97,9 @@ final class DeliveryTest {
       TpuLab.await("100 more transactions in flight", () -> lab.events.sent.get() == 101);
       assertEquals(1, lab.events.acknowledged.get());
       network.impair(Impairment.NONE);
-      TpuLab.await("the arrival of the 100 retransmitted transactions", () -> lab.received.count.get() == 101);
+      TpuLab.await(
+          "the arrival of the 100 retransmitted transactions",
+          () -> lab.received.count.get() == 101);
     }
   }
 
@@ -190,7 +192,9 @@ final class DeliveryTest {
             lab.sender(Keypair.generate(), NO_RETRIES, LeaderSource.NONE)
                 .submit(lab.transfer(lab.target(server)));
         int expected = clients;
-        TpuLab.await("the acknowledgement of the new client's transaction", () -> lab.events.acknowledged.get() == expected);
+        TpuLab.await(
+            "the acknowledgement of the new client's transaction",
+            () -> lab.events.acknowledged.get() == expected);
       }
       assertEquals(2, threads.size());
     }

@@ -265,7 +265,8 @@ public final class Settings {
 
   /// Returns `fileValues` with the settings from the environment and the command line applied.
   /// `keyOf` maps an option to its key in that table, or to empty if it has none.
-  private TomlTable withOverrides(TomlTable fileValues, Function<OptionSpec, Optional<String>> keyOf) {
+  private TomlTable withOverrides(
+      TomlTable fileValues, Function<OptionSpec, Optional<String>> keyOf) {
     TomlTable values = fileValues;
     for (Entry entry : entries.values()) {
       Setting setting = entry.setting();

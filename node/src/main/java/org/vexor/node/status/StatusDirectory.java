@@ -115,7 +115,9 @@ final class StatusDirectory {
       PosixFileAttributes attributes =
           Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       boolean isOwnedByThisUser = attributes.owner().equals(Files.getOwner(Path.of("/proc/self")));
-      if (!attributes.isDirectory() || !isOwnedByThisUser || !attributes.permissions().equals(OWNER_ONLY)) {
+      if (!attributes.isDirectory()
+          || !isOwnedByThisUser
+          || !attributes.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
             "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
                 .formatted(directory, directory));

@@ -61,9 +61,12 @@ final class HostIntegrityTest {
   private void awaitTunneled() {
     for (Host host : List.of(lab.laptop, lab.container)) {
       await("tunneled TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(PROXY_PREFIX));
-      await("tunneled TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
+      await(
+          "tunneled TCP/IPv6 from " + host,
+          () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
       await("tunneled UDP from " + host, () -> udp(host, SITE, 64).startsWith(PROXY_PREFIX));
-      await("tunneled UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
+      await(
+          "tunneled UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
     }
   }
 
@@ -74,11 +77,20 @@ final class HostIntegrityTest {
       assertEquals(session.getLocalAddress().getHostAddress(), sourceAddressSeen(session));
     }
     assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new inbound connection must work");
-    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 8080), "the container's published port must be reachable");
-    assertEquals("192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN must be reached directly");
     assertEquals(
-        "192.0.2.2", lab.tcp(lab.container, "192.0.2.50", 631), "the container must reach the LAN directly");
-    assertEquals("172.17.0.1", lab.tcp(lab.laptop, "172.17.0.2", 80), "the container must be reachable over the bridge");
+        SITE,
+        lab.tcp(lab.router, "192.0.2.2", 8080),
+        "the container's published port must be reachable");
+    assertEquals(
+        "192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN must be reached directly");
+    assertEquals(
+        "192.0.2.2",
+        lab.tcp(lab.container, "192.0.2.50", 631),
+        "the container must reach the LAN directly");
+    assertEquals(
+        "172.17.0.1",
+        lab.tcp(lab.laptop, "172.17.0.2", 80),
+        "the container must be reachable over the bridge");
     assertTrue(hasAdvertisedRoute(lab.laptop) && hasAdvertisedRoute(lab.gate));
   }
 
@@ -112,7 +124,9 @@ final class HostIntegrityTest {
     String before = state(lab.laptop) + state(lab.gate);
     VexorProcess proxy = lab.proxy("198.51.100.2", 99);
     kill(lab.tunnel(mode));
-    await("traffic goes direct after the tunnel is killed", () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
+    await(
+        "traffic goes direct after the tunnel is killed",
+        () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
     VexorProcess tunnel = lab.tunnel(mode);
     var _ =
         lab.spawn(
@@ -152,7 +166,8 @@ final class HostIntegrityTest {
     assertHostWorks(sessions);
     // The leak probes send "secret". Neither they nor other traffic to port 8001 may appear.
     assertFalse(capture().contains("secret") || capture().contains(".8001:"), this::capture);
-    assertTrue(capture().contains("proxy.test"), "the proxy's name must be resolved outside the tunnel");
+    assertTrue(
+        capture().contains("proxy.test"), "the proxy's name must be resolved outside the tunnel");
 
     assertEquals(0, tunnel.terminate());
     assertEquals(0, proxy.terminate());
@@ -172,8 +187,12 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertNotEquals("192.0.2.2", udp(lab.laptop, SITE, 64));
     awaitTunneled();
-    await("fragmented IPv4 datagrams are tunneled", () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
-    await("fragmented IPv6 datagrams are tunneled", () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
+    await(
+        "fragmented IPv4 datagrams are tunneled",
+        () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
+    await(
+        "fragmented IPv6 datagrams are tunneled",
+        () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
   }
 
   /// Puts the container on a private network behind the proxy host, and adds routes to that network
@@ -194,7 +213,9 @@ final class HostIntegrityTest {
         "ip route add 10.5.0.0/24 via 198.51.100.2; ip route add fd05::/64 via "
             + udp(lab.gate, SITE6, 64));
     lab.serve(lab.container, "::", 80);
-    await("the private network is reachable", () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
+    await(
+        "the private network is reachable",
+        () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
   }
 
   private boolean proxyHostForwardsTo(String address) {
@@ -211,7 +232,9 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
     sh(lab.gate, "nft flush ruleset");
-    await("the proxy restores its forwarding filter", () -> state(lab.gate).contains("vexor_forwarding"));
+    await(
+        "the proxy restores its forwarding filter",
+        () -> state(lab.gate).contains("vexor_forwarding"));
     assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
     sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
     await("traffic from outside the pool is forwarded", () -> proxyHostForwardsTo("10.5.0.2"));

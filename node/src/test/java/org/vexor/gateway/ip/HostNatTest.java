@@ -64,7 +64,8 @@ final class HostNatTest {
     return proxy;
   }
 
-  private VexorProcess startClient(VirtualHosts.Host host, VirtualHosts.Host proxy) throws Exception {
+  private VexorProcess startClient(VirtualHosts.Host host, VirtualHosts.Host proxy)
+      throws Exception {
     return startOn(
         host,
         "tunnel",

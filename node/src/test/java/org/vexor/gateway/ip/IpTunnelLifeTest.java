@@ -126,7 +126,9 @@ final class IpTunnelLifeTest {
       client.await(() -> hasTunnelAddress("alice") && pings(1_400));
       assertTrue(kill(first));
       awaitLine(client, "lost");
-      assertTrue(hasTunnelAddress("alice"), "the interface must keep its address while the tunnel is down");
+      assertTrue(
+          hasTunnelAddress("alice"),
+          "the interface must keep its address while the tunnel is down");
       try (VexorProcess _ = startProxy()) {
         client.await(() -> pings(100));
         hosts.cut();

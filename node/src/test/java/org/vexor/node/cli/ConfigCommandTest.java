@@ -64,7 +64,8 @@ final class ConfigCommandTest {
             .toList();
     assertEquals(3, examples.size());
     for (String example : examples) {
-      assertEquals("", CliRun.of("config", "check", writeConfig(example).toString()).err(), example);
+      assertEquals(
+          "", CliRun.of("config", "check", writeConfig(example).toString()).err(), example);
     }
   }
 
@@ -167,7 +168,8 @@ final class ConfigCommandTest {
 
   @Test
   void roleTemplatesAreValid() throws Exception {
-    Path file = writeConfig(CliRun.of("config", "init", "--role", "node,proxy,aggregator", "-").out());
+    Path file =
+        writeConfig(CliRun.of("config", "init", "--role", "node,proxy,aggregator", "-").out());
     assertEquals("", CliRun.of("config", "check", file.toString()).err());
   }
 
@@ -209,7 +211,8 @@ final class ConfigCommandTest {
             .filter(each -> each.name().equals("proxy"))
             .findFirst()
             .orElseThrow();
-    var keys = new StartupKeys(table, Optional.of(writeConfig("[proxy]\nhttp = '1'\nquiet = true")));
+    var keys =
+        new StartupKeys(table, Optional.of(writeConfig("[proxy]\nhttp = '1'\nquiet = true")));
     writeConfig("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
     assertEquals("; restart to apply http", keys.changes());
   }

@@ -49,8 +49,7 @@ final class DeepDescription {
           case OwnAddresses _ -> "the addresses of the host";
           // A NodeView holds its creation time, which differs between runs. The name of the node is
           // still described, as part of the registry that contains the view.
-          case Object view when view.getClass().getSimpleName().equals("NodeView") ->
-              "a node";
+          case Object view when view.getClass().getSimpleName().equals("NodeView") -> "a node";
           case Object[] array -> describe(Arrays.asList(array));
           case Object primitives when primitives.getClass().isArray() ->
               "#" + Arrays.deepHashCode(new Object[] {primitives});

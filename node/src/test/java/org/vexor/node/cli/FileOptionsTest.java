@@ -177,8 +177,7 @@ final class FileOptionsTest {
     Files.write(file, new byte[0]);
     CliRun empty = check(table, key, "variant");
     // An empty state file is valid: it means that no node has reported to the aggregator yet.
-    assertEquals(
-        key.equals("state") ? 0 : 2, empty.exitCode(), empty.err());
+    assertEquals(key.equals("state") ? 0 : 2, empty.exitCode(), empty.err());
     assertTrue(empty.exitCode() == 0 || empty.err().contains(file.toString()), empty.err());
 
     CliRun oversized = check(table, key, "oversized");

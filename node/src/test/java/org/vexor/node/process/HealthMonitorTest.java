@@ -70,6 +70,7 @@ final class HealthMonitorTest {
         monitor.tick();
       }
     }
-    assertEquals(perMinute, sent.stream().filter(message -> message.contains("WATCHDOG=1")).count());
+    assertEquals(
+        perMinute, sent.stream().filter(message -> message.contains("WATCHDOG=1")).count());
   }
 }

@@ -114,7 +114,9 @@ final class StatusServerTest {
     createStaleSocket(directory.resolve("status.sock"));
     sockets.clean();
     assertFalse(Files.exists(dead));
-    assertTrue(Files.exists(directory.resolve("status.sock")), "a socket that is not named after a PID must be kept");
+    assertTrue(
+        Files.exists(directory.resolve("status.sock")),
+        "a socket that is not named after a PID must be kept");
   }
 
   /// A stale socket remains when a node was killed. A new node with the same process ID must

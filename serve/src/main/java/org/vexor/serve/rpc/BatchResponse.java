@@ -97,9 +97,7 @@ final class BatchResponse extends InputStream {
     RpcAnswer answer;
     try {
       answer =
-          startedCall == null
-              ? call.body().get()
-              : startedCall.join(); // every call has a timeout
+          startedCall == null ? call.body().get() : startedCall.join(); // every call has a timeout
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
       answer = RpcAnswer.refused(RpcAnswer.INTERNAL, "Internal error");

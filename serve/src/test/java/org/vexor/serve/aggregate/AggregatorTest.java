@@ -133,7 +133,8 @@ final class AggregatorTest {
     try (var _ = report("one", READ_TOKEN, Optional.empty())) {
       awaitLogLine("--report-token");
     }
-    String basicCredentials = Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
+    String basicCredentials =
+        Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
     for (String path : new String[] {"/", "/metrics", "/events", "/nodes"}) {
       HttpResponse<String> refused = get(path, "Bearer guess", BodyHandlers.ofString());
       assertEquals(401, refused.statusCode(), path);

@@ -97,7 +97,8 @@ final class PageFeedTest {
                 new ComponentStatus("TVU", State.DEGRADED, "drops", "", "more memory")));
     var json = PartsJson.of(components.status());
     // The field `now` is true for a component that the dashboard shows as an alert.
-    assertFalse(json.at("/0/now").asBoolean(), "a packet backend that is off must not raise an alert");
+    assertFalse(
+        json.at("/0/now").asBoolean(), "a packet backend that is off must not raise an alert");
     assertTrue(json.at("/1/now").asBoolean());
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.READY));
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.DEGRADED));

@@ -34,6 +34,7 @@ final class FakeSource implements RpcSource {
 
   /// The result of every [#call]; a missing node to simulate a source without an upstream node.
   volatile JsonNode upstreamResult = MissingNode.getInstance();
+
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
   /// Reports a new slot to the subscribers, and makes them poll the signature statuses.

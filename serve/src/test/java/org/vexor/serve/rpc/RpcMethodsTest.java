@@ -85,7 +85,8 @@ final class RpcMethodsTest {
     assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
     assertTrue(
-        send(expired, ",\"skipPreflight\":true").has("result"), "skipPreflight must bypass the check");
+        send(expired, ",\"skipPreflight\":true").has("result"),
+        "skipPreflight must bypass the check");
   }
 
   @Test
@@ -102,7 +103,8 @@ final class RpcMethodsTest {
         error.path("message").asText());
     assertEquals(1, error.at("/data/logs").size());
     assertTrue(
-        send(transaction, ",\"skipPreflight\":true").has("result"), "skipPreflight must bypass the check");
+        send(transaction, ",\"skipPreflight\":true").has("result"),
+        "skipPreflight must bypass the check");
   }
 
   @Test
@@ -205,7 +207,8 @@ final class RpcMethodsTest {
   void filtersLeaderSchedules() throws IOException {
     String nonLeader = Keypair.generate().publicKey().toString();
     assertEquals(
-        0, call("getLeaderSchedule", "[{\"identity\":\"" + nonLeader + "\"}]").path("result").size());
+        0,
+        call("getLeaderSchedule", "[{\"identity\":\"" + nonLeader + "\"}]").path("result").size());
     assertEquals(1, call("getLeaderSchedule", "[5]").path("result").size());
     // Slot 863,999 is the last slot of the known schedule, so the second slot has no leader.
     JsonNode error = call("getSlotLeaders", "[863999,2]").path("error");

@@ -83,7 +83,9 @@ final class ReceivedData {
       return;
     }
     ScriptedChain.Block block = chain.blocks.get(slot);
-    assertTrue(block != null && block.isReadable(), () -> name + ": finalized slot " + slot + " has no readable block");
+    assertTrue(
+        block != null && block.isReadable(),
+        () -> name + ": finalized slot " + slot + " has no readable block");
     assertEquals(
         sorted(isFiltered ? block.watched() : block.transactions()),
         sorted(received),

@@ -85,6 +85,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   /// The transactions that have reached each leader, by the leader's identity in base58.
   private final Map<String, Map<Signature, Transaction>> inboxes = new HashMap<>();
+
   private final List<ExecutingChain.Block> received = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
   private final Set<Signature> expired = new HashSet<>();

@@ -21,7 +21,9 @@ final class SendingSimulationTest {
   void everyTransactionEndsWithItsTrueResultAndIsNotResentAfterExpiry(long seed) throws Exception {
     List<String> trace = SendingSimulation.run(seed);
     for (String step : List.of("FINALIZED", "DROPPED", "EXPIRED")) {
-      assertTrue(trace.stream().anyMatch(line -> line.endsWith(step)), "no transaction reached the step " + step);
+      assertTrue(
+          trace.stream().anyMatch(line -> line.endsWith(step)),
+          "no transaction reached the step " + step);
     }
   }
 }

@@ -57,6 +57,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   /// The data shreds from which the validators serve repair requests.
   private final ShredStore store;
+
   private final PacketPort turbine;
   private final List<GossipService> gossip = new ArrayList<>();
   private final List<RepairServer> repair = new ArrayList<>();

@@ -63,6 +63,7 @@ final class Simulation implements NodeListener {
 
   /// The slot after the last finalized block or gap that the node has reported.
   private long nextSlot = ScriptedChain.FIRST_SLOT;
+
   private long lastDeliveryNs;
 
   private Simulation(long seed, Path directory) throws IOException {
@@ -172,7 +173,10 @@ final class Simulation implements NodeListener {
     node.termination().getNow(null);
     assertEquals(ScriptedChain.LAST_SLOT, nextSlot, "the node must reach the end of the chain");
     assertEquals(Optional.empty(), node.notReadyReason());
-    assertEquals(List.of(), List.copyOf(expectedTransactions), "all finalized transactions must be delivered");
+    assertEquals(
+        List.of(),
+        List.copyOf(expectedTransactions),
+        "all finalized transactions must be delivered");
     assertEquals(
         List.of(),
         node.context().receiver().progress().slots().stream()
@@ -237,7 +241,9 @@ final class Simulation implements NodeListener {
     }
     ScriptedChain.Block expectedBlock = chain.blocks.get(block.block().slot());
     assertEquals(expectedBlock.ref(), block.block());
-    assertTrue(completedBlocks.contains(expectedBlock.ref()), "a block must be complete before it is finalized");
+    assertTrue(
+        completedBlocks.contains(expectedBlock.ref()),
+        "a block must be complete before it is finalized");
     expectedTransactions.addAll(
         expectedBlock.isReadable() ? expectedBlock.transactions() : List.of());
     advance(new ChainEntry.Block(block.block(), block.parentSlot()));

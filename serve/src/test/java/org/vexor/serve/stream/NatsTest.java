@@ -88,7 +88,8 @@ final class NatsTest {
         Optional.of(64L << 20));
   }
 
-  private StreamRig startNode(String name, NatsConfig config, boolean usesLedger) throws IOException {
+  private StreamRig startNode(String name, NatsConfig config, boolean usesLedger)
+      throws IOException {
     return new StreamRig(
         directory.resolve(name),
         StreamRig.config(

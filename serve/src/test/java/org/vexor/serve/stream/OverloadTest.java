@@ -116,7 +116,10 @@ final class OverloadTest {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
       await(() -> rig.metric("disconnects_lagged") == 1);
-      assertEquals(0, rig.metric("filter_accounts"), "the filter accounts are released although the client has not resumed reading");
+      assertEquals(
+          0,
+          rig.metric("filter_accounts"),
+          "the filter accounts are released although the client has not resumed reading");
       // Simulate more than the 30 seconds after which the server resets the stream of an ended
       // call.
       for (int i = 0; i <= 30; i++) {

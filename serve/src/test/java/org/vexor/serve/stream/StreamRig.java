@@ -90,7 +90,11 @@ final class StreamRig implements AutoCloseable {
       List<R> received = new ArrayList<>();
       do {
         R next = updates.poll(1, TimeUnit.MINUTES);
-        assertNotNull(next, () -> "no update within a minute; call status (OK if still open): " + finalStatus.getNow(Status.OK));
+        assertNotNull(
+            next,
+            () ->
+                "no update within a minute; call status (OK if still open): "
+                    + finalStatus.getNow(Status.OK));
         received.add(next);
       } while (!isLast.test(received.getLast()));
       return received;

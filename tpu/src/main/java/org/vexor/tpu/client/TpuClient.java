@@ -141,7 +141,8 @@ public final class TpuClient {
     LeaderPlan plan = tracker.plan(clockNs.getAsLong());
     // Use the lower bound of the estimate, so that no transaction expires while it can still land.
     plan.estimate().ifPresent(estimate -> sender.slot(estimate.earliest()));
-    sender.warm(toTpuTargets(Stream.concat(plan.targets().stream(), plan.warm().stream()).toList()));
+    sender.warm(
+        toTpuTargets(Stream.concat(plan.targets().stream(), plan.warm().stream()).toList()));
     return plan;
   }
 

@@ -42,7 +42,8 @@ final class ClientConnection implements MessageHandler {
 
   @Override
   public void opened(QuicConnection newConnection, MessageReceiver reader) {
-    Optional<Pubkey> identity = newConnection.peer().ed25519().map(publicKey -> Pubkey.of(publicKey.bytes()));
+    Optional<Pubkey> identity =
+        newConnection.peer().ed25519().map(publicKey -> Pubkey.of(publicKey.bytes()));
     long stake = identity.map(server::effectiveStake).orElse(0L);
     origin = new TransactionOrigin(newConnection.remoteAddress(), identity, stake);
     connection = Optional.of(newConnection);

@@ -66,7 +66,8 @@ public final class TpuServer implements AutoCloseable {
                 .withDatagramQueue(0)
                 .withMigration(false),
             limits.admission(),
-            new Application.Messages(this::newClientConnection, limits.transactionBytes(), limits.patience()));
+            new Application.Messages(
+                this::newClientConnection, limits.transactionBytes(), limits.patience()));
   }
 
   /// Binds the port and starts serving.

@@ -64,7 +64,9 @@ public final class VoteSender {
     List<VoteDelivery> deliveries = new ArrayList<>();
     transports
         .datagrams()
-        .ifPresent(udp -> plan.targets().forEach(leader -> deliverOverUdp(udp, bytes, leader, deliveries)));
+        .ifPresent(
+            udp ->
+                plan.targets().forEach(leader -> deliverOverUdp(udp, bytes, leader, deliveries)));
     transports
         .streams()
         .ifPresent(quic -> deliverOverQuic(quic, signature, bytes, plan.targets(), deliveries));

@@ -155,7 +155,8 @@ final class LeaderChangesTest {
     firstServer.close();
     Signature lost = submit();
     setSlot(9);
-    assertEquals(0, next.connections(), "the second leader must get no connection before its window");
+    assertEquals(
+        0, next.connections(), "the second leader must get no connection before its window");
     setSlot(12);
     awaitArrival(lost, second);
     land(lost, 12);

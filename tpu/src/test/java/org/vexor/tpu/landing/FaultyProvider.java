@@ -102,10 +102,14 @@ final class FaultyProvider implements AutoCloseable {
     switch (fault) {
       case TOO_MANY_REQUESTS -> send(exchange, 429, "slow down");
       case TOO_MANY_REQUESTS_IN_JSON -> send(exchange, 200, errorResponse(429, "slow down"));
-      case NODE_IS_BEHIND -> send(exchange, 200, errorResponse(-32005, "Node is behind by 42 slots"));
+      case NODE_IS_BEHIND ->
+          send(exchange, 200, errorResponse(-32005, "Node is behind by 42 slots"));
       case NULL -> send(exchange, 200, "{\"result\":null}");
       case NUMBERS_AS_TEXTS ->
-          send(exchange, 200, successResponse(result).replaceAll("(?<=[:,\\[])(\\d+)(?=[,}\\]])", "\"$1\""));
+          send(
+              exchange,
+              200,
+              successResponse(result).replaceAll("(?<=[:,\\[])(\\d+)(?=[,}\\]])", "\"$1\""));
       case WITHOUT_SOME_FIELDS -> {
         for (String field : new String[] {"confirmations", "confirmationStatus", "tpuVote"}) {
           result.findParents(field).forEach(parent -> ((ObjectNode) parent).remove(field));

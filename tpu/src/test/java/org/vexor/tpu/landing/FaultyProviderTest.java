@@ -49,7 +49,8 @@ final class FaultyProviderTest {
   private static void await(String description, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting until " + description);
+      assertTrue(
+          System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting until " + description);
       LockSupport.parkNanos(5_000_000);
     }
   }

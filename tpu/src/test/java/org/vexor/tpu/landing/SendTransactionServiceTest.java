@@ -65,7 +65,10 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     recentStatuses.clear();
     lagSlots = 10;
     advanceSlots(5);
-    assertEquals(Stage.SEEN, story(signature).stage(), "the inclusion must be kept while the RPC node has not reached the block");
+    assertEquals(
+        Stage.SEEN,
+        story(signature).stage(),
+        "the inclusion must be kept while the RPC node has not reached the block");
     lagSlots = 0;
     advanceSlots(1);
     assertEquals(Step.DROPPED, steps.getLast());
@@ -130,7 +133,8 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     assertTrue(
         sent(signature).size() > 5 && sent(signature).getLast() <= lastValid,
         sent(signature).toString());
-    assertEquals(1, service.open(), "the transaction must stay pending until an RPC node proves its expiry");
+    assertEquals(
+        1, service.open(), "the transaction must stay pending until an RPC node proves its expiry");
   }
 
   @Test

@@ -89,6 +89,7 @@ final class RpcFollowerTest {
     assertEquals(250_000_000, clock.slotNs(nowNs));
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.doWork(() -> nowNs);
-    assertEquals(4, requestedMethods.size(), "no request must be made shortly after a slot notification");
+    assertEquals(
+        4, requestedMethods.size(), "no request must be made shortly after a slot notification");
   }
 }

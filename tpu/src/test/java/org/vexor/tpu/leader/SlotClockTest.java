@@ -75,7 +75,9 @@ final class SlotClockTest {
     assertEquals(111, combined.slot());
     assertEquals(Basis.SHREDS, combined.basis());
     assertEquals(
-        81, combined.earliest(), "the estimate's range must cover both sources while they disagree");
+        81,
+        combined.earliest(),
+        "the estimate's range must cover both sources while they disagree");
   }
 
   @Test

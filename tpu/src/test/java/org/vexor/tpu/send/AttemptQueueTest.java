@@ -32,7 +32,8 @@ final class AttemptQueueTest {
     Attempt normal = attempt(Priority.NORMAL, 2);
     Attempt high = attempt(Priority.HIGH, 3);
     assertTrue(queue.offer(low) && queue.offer(normal) && queue.offer(high));
-    assertFalse(queue.offer(attempt(Priority.HIGH, 4)), "a full queue must refuse a fourth attempt");
+    assertFalse(
+        queue.offer(attempt(Priority.HIGH, 4)), "a full queue must refuse a fourth attempt");
     assertEquals(high, queue.poll());
     assertEquals(normal, queue.poll());
     assertEquals(low, queue.poll());

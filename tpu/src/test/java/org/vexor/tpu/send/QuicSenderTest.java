@@ -58,7 +58,9 @@ final class QuicSenderTest {
       requests.add(lab.transfer(lab.target(server)));
     }
     requests.forEach(each -> assertEquals(Submission.ACCEPTED, sender.submit(each)));
-    TpuLab.await("the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == requests.size());
+    TpuLab.await(
+        "the delivery of all transactions",
+        () -> lab.events.endings(Ending.DELIVERED) == requests.size());
     assertEquals(requests.size(), lab.received.count.get());
     for (SendRequest each : requests) {
       assertArrayEquals(each.transaction(), lab.received.transactions.get(each.signature()));
@@ -75,8 +77,12 @@ final class QuicSenderTest {
     SendRequest request = lab.transfer(lab.target(server));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     assertEquals(Submission.DUPLICATE, sender.submit(request));
-    TpuLab.await("the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
-    assertEquals(Submission.DUPLICATE, sender.submit(request), "a delivered transaction must still count as a duplicate");
+    TpuLab.await(
+        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    assertEquals(
+        Submission.DUPLICATE,
+        sender.submit(request),
+        "a delivered transaction must still count as a duplicate");
     assertEquals(Submission.NO_TARGET, sender.submit(lab.transfer()));
     sender.slot(100);
     SendRequest old = lab.transfer(lab.target(server));
@@ -101,7 +107,8 @@ final class QuicSenderTest {
             () -> List.of(lab.target(server)));
     SendRequest request = lab.transfer();
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    TpuLab.await("the server to receive the transaction three times", () -> lab.received.count.get() >= 3);
+    TpuLab.await(
+        "the server to receive the transaction three times", () -> lab.received.count.get() >= 3);
     assertTrue(sender.landed(request.signature()));
     assertEquals(Ending.LANDED, lab.events.ended.get(request.signature()));
     assertCountersBalance(sender);
@@ -134,7 +141,8 @@ final class QuicSenderTest {
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
     SendRequest request = lab.transfer(unreachableTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    TpuLab.await("the transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+    TpuLab.await(
+        "the transaction to end as undelivered", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
     assertCountersBalance(sender);
   }
@@ -170,7 +178,8 @@ final class QuicSenderTest {
     var randomKeyTarget = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(randomKeyTarget)));
-    TpuLab.await("the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    TpuLab.await(
+        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
   }
 
   /// Firedancer generates a TLS key at each start; Agave uses its identity key.
@@ -191,7 +200,8 @@ final class QuicSenderTest {
       assertEquals(
           Submission.ACCEPTED, sender.submit(lab.transfer(identityKeyTarget, randomKeyTarget)));
     }
-    TpuLab.await("the delivery of 500 transactions", () -> lab.events.endings(Ending.DELIVERED) == 500);
+    TpuLab.await(
+        "the delivery of 500 transactions", () -> lab.events.endings(Ending.DELIVERED) == 500);
     assertEquals(500, identityKeyReceived.transactions.size());
     assertEquals(
         identityKeyReceived.transactions.keySet(), randomKeyReceived.transactions.keySet());
@@ -206,11 +216,13 @@ final class QuicSenderTest {
     QuicSender sender =
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
-    TpuLab.await("the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    TpuLab.await(
+        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
     first.close();
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
     TpuServer second = lab.server(address, ServerLimits.DEFAULT, true);
-    TpuLab.await("the delivery to the restarted server", () -> lab.events.endings(Ending.DELIVERED) == 2);
+    TpuLab.await(
+        "the delivery to the restarted server", () -> lab.events.endings(Ending.DELIVERED) == 2);
     assertEquals(1, second.connections());
     assertEquals(2, lab.received.count.get());
     assertCountersBalance(sender);

@@ -74,13 +74,21 @@ final class RouteChangeTest {
         assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
         int submittedSoFar = submitted;
         TpuLab.await(
-            "fewer than 100 transactions to be undelivered", () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
+            "fewer than 100 transactions to be undelivered",
+            () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
       }
       int submittedTotal = submitted;
-      TpuLab.await("the delivery of all transactions", () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
+      TpuLab.await(
+          "the delivery of all transactions",
+          () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
       assertEquals(submittedTotal, lab.received.count.get());
       assertTrue(
-          lab.events.lost.isEmpty(), () -> "no attempt must be lost: " + lab.events.lost + " " + List.copyOf(lab.events.details));
+          lab.events.lost.isEmpty(),
+          () ->
+              "no attempt must be lost: "
+                  + lab.events.lost
+                  + " "
+                  + List.copyOf(lab.events.details));
     }
   }
 }

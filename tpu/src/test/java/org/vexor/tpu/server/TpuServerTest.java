@@ -46,7 +46,9 @@ final class TpuServerTest {
     }
     TpuLab.await("60 received transactions", () -> lab.received.count.get() == 60);
     long elapsedNs = System.nanoTime() - startNs;
-    assertTrue(elapsedNs >= Quota.WINDOW_NS, () -> "throttling must delay the transactions, but they took only " + elapsedNs + " ns");
+    assertTrue(
+        elapsedNs >= Quota.WINDOW_NS,
+        () -> "throttling must delay the transactions, but they took only " + elapsedNs + " ns");
     assertTrue(server.counters().count(ServerEvent.THROTTLED) >= 2);
     assertEquals(1, server.counters().count(ServerEvent.UNSTAKED));
     assertEquals(0, lab.received.origins.peek().stake());
@@ -113,7 +115,8 @@ final class TpuServerTest {
             + lab.events.losses(LossReason.STOPPED)
             + lab.events.endings(Ending.DELIVERED));
     TpuLab.await(
-        "the server to close the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
+        "the server to close the connection",
+        () -> server.counters().count(ServerEvent.ENDED) == 1);
   }
 
   @Test
@@ -132,7 +135,8 @@ final class TpuServerTest {
                 SendRequest.NO_LIMIT,
                 small.priority(),
                 small.targets())));
-    TpuLab.await("the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
+    TpuLab.await(
+        "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
     assertEquals(4_096, server.counters().bytes());
   }
 }

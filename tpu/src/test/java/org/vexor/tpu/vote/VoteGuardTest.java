@@ -138,7 +138,9 @@ final class VoteGuardTest {
       long expected = writtenBytes > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
       try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(
-            Optional.of(expected), guard.last().map(LastVote::slot), "last vote after a write of only " + writtenBytes + " bytes");
+            Optional.of(expected),
+            guard.last().map(LastVote::slot),
+            "last vote after a write of only " + writtenBytes + " bytes");
       }
     }
   }

@@ -129,7 +129,8 @@ final class VoteSenderTest {
     assertEquals(2, datagrams.size());
     assertEquals(1, streams.size());
     assertEquals(
-        List.of(9_101, 9_102), quicTargets.stream().map(target -> target.address().getPort()).toList());
+        List.of(9_101, 9_102),
+        quicTargets.stream().map(target -> target.address().getPort()).toList());
   }
 
   @Test

@@ -46,7 +46,9 @@ public final class BlockEvents implements NodeListener {
   public void abandoned(BlockSummary partial, AbandonReason reason) {
     String reasonName = reason.name().toLowerCase(Locale.ROOT);
     print(
-        json ? toJson(partial, Optional.of(reasonName)) : text(partial, "abandoned: " + reasonName));
+        json
+            ? toJson(partial, Optional.of(reasonName))
+            : text(partial, "abandoned: " + reasonName));
   }
 
   private static String toJson(BlockSummary block, Optional<String> abandonReason) {

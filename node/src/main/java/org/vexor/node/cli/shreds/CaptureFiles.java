@@ -77,7 +77,8 @@ public final class CaptureFiles {
   /// Prints a warning if the file ends in the middle of a record, or if it contains packets that
   /// were truncated by the capture's snapshot length.
   public static void warnIfTruncated(Path file, Capture.Recognised capture, PrintWriter warnings) {
-    capture.endsShort()
+    capture
+        .endsShort()
         .ifPresent(
             detail ->
                 warnings.printf(

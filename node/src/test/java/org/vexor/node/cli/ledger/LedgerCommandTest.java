@@ -44,7 +44,10 @@ final class LedgerCommandTest {
           succeed("shreds", "decode", capture).out(),
           succeed("shreds", "decode", file).out(),
           name);
-      assertEquals(2, CliRun.of("ledger", "export", ledger, file).exitCode(), "export must not overwrite an existing file");
+      assertEquals(
+          2,
+          CliRun.of("ledger", "export", ledger, file).exitCode(),
+          "export must not overwrite an existing file");
     }
     assertEquals(
         succeed("shreds", "decode", "--json", capture).out(),

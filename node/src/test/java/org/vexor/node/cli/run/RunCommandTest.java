@@ -146,7 +146,8 @@ final class RunCommandTest {
       "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0", "--backend", "udp"
     };
     try (VexorProcess quiet =
-            VexorProcess.start(with(nodeArguments, "--quiet", "--status-socket", socket.toString()));
+            VexorProcess.start(
+                with(nodeArguments, "--quiet", "--status-socket", socket.toString()));
         VexorProcess json = VexorProcess.start(with(nodeArguments, "--log-format", "json"))) {
       JsonNode first = new ObjectMapper().readTree(json.awaitErr(line -> line.contains("TVU")));
       assertEquals("TVU started with UDP", first.path("message").asText());

@@ -159,7 +159,8 @@ final class RunRpcProxyTest {
     assertTrue(statuses.get(0).isNull(), statuses::toString);
   }
 
-  private static VexorProcess startNode(GossipService entrypoint, StubRpc upstream) throws IOException {
+  private static VexorProcess startNode(GossipService entrypoint, StubRpc upstream)
+      throws IOException {
     return VexorProcess.start(
         "run",
         "--backend",

@@ -54,7 +54,10 @@ final class RunSourcesTest {
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(
           () ->
-              statusRow(socket, udp.path("component").asText()).path("figures").path("shreds").asLong()
+              statusRow(socket, udp.path("component").asText())
+                      .path("figures")
+                      .path("shreds")
+                      .asLong()
                   == capture.shreds());
       JsonNode file = statusRow(socket, "source file:" + capture.file()).path("figures");
       assertEquals(capture.shreds(), file.path("first").asLong());

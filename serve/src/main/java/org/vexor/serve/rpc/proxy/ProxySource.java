@@ -252,7 +252,9 @@ final class ProxySource implements RpcSource, AutoCloseable {
     ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
     return new Statuses(
         statuses.slot(),
-        statuses.each().stream().map(status -> status.map(ProxySource::toTransactionStatus)).toList());
+        statuses.each().stream()
+            .map(status -> status.map(ProxySource::toTransactionStatus))
+            .toList());
   }
 
   private static TransactionStatus toTransactionStatus(SignatureStatus status) {

@@ -39,7 +39,8 @@ public final class AccessControl {
     void report(Map<String, Number> metrics) {
       metrics.put("subscribers", permits.size());
       metrics.put("filter_accounts", accounts);
-      metrics.put("lag_slots", permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0));
+      metrics.put(
+          "lag_slots", permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0));
       metrics.put("queued_bytes", permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
       for (Disconnect reason : Disconnect.values()) {
         metrics.put(reason.counterName(), disconnects(reason));

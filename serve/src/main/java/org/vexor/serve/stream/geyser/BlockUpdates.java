@@ -52,7 +52,8 @@ final class BlockUpdates {
       case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
       case StreamEvent.Completed block -> sendCompleted(subscribers, block);
       case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
-      case StreamEvent.Dead dead -> sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
+      case StreamEvent.Dead dead ->
+          sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
@@ -199,7 +200,9 @@ final class BlockUpdates {
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
       readers.forEach(
-          recipient -> recipient.afterTransactions(slot, /* isRetractable= */ true, () -> recipient.send(topic, body)));
+          recipient ->
+              recipient.afterTransactions(
+                  slot, /* isRetractable= */ true, () -> recipient.send(topic, body)));
     }
   }
 }

@@ -65,7 +65,8 @@ final class DeshredFeed extends SubscriberFeed {
 
     @Override
     public void ping() {
-      outbox.send(Encoded.of(newUpdate().setPing(SubscribeUpdatePing.getDefaultInstance()).build()));
+      outbox.send(
+          Encoded.of(newUpdate().setPing(SubscribeUpdatePing.getDefaultInstance()).build()));
     }
 
     @Override
@@ -125,7 +126,8 @@ final class DeshredFeed extends SubscriberFeed {
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
     Encoded.Body body = Updates.body(newUpdate().setDeshredUpdateParent(message));
     recipients.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
-    sendDead(recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
+    sendDead(
+        recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
   }
 
   /// Cancels the slot's transactions before shred index `beforeShred` that are still waiting for
@@ -145,7 +147,8 @@ final class DeshredFeed extends SubscriberFeed {
   private void sendAfterTransactions(List<Subscriber> recipients, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
     for (Subscriber subscriber : recipients) {
-      subscriber.afterTransactions(slot, /* isRetractable= */ true, () -> subscriber.send(status, body));
+      subscriber.afterTransactions(
+          slot, /* isRetractable= */ true, () -> subscriber.send(status, body));
     }
   }
 }

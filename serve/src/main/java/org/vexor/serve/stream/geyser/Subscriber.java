@@ -103,7 +103,8 @@ class Subscriber {
   final Runnable prepare(Filters newFilters) {
     permit.resize(newFilters.count(), newFilters.accounts());
     List<Route> routes = new ArrayList<>();
-    newFilters.transactions.forEach((name, filter) -> routes.add(new Route(this, newFilters, name, filter)));
+    newFilters.transactions.forEach(
+        (name, filter) -> routes.add(new Route(this, newFilters, name, filter)));
     indexRemovals.add(index.add(routes, route -> route.filter));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexed()).toList();

@@ -169,7 +169,11 @@ final class TransactionWriter {
           bytes,
           cursor.accountsOffset(),
           cursor.accountCount());
-      out.bytes(CompiledInstruction.DATA_FIELD_NUMBER, bytes, cursor.dataOffset(), cursor.dataLength())
+      out.bytes(
+              CompiledInstruction.DATA_FIELD_NUMBER,
+              bytes,
+              cursor.dataOffset(),
+              cursor.dataLength())
           .end(instructionStart);
     }
     out.number(Message.VERSIONED_FIELD_NUMBER, view.version() == TransactionView.LEGACY ? 0 : 1);

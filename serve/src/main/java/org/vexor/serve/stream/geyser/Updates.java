@@ -107,8 +107,11 @@ final class Updates {
         BlockFooterFinalCert.newBuilder()
             .setSlot(certificate.slot())
             .setFinalAggregate(
-                votesAggregate(certificate.finalized(), certificate.isFast() ? id : ByteString.EMPTY));
-    certificate.notarized().ifPresent(notarized -> message.setNotarAggregate(votesAggregate(notarized, id)));
+                votesAggregate(
+                    certificate.finalized(), certificate.isFast() ? id : ByteString.EMPTY));
+    certificate
+        .notarized()
+        .ifPresent(notarized -> message.setNotarAggregate(votesAggregate(notarized, id)));
     return message.build();
   }
 

@@ -93,7 +93,8 @@ final class BatchWriter {
 
   /// Returns a buffer with the messages, each behind its gRPC prefix. A message is compressed only
   /// if that makes it smaller.
-  private static ByteBuf frameMessages(List<Encoded> messages, Optional<MessageCompressor> compressor) {
+  private static ByteBuf frameMessages(
+      List<Encoded> messages, Optional<MessageCompressor> compressor) {
     int capacity = 0;
     for (Encoded message : messages) {
       capacity += PREFIX_BYTES + message.length();

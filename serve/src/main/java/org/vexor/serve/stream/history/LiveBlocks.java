@@ -47,7 +47,8 @@ public final class LiveBlocks implements EntryListener {
   /// For each slot, the number of times that its block was replaced or changed its parent.
   private final NavigableMap<Long, Integer> generations = new TreeMap<>();
 
-  private final NavigableSet<Long> invalidSlots = new java.util.concurrent.ConcurrentSkipListSet<>();
+  private final NavigableSet<Long> invalidSlots =
+      new java.util.concurrent.ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
   private volatile long highestSlot = -1;

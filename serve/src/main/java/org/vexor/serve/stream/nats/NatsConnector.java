@@ -138,6 +138,7 @@ final class NatsConnector {
 
     /// True for an `opentls://` URL, which asks for TLS without certificate verification.
     private final boolean isUnverified;
+
     private volatile @Nullable String tlsFailure;
 
     private TargetPool(Target target, boolean isUnverified) {

@@ -32,6 +32,7 @@ public final class NatsCredentials implements AuthHandler {
 
   /// The user JWT; an empty string if the file has only a seed.
   private final String jwt;
+
   private final Keypair key;
 
   public NatsCredentials(Path file) throws IOException {

@@ -44,6 +44,7 @@ final class NatsPublisher {
 
   /// Whether this process has published a finalized block or gap that moved the checkpoint.
   private boolean hasAdvancedCheckpoint;
+
   private boolean hasLoggedLoss;
 
   /// Creates a publisher.
@@ -112,7 +113,8 @@ final class NatsPublisher {
               unreportedGap.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
       long lastSlot =
           Math.max(loss.lastSlot(), unreportedGap.map(ChainEntry.Gap::lastSlot).orElse(-1L));
-      unreportedGap = Optional.of(new ChainEntry.Gap(first, lastSlot, ChainEntry.Reason.NOT_STORED));
+      unreportedGap =
+          Optional.of(new ChainEntry.Gap(first, lastSlot, ChainEntry.Reason.NOT_STORED));
     }
   }
 
@@ -333,7 +335,8 @@ final class NatsPublisher {
   /// Publishes a `gap` status.
   ///
   /// @param isSettled true if the gap is the next entry of the finalized chain
-  private void publishGap(ChainEntry.Gap gap, boolean isSettled) throws IOException, InterruptedException {
+  private void publishGap(ChainEntry.Gap gap, boolean isSettled)
+      throws IOException, InterruptedException {
     String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
             .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());

@@ -47,6 +47,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   /// The slot at which the ledger replay resumes after a failure.
   private long nextChainSlot;
+
   private int retryTicks;
   private volatile Optional<String> failure = Optional.empty();
 

@@ -34,6 +34,7 @@ public final class NatsSession implements Broker {
 
   /// The retention time and the duplicate window of a stream that this class creates.
   private static final Duration MAX_AGE = Duration.ofHours(1);
+
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DUPLICATE_RETRY_DELAY = Duration.ofMillis(10);
   private static final String MESSAGE_ID = "Nats-Msg-Id";
@@ -65,6 +66,7 @@ public final class NatsSession implements Broker {
 
   /// False once the server has denied this connection the permission to read messages.
   private boolean canRead;
+
   private boolean hasCheckedSettings;
 
   /// Validates the configuration, without connecting.

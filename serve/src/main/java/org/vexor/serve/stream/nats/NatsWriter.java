@@ -75,7 +75,8 @@ final class NatsWriter {
     headers.put("Vexor-Shreds", batch.firstShred() + "-" + batch.lastShred());
     replacement.ifPresent(id -> headers.put("Vexor-Block", id.toString()));
     var message =
-        new Broker.Message(prefix + ".entries", batchId(batch, replacement), headers, batch.bytes());
+        new Broker.Message(
+            prefix + ".entries", batchId(batch, replacement), headers, batch.bytes());
     window.add(new Pending(message, batch.slot(), batch.firstShred()));
   }
 

@@ -48,6 +48,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   /// The client's subscription permit; null until the request has been authenticated and admitted.
   private volatile AccessControl.@Nullable Permit permit;
+
   private int ageSeconds;
   private int stalledSeconds;
 

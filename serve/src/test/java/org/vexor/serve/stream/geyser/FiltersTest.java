@@ -213,7 +213,9 @@ final class FiltersTest {
         INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
         assertTrue(filters.count() + filters.accounts() <= bytes.length);
       } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
-        assertTrue(String.valueOf(e.getMessage()).length() < 1_000, "the error message must be short enough for a gRPC trailer");
+        assertTrue(
+            String.valueOf(e.getMessage()).length() < 1_000,
+            "the error message must be short enough for a gRPC trailer");
       }
     }
   }

@@ -136,8 +136,7 @@ final class KnownTablesTest {
       assertTrue(resolves(tables));
       deliver(tables, 5, 0, change(EXTEND, key(9)), change(CLOSE));
       tables.finished(5, Optional.empty());
-      assertTrue(
-          resolves(tables), "the table must stay cached, because the close may have failed");
+      assertTrue(resolves(tables), "the table must stay cached, because the close may have failed");
       Map<String, Number> metrics = tables.status().getFirst().figures();
       assertEquals(2L, metrics.get("resolved"));
       assertNotEquals(0L, metrics.get("unresolved"));
