@@ -27,7 +27,7 @@ final class FinalityOptions {
       names = "--votor-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for Alpenglow votes and certificates, which an unstaked node gets only from validators that list it (default: none)")
+          "UDP address for Alpenglow votes and certificates. An unstaked node receives them only from validators configured to send to it (default: none)")
   private @Nullable String votorBind;
 
   void configure(NodeConfig.Builder node) throws UserException {
