@@ -122,19 +122,19 @@ final class ArchitectureTest {
           // Connects only to a Unix socket.
           "org.vexor.node.status.StatusClient");
 
-  private static JavaClasses vexor;
-  private static Path root;
+  private static JavaClasses vexorClasses;
+  private static Path repositoryRoot;
 
   @BeforeAll
   static void importClasses() {
-    vexor =
+    vexorClasses =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("/org/vexor/proto/")) // generated code
             .importPackages("org.vexor");
-    root = Path.of("").toAbsolutePath();
-    while (!Files.exists(root.resolve("vexor"))) {
-      root = root.getParent();
+    repositoryRoot = Path.of("").toAbsolutePath();
+    while (!Files.exists(repositoryRoot.resolve("vexor"))) {
+      repositoryRoot = repositoryRoot.getParent();
     }
   }
 
@@ -155,19 +155,20 @@ final class ArchitectureTest {
               .dependOnClassesThat()
               .resideInAnyPackage(forbidden.toArray(String[]::new))
               .allowEmptyShould(true)
-              .check(vexor);
+              .check(vexorClasses);
         });
   }
 
   @Test
   void everyPackageBelongsToAModule() {
     Set<String> modules = new TreeSet<>();
-    vexor.forEach(type -> modules.add(type.getPackageName().split("\\.", -1)[2]));
+    vexorClasses.forEach(type -> modules.add(type.getPackageName().split("\\.", -1)[2]));
     modules.removeAll(DEPENDENCIES.keySet());
     // The examples may depend on every module, and only some builds put them on the class path.
     modules.remove("examples");
     assertEquals(Set.of(), modules, "packages missing from DEPENDENCIES");
-    assertTrue(vexor.contain("org.vexor.node.Main"), "the imported classes must include Main");
+    assertTrue(
+        vexorClasses.contain("org.vexor.node.Main"), "the imported classes must include Main");
   }
 
   @Test
@@ -177,7 +178,7 @@ final class ArchitectureTest {
         .should()
         .beFreeOfCycles()
         .ignoreDependency(isFacade(), alwaysTrue())
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   private static DescribedPredicate<JavaClass> isFacade() {
@@ -191,14 +192,14 @@ final class ArchitectureTest {
         .and(not(resideInAnyPackage("org.vexor.node..", "org.vexor.examples..")))
         .should()
         .dependOnClassesThat(isFacade())
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   /// Outbound TCP that does not use `Connector` would bypass proxies and `--masque-policy require`.
   @Test
   void onlyTheConnectorOpensOutboundTcp() {
     var violations = new TreeSet<String>();
-    for (JavaClass type : vexor) {
+    for (JavaClass type : vexorClasses) {
       String name = type.getName().replaceFirst("\\$.*", "");
       if (!TCP_CLIENTS.contains(name) && !name.matches("org\\.vexor\\.(testkit|examples)\\..*")) {
         type.getCodeUnitAccessesFromSelf().stream()
@@ -216,7 +217,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName("java.lang.foreign.Linker")
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   @Test
@@ -235,7 +236,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.netty..")
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   /// The forbidden Agrona types need `--add-opens` for `jdk.internal.misc`, which every user of the
@@ -248,24 +249,24 @@ final class ArchitectureTest {
         .dependOnClassesThat()
         .haveNameMatching(
             "org\\.agrona\\.(concurrent\\.(UnsafeBuffer|.*Queue|ringbuffer\\..*)|UnsafeApi|.*Buffer)")
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   @Test
-  void onlyUserFileReadsTheFilesOfUsers() {
-    String readers =
+  void userSuppliedFilesAreReadOnlyThroughUserFile() {
+    String fileReadingMethods =
         "java\\.nio\\.file\\.Files\\.(read(AllBytes|AllLines|String)|lines|new(BufferedReader|InputStream))\\(.*"
             + "|java\\.io\\.File(InputStream|Reader)\\..*|java\\.nio\\.file\\.Path\\.toFile\\(.*";
     // These classes read only kernel files, system files or binary formats.
-    String exempt =
+    String exemptClasses =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
             + "|.*\\.(BlsLibrary|CheckpointFile|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
     assertEquals(
         List.of(),
-        vexor.stream()
-            .filter(type -> !type.getName().matches(exempt))
+        vexorClasses.stream()
+            .filter(type -> !type.getName().matches(exemptClasses))
             .flatMap(type -> type.getAccessesFromSelf().stream())
-            .filter(access -> access.getTarget().getFullName().matches(readers))
+            .filter(access -> access.getTarget().getFullName().matches(fileReadingMethods))
             .map(access -> access.getDescription())
             .toList(),
         "user-supplied files must be read with org.vexor.base.text.UserFile");
@@ -274,7 +275,7 @@ final class ArchitectureTest {
   @Test
   void everyPackageIsNullMarked() {
     List<String> unmarked =
-        vexor.stream()
+        vexorClasses.stream()
             .map(JavaClass::getPackage)
             .distinct()
             .filter(javaPackage -> !javaPackage.isAnnotatedWith(NullMarked.class))
@@ -286,7 +287,7 @@ final class ArchitectureTest {
   @Test
   void everyLibraryPackageHasAnApiStatus() {
     List<String> unmarked =
-        vexor.stream()
+        vexorClasses.stream()
             .filter(
                 not(
                     resideInAnyPackage(
@@ -308,7 +309,7 @@ final class ArchitectureTest {
     classes()
         .should()
         .haveNameNotMatching(".*(Util|Utils|(?<!Key)Manager|Helper)(\\$.*)?")
-        .check(vexor);
+        .check(vexorClasses);
   }
 
   @Test
@@ -317,7 +318,7 @@ final class ArchitectureTest {
     for (Path file : javaFiles()) {
       long lines = lineCount(file);
       if (lines > MAX_FILE_LINES && !LONG_FILES.containsKey(file.getFileName().toString())) {
-        tooLong.add(root.relativize(file) + ": " + lines + " lines");
+        tooLong.add(repositoryRoot.relativize(file) + ": " + lines + " lines");
       }
     }
     assertEquals(List.of(), tooLong, "files over " + MAX_FILE_LINES + " lines");
@@ -326,13 +327,14 @@ final class ArchitectureTest {
   private static List<Path> javaFiles() throws IOException {
     var files = new ArrayList<Path>();
     Files.walkFileTree(
-        root,
+        repositoryRoot,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
             String name = directory.getFileName().toString();
             boolean isSource =
-                directory.equals(root) || !(name.startsWith(".") || name.equals("target"));
+                directory.equals(repositoryRoot)
+                    || !(name.startsWith(".") || name.equals("target"));
             return isSource ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
           }
 

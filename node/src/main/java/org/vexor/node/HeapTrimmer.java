@@ -17,12 +17,12 @@ final class HeapTrimmer {
   private static final long HEADROOM_BYTES = 48L << 20;
 
   private final LongSupplier usedBytes;
-  private final Runnable collect;
+  private final Runnable fullCollection;
   private long liveBytes;
 
-  HeapTrimmer(LongSupplier usedBytes, Runnable collect) {
+  HeapTrimmer(LongSupplier usedBytes, Runnable fullCollection) {
     this.usedBytes = usedBytes;
-    this.collect = collect;
+    this.fullCollection = fullCollection;
   }
 
   /// Checks the heap once a second on a daemon thread, if the launcher requested it.
@@ -41,7 +41,7 @@ final class HeapTrimmer {
   /// collection, plus [#HEADROOM_BYTES].
   void check() {
     if (usedBytes.getAsLong() > 2 * liveBytes + HEADROOM_BYTES) {
-      collect.run();
+      fullCollection.run();
       liveBytes = usedBytes.getAsLong();
     }
   }

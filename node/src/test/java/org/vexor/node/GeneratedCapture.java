@@ -22,7 +22,7 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   public static final int VERSION = 7;
 
   /// The number of empty entries per slot, chosen to fill three FEC sets.
-  private static final int ENTRIES = 1666;
+  private static final int ENTRIES_PER_SLOT = 1666;
 
   /// The encoded size of an entry without hashes or transactions. Such an entry may be all zeros.
   private static final int EMPTY_ENTRY_BYTES = 48;
@@ -31,29 +31,29 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   public static GeneratedCapture write(Path file, int slots) throws IOException {
     Keypair leader = Keypair.fromSeed(new byte[32]);
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
-    byte[] batch =
-        ByteBuffer.allocate(Long.BYTES + ENTRIES * EMPTY_ENTRY_BYTES)
+    byte[] entryBatch =
+        ByteBuffer.allocate(Long.BYTES + ENTRIES_PER_SLOT * EMPTY_ENTRY_BYTES)
             .order(ByteOrder.LITTLE_ENDIAN)
-            .putLong(ENTRIES)
+            .putLong(ENTRIES_PER_SLOT)
             .array();
 
-    var count = new long[1];
+    var shredCount = new long[1];
     try (var out = new BufferedOutputStream(Files.newOutputStream(file))) {
       for (long slot = 100; slot < 100 + slots; slot++) {
         shredder.startSlot(slot, slot - 1, new byte[32]);
         shredder.shred(
-            batch,
+            entryBatch,
             0,
-            batch.length,
+            entryBatch.length,
             1,
             true,
             (bytes, offset, length) -> {
-              count[0]++;
+              shredCount[0]++;
               append(out, bytes, offset, length);
             });
       }
     }
-    return new GeneratedCapture(file, count[0], leader.publicKey().toString());
+    return new GeneratedCapture(file, shredCount[0], leader.publicKey().toString());
   }
 
   private static void append(OutputStream out, byte[] bytes, int offset, int length) {

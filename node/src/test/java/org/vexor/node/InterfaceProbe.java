@@ -44,27 +44,27 @@ final class InterfaceProbe {
   /// Prints the names, one per line. The argument is an empty directory that only its owner can
   /// access.
   public static void main(String[] arguments) throws Exception {
-    observe(Path.of(arguments[0])).forEach(System.out::println);
+    collectNames(Path.of(arguments[0])).forEach(System.out::println);
   }
 
-  static SortedSet<String> observe(Path directory) throws Exception {
+  static SortedSet<String> collectNames(Path directory) throws Exception {
     var probe = new InterfaceProbe(directory);
-    probe.flags();
-    probe.configurationKeys();
-    probe.json("version", run("version", "--json"));
-    probe.json(
+    probe.collectFlags();
+    probe.collectConfigurationKeys();
+    probe.collectJsonFields("version", run("version", "--json"));
+    probe.collectJsonFields(
         "decode",
         run(
             "shreds",
             "decode",
             "--json",
             Fixtures.solana("alpenglow/certificates.shreds.gz").toString()));
-    probe.cluster();
+    probe.probeCluster();
     probe.probeProxy();
     return probe.names;
   }
 
-  private void flags() throws Exception {
+  private void collectFlags() throws Exception {
     for (String line : run("completion", "fish")) {
       String rule = line.split(" -d ", 2)[0];
       String command =
@@ -82,7 +82,7 @@ final class InterfaceProbe {
     }
   }
 
-  private void configurationKeys() throws Exception {
+  private void collectConfigurationKeys() throws Exception {
     String table = "";
     for (String line : run("config", "init", "-")) {
       Matcher match = TABLE_OR_KEY.matcher(line);
@@ -97,71 +97,71 @@ final class InterfaceProbe {
     }
   }
 
-  private void cluster() throws Exception {
+  private void probeCluster() throws Exception {
     int rpcPort = freePort();
     try (var localnet =
         start("localnet", "--json", "--nodes=2", "--tps=10", "--slot-ms=500", "--rpc=" + rpcPort)) {
-      String entrypoint = "--entrypoint=" + awaitField(localnet, "gossip_entrypoint");
-      probeNode(entrypoint, "--rpc=" + awaitField(localnet, "http"));
-      json("spy", run("spy", entrypoint, "--json", "--until=2", "--seconds=60"));
-      metrics("localnet", rpcPort);
+      String entrypointOption = "--entrypoint=" + awaitField(localnet, "gossip_entrypoint");
+      probeNode(entrypointOption, "--rpc=" + awaitField(localnet, "http"));
+      collectJsonFields("spy", run("spy", entrypointOption, "--json", "--until=2", "--seconds=60"));
+      collectMetrics("localnet", rpcPort);
       localnet.terminate();
-      json("localnet", localnet.out());
+      collectJsonFields("localnet", localnet.out());
     }
   }
 
-  private void probeNode(String entrypoint, String rpc) throws Exception {
-    int http = freePort();
-    int grpc = freePort();
-    String socket = "--status-socket=" + directory.resolve("node.sock");
+  private void probeNode(String entrypointOption, String rpcOption) throws Exception {
+    int httpPort = freePort();
+    int grpcPort = freePort();
+    String socketOption = "--status-socket=" + directory.resolve("node.sock");
     String ledger = directory.resolve("ledger").toString();
     try (var node =
         start(
             "run",
-            entrypoint,
-            rpc,
-            socket,
+            entrypointOption,
+            rpcOption,
+            socketOption,
             "--tvu-bind=127.0.0.1:0",
             "--backend=udp",
             "--events=-",
             "--retransmit",
-            "--metrics=" + http,
-            "--grpc=" + grpc,
+            "--metrics=" + httpPort,
+            "--grpc=" + grpcPort,
             "--ledger=" + ledger)) {
       node.await(
           () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() >= 8);
-      try (var stream = start("stream", "http://127.0.0.1:" + grpc, "--json")) {
+      try (var stream = start("stream", "http://127.0.0.1:" + grpcPort, "--json")) {
         stream.await(() -> !stream.out().isEmpty());
-        json("stream", List.of(stream.out().getFirst()));
+        collectJsonFields("stream", List.of(stream.out().getFirst()));
       }
-      json("status", run("status", "--json", socket));
-      metrics("run", http);
+      collectJsonFields("status", run("status", "--json", socketOption));
+      collectMetrics("run", httpPort);
       node.terminate();
-      json("run", node.out().stream().filter(line -> line.startsWith("{")).toList());
+      collectJsonFields("run", node.out().stream().filter(line -> line.startsWith("{")).toList());
     }
-    json("ledger-info", run("ledger", "info", "--json", ledger));
+    collectJsonFields("ledger-info", run("ledger", "info", "--json", ledger));
   }
 
   private void probeProxy() throws Exception {
-    int http = freePort();
-    String socket = "--status-socket=" + directory.resolve("proxy.sock");
+    int httpPort = freePort();
+    String socketOption = "--status-socket=" + directory.resolve("proxy.sock");
     try (var proxy =
         start(
             "proxy",
             "--json",
-            socket,
+            socketOption,
             "--listen=127.0.0.1:0",
             "--self-signed=" + directory,
-            "--metrics=" + http)) {
+            "--metrics=" + httpPort)) {
       proxy.await(() -> !proxy.out().isEmpty() && Files.exists(directory.resolve("proxy.sock")));
-      json("proxy-status", run("status", "--json", socket));
-      metrics("proxy", http);
+      collectJsonFields("proxy-status", run("status", "--json", socketOption));
+      collectMetrics("proxy", httpPort);
       proxy.terminate();
-      json("proxy", proxy.out());
+      collectJsonFields("proxy", proxy.out());
     }
   }
 
-  private void metrics(String command, int port) throws IOException {
+  private void collectMetrics(String command, int port) throws IOException {
     var connection = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
     connection.setReadTimeout(60_000);
     try (InputStream in = connection.getInputStream()) {
@@ -183,24 +183,24 @@ final class InterfaceProbe {
     }
   }
 
-  private void json(String command, List<String> lines) throws IOException {
+  private void collectJsonFields(String command, List<String> lines) throws IOException {
     try (var documents =
         JSON.readerFor(JsonNode.class).<JsonNode>readValues(String.join("\n", lines))) {
       for (JsonNode document : documents.readAll()) {
-        fields("json " + command + " " + document.path("event").asText(), document);
+        collectFieldPaths("json " + command + " " + document.path("event").asText(), document);
       }
     }
   }
 
-  private void fields(String path, JsonNode value) {
+  private void collectFieldPaths(String path, JsonNode value) {
     if (value.isObject()) {
       value.forEachEntry(
           (name, child) -> {
             names.add(path + "." + name);
-            fields(path + "." + name, child);
+            collectFieldPaths(path + "." + name, child);
           });
     } else {
-      value.forEach(element -> fields(path + "[]", element));
+      value.forEach(element -> collectFieldPaths(path + "[]", element));
     }
   }
 

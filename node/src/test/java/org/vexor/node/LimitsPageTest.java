@@ -37,16 +37,17 @@ final class LimitsPageTest {
 
   @Test
   void everyListenerHasARow() {
-    String inputs = rows.stream().map(row -> row.split("\\|", -1)[1]).collect(Collectors.joining());
+    String firstColumn =
+        rows.stream().map(row -> row.split("\\|", -1)[1]).collect(Collectors.joining());
     var missing = new TreeSet<String>();
     for (CommandSpec command : CommandTree.all(VexorCommand.commandLine().getCommandSpec())) {
       for (OptionSpec option : CommandTree.options(command)) {
         String name = CommandTree.name(option);
-        String qualified = command.qualifiedName().replace("vexor ", "") + " " + name;
+        String qualifiedName = command.qualifiedName().replace("vexor ", "") + " " + name;
         if (isListener(name, option.paramLabel())
-            && !inputs.contains("`" + name + "`")
-            && !inputs.contains("`" + qualified + "`")) {
-          missing.add(qualified);
+            && !firstColumn.contains("`" + name + "`")
+            && !firstColumn.contains("`" + qualifiedName + "`")) {
+          missing.add(qualifiedName);
         }
       }
     }
@@ -68,7 +69,7 @@ final class LimitsPageTest {
   }
 
   @Test
-  void everyRefusalCounterOfHttpHasARow() {
+  void everyHttpLimitHasARow() {
     for (Refusals.Limit limit : Refusals.Limit.values()) {
       String label = "`" + limit.name().toLowerCase(Locale.ROOT) + "`";
       assertTrue(rows.stream().anyMatch(row -> row.contains(label)), label);

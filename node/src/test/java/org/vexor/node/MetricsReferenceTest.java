@@ -23,37 +23,38 @@ import org.vexor.serve.metrics.MetricCatalog;
 /// Checks that the tables in docs/metrics.md match [MetricCatalog] and the metrics scraped from a
 /// node, a proxy and a tunnel. See [GeneratedPage] for how to regenerate the tables.
 final class MetricsReferenceTest {
-  private static final Pattern FAMILY = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
-  private static final List<String> HEADER = List.of("Metric", "Type", "Description");
-  private static final String NO_SOCKET = "--status-socket=none";
+  private static final Pattern METRIC_FAMILY =
+      Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
+  private static final List<String> TABLE_HEADER = List.of("Metric", "Type", "Description");
+  private static final String NO_STATUS_SOCKET = "--status-socket=none";
 
   private final GeneratedPage page = new GeneratedPage();
 
   @Test
-  void metrics(@TempDir Path directory) throws Exception {
+  void referenceListsEveryMetric(@TempDir Path directory) throws Exception {
     List<List<String>> nodeRows = scrapeNode(directory);
-    int http = freePort();
+    int httpPort = freePort();
     try (var process =
         start(
             "proxy",
             "--json",
             "--listen=127.0.0.1:0",
             "--self-signed=" + directory,
-            "--metrics=" + http,
-            NO_SOCKET)) {
+            "--metrics=" + httpPort,
+            NO_STATUS_SOCKET)) {
       String address = awaitField(process, "listen");
-      List<List<String>> proxyRows = scrape(http);
+      List<List<String>> proxyRows = scrape(httpPort);
       List<List<String>> tunnelRows = scrapeTunnel(address, directory.resolve("ca.pem"));
       addScrapedSection("All commands", nodeRows.stream().filter(proxyRows::contains).toList());
       addScrapedSection("Node", nodeRows.stream().filter(row -> !proxyRows.contains(row)).toList());
       addCatalogSection(
           "Proxy",
           MetricCatalog.ofCommand("proxy").stream()
-              .map(each -> row(each.commandName("proxy"), each)));
+              .map(each -> row(each.commandMetricName("proxy"), each)));
       addCatalogSection(
           "Tunnels",
           MetricCatalog.ofCommand("tunnel").stream()
-              .map(each -> row(each.commandName("tunnel"), each)));
+              .map(each -> row(each.commandMetricName("tunnel"), each)));
       addCatalogSection(
           "Components",
           MetricCatalog.components().entrySet().stream()
@@ -61,7 +62,7 @@ final class MetricsReferenceTest {
               .flatMap(
                   component ->
                       component.getValue().stream()
-                          .map(each -> row(each.componentName(component.getKey()), each))));
+                          .map(each -> row(each.componentMetricName(component.getKey()), each))));
       assertEquals(
           List.of(),
           Stream.of(nodeRows, proxyRows, tunnelRows)
@@ -75,7 +76,7 @@ final class MetricsReferenceTest {
   }
 
   private static List<List<String>> scrapeNode(Path directory) throws IOException {
-    int http = freePort();
+    int httpPort = freePort();
     try (var localnet =
             start(
                 "localnet",
@@ -98,17 +99,17 @@ final class MetricsReferenceTest {
                 "--retransmit",
                 "--grpc=" + freePort(),
                 "--forward=127.0.0.1:" + freePort(),
-                "--metrics=" + http,
-                NO_SOCKET)) {
+                "--metrics=" + httpPort,
+                NO_STATUS_SOCKET)) {
       node.awaitErr(line -> line.contains("/metrics"));
       node.await(
           () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() > 1);
-      return scrape(http);
+      return scrape(httpPort);
     }
   }
 
   private static List<List<String>> scrapeTunnel(String proxy, Path ca) throws Exception {
-    int http = freePort();
+    int httpPort = freePort();
     try (var tunnel =
         start(
             "tunnel",
@@ -118,10 +119,10 @@ final class MetricsReferenceTest {
             "--http=3",
             "--target=" + proxy,
             "--listen=127.0.0.1:0",
-            "--metrics=" + http,
-            NO_SOCKET)) {
+            "--metrics=" + httpPort,
+            NO_STATUS_SOCKET)) {
       tunnel.awaitErr(line -> line.contains("/metrics"));
-      return scrape(http);
+      return scrape(httpPort);
     }
   }
 
@@ -130,7 +131,7 @@ final class MetricsReferenceTest {
   private void addScrapedSection(String title, List<List<String>> rows) {
     page.paragraph("## " + title);
     page.table(
-        HEADER,
+        TABLE_HEADER,
         rows.stream()
             .filter(row -> !row.getFirst().matches("`vexor_component_(?!state`).*"))
             .toList());
@@ -138,7 +139,7 @@ final class MetricsReferenceTest {
 
   private void addCatalogSection(String title, Stream<List<String>> rows) {
     page.paragraph("## " + title);
-    page.table(HEADER, rows.toList());
+    page.table(TABLE_HEADER, rows.toList());
   }
 
   private static List<String> row(String name, Metric metric) {
@@ -149,7 +150,7 @@ final class MetricsReferenceTest {
   private static List<List<String>> scrape(int port) throws IOException {
     try (InputStream in =
         URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-      return FAMILY
+      return METRIC_FAMILY
           .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
           .results()
           .map(each -> List.of("`" + each.group(1) + "`", each.group(3), each.group(2)))

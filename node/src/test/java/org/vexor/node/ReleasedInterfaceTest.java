@@ -30,7 +30,7 @@ class ReleasedInterfaceTest {
       assertFalse(names.isEmpty(), release);
       missing.addAll(names);
     }
-    for (String name : InterfaceProbe.observe(directory)) {
+    for (String name : InterfaceProbe.collectNames(directory)) {
       missing.remove(name);
       // A released untyped metric may now be a gauge: Prometheus stores both types alike.
       missing.remove(name.replaceFirst(" gauge$", " untyped"));

@@ -32,7 +32,10 @@ public final class VexorProcess implements AutoCloseable {
 
   private VexorProcess(Process process) {
     this.process = process;
-    readers = List.of(read(process.getInputStream(), out), read(process.getErrorStream(), err));
+    readers =
+        List.of(
+            startLineReader(process.getInputStream(), out),
+            startLineReader(process.getErrorStream(), err));
   }
 
   /// Starts `vexor` with these arguments.
@@ -41,15 +44,15 @@ public final class VexorProcess implements AutoCloseable {
   }
 
   /// Starts `vexor` through a wrapper command, such as `ip netns exec NAME`.
-  public static VexorProcess startWithWrapper(List<String> prefix, String... arguments)
+  public static VexorProcess startWithWrapper(List<String> wrapper, String... arguments)
       throws IOException {
-    return start(prefix, Main.class, Map.of(), arguments);
+    return start(wrapper, Main.class, Map.of(), arguments);
   }
 
   /// Starts another main class of this build through a wrapper command.
   public static VexorProcess startWithWrapper(
-      List<String> prefix, Class<?> main, List<String> arguments) throws IOException {
-    return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
+      List<String> wrapper, Class<?> main, List<String> arguments) throws IOException {
+    return start(wrapper, main, Map.of(), arguments.toArray(String[]::new));
   }
 
   /// Starts `vexor` with additional environment variables.
@@ -65,9 +68,9 @@ public final class VexorProcess implements AutoCloseable {
   }
 
   private static VexorProcess start(
-      List<String> prefix, Class<?> main, Map<String, String> environment, String... arguments)
+      List<String> wrapper, Class<?> main, Map<String, String> environment, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(prefix);
+    List<String> command = new ArrayList<>(wrapper);
     command.addAll(
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -82,7 +85,7 @@ public final class VexorProcess implements AutoCloseable {
     return new VexorProcess(builder.start());
   }
 
-  private static Thread read(InputStream from, List<String> into) {
+  private static Thread startLineReader(InputStream from, List<String> into) {
     return Thread.ofVirtual()
         .start(
             () -> {
@@ -122,9 +125,9 @@ public final class VexorProcess implements AutoCloseable {
 
   /// Polls until the condition holds.
   public void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TIMEOUT_NS;
+    long deadlineNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
+      if (System.nanoTime() - deadlineNs > 0) {
         throw new AssertionError("timeout; output: " + out + err);
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);

@@ -120,7 +120,7 @@ public final class ClusterSender implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    sweep(Set.of());
+    sweepUntracked(Set.of());
   }
 
   /// Serializes a signed transaction and sends it.
@@ -148,9 +148,9 @@ public final class ClusterSender implements AutoCloseable {
     }
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
     var future = new CompletableFuture<TransactionStory>();
-    var existing = pendingFutures.putIfAbsent(signature, future);
-    if (existing != null) {
-      return existing.copy();
+    var existingFuture = pendingFutures.putIfAbsent(signature, future);
+    if (existingFuture != null) {
+      return existingFuture.copy();
     }
     if (landing.history().find(signature).filter(ClusterSender::isFinished).isPresent()
         || landing.submit(signature, transaction, estimateLastValidSlot()) == Submission.CLOSED) {
@@ -214,13 +214,13 @@ public final class ClusterSender implements AutoCloseable {
   /// untracked while [#send] is submitting it.
   ///
   /// @param previouslyUntracked the signatures that were untracked at the previous sweep
-  private void sweep(Set<Signature> previouslyUntracked) {
+  private void sweepUntracked(Set<Signature> previouslyUntracked) {
     Set<Signature> untracked = new HashSet<>(pendingFutures.keySet());
     untracked.removeIf(landing::isTracked);
     previouslyUntracked.stream().filter(untracked::contains).forEach(this::completeFuture);
     if (!closed) {
       CompletableFuture.delayedExecutor(SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS)
-          .execute(() -> sweep(untracked));
+          .execute(() -> sweepUntracked(untracked));
     }
   }
 

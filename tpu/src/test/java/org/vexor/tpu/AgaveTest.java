@@ -43,8 +43,9 @@ final class AgaveTest {
   }
 
   /// An Agave TPU server process, and the target at which it is reached.
-  private record Server(AgavePeer peer, TpuTarget target) {
-    private static Server start(int port, int seconds, String... extraArguments) throws Exception {
+  private record AgaveServer(AgavePeer peer, TpuTarget target) {
+    private static AgaveServer start(int port, int seconds, String... extraArguments)
+        throws Exception {
       var arguments = new ArrayList<String>();
       arguments.addAll(List.of("--bind", "127.0.0.1:" + port, "--seconds", "" + seconds));
       arguments.addAll(List.of("--unique", "--max-connections-per-minute", "1000"));
@@ -52,7 +53,7 @@ final class AgaveTest {
       AgavePeer peer = AgavePeer.start("tpu-server", arguments.toArray(String[]::new));
       Pubkey identity = Pubkey.fromBase58(AgavePeer.field(peer.await("listening"), "identity"));
       var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-      return new Server(peer, new TpuTarget(identity, address));
+      return new AgaveServer(peer, new TpuTarget(identity, address));
     }
 
     private void assertReceived(int transactions, long bytes) throws Exception {
@@ -81,7 +82,7 @@ final class AgaveTest {
     return transfers;
   }
 
-  private static void send(QuicSender sender, List<SendRequest> transfers, int perSecond) {
+  private static void submitAtRate(QuicSender sender, List<SendRequest> transfers, int perSecond) {
     long startNs = System.nanoTime();
     for (int i = 0; i < transfers.size(); i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(transfers.get(i)));
@@ -98,10 +99,10 @@ final class AgaveTest {
 
   @Test
   void everyTransactionOfAStakedClientArrives() throws Exception {
-    Server server = Server.start(freePort(), 4, "--stake", stakeArgument());
+    AgaveServer server = AgaveServer.start(freePort(), 4, "--stake", stakeArgument());
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
-      send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
+      submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
           () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
@@ -113,10 +114,10 @@ final class AgaveTest {
   /// credit.
   @Test
   void everyTransactionOfAnUnstakedClientArrivesEventually() throws Exception {
-    Server server = Server.start(freePort(), 5);
+    AgaveServer server = AgaveServer.start(freePort(), 5);
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
-      send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
+      submitAtRate(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of all transactions",
           () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
@@ -129,23 +130,26 @@ final class AgaveTest {
     int port = freePort();
     QuicSender sender =
         lab.sender(NO_RETRIES.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
-    Server originalServer = Server.start(port, 20, "--stake", stakeArgument());
-    List<SendRequest> before = transfers(100, originalServer.target());
+    AgaveServer originalServer = AgaveServer.start(port, 20, "--stake", stakeArgument());
+    List<SendRequest> transfersBeforeRestart = transfers(100, originalServer.target());
     try (var _ = originalServer.peer()) {
-      send(sender, before, TRANSACTIONS_PER_SECOND);
+      submitAtRate(sender, transfersBeforeRestart, TRANSACTIONS_PER_SECOND);
       TpuLab.await(
           "the delivery of the transfers submitted before the restart",
-          () -> lab.events.endings(Ending.DELIVERED) == before.size());
+          () -> lab.events.endings(Ending.DELIVERED) == transfersBeforeRestart.size());
       originalServer.peer().kill();
     }
-    List<SendRequest> after = transfers(100, originalServer.target());
-    send(sender, after, TRANSACTIONS_PER_SECOND);
-    Server restartedServer = Server.start(port, 5, "--stake", stakeArgument());
+    List<SendRequest> transfersAfterRestart = transfers(100, originalServer.target());
+    submitAtRate(sender, transfersAfterRestart, TRANSACTIONS_PER_SECOND);
+    AgaveServer restartedServer = AgaveServer.start(port, 5, "--stake", stakeArgument());
     try (var _ = restartedServer.peer()) {
       TpuLab.await(
           "the delivery of the transfers submitted during the restart",
-          () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
-      restartedServer.assertReceived(after.size(), totalBytes(after));
+          () ->
+              lab.events.endings(Ending.DELIVERED)
+                  == transfersBeforeRestart.size() + transfersAfterRestart.size());
+      restartedServer.assertReceived(
+          transfersAfterRestart.size(), totalBytes(transfersAfterRestart));
     }
   }
 
@@ -153,8 +157,9 @@ final class AgaveTest {
   /// (`too_many`).
   @Test
   void backsOffAtTheConnectionLimit() throws Exception {
-    Server server =
-        Server.start(freePort(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
+    AgaveServer server =
+        AgaveServer.start(
+            freePort(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(2, server.target());
       QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
@@ -168,8 +173,8 @@ final class AgaveTest {
           "the second sender's transaction to end as undelivered",
           () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
-          lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
-          lab.events.details::toString);
+          lab.events.lossDetails.stream().anyMatch(each -> each.contains("too_many")),
+          lab.events.lossDetails::toString);
       server.assertReceived(1, transfers.getFirst().transaction().length);
     }
   }

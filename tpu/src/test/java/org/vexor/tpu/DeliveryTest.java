@@ -45,7 +45,7 @@ import org.vexor.tpu.server.TpuServer;
 final class DeliveryTest {
   private static final SenderOptions NO_RETRIES =
       SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
-  private static final ServerLimits UNLIMITED =
+  private static final ServerLimits HIGH_LIMITS =
       ServerLimits.DEFAULT
           .withRates(1_000_000, 1_000_000)
           .withNewConnections(1_000, 1_000)
@@ -85,7 +85,7 @@ final class DeliveryTest {
     try (PortLoops loops = PortLoops.start("tpu", 1, () -> network.engine(EngineOptions.DEFAULT));
         TpuServer server =
             TpuServer.start(
-                loops, TpuLab.anyPort(), 1, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received);
+                loops, TpuLab.anyPort(), 1, lab.serverKey, HIGH_LIMITS, Stakes.NONE, lab.received);
         LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey);
         QuicSender sender = connectedSender(paths, lab.target(server))) {
       // Drop all packets. Without acknowledgements, the sender can use only the initial congestion
@@ -106,7 +106,7 @@ final class DeliveryTest {
   @Test
   void doesNotInterleaveTransactionsThatSpanPackets() {
     var network = new MemoryNetwork(1);
-    var handler = new PartialStreams();
+    var handler = new PartialStreamRecorder();
     try (PortLoops loops = PortLoops.start("tpu", 1, () -> network.engine(EngineOptions.DEFAULT));
         QuicServer server =
             QuicServer.bind(
@@ -135,22 +135,23 @@ final class DeliveryTest {
                     var _ = sender.submit(request(target, 4_096));
                   }
                 });
-        TpuLab.await("the arrival of all 21 transactions", () -> handler.messages.get() == 21);
+        TpuLab.await("the arrival of all 21 transactions", () -> handler.messageCount.get() == 21);
       }
-      assertEquals(0, handler.maxPartial.get());
+      assertEquals(0, handler.maxPartialStreams.get());
     }
   }
 
   /// Counts messages. Whenever one completes, it also records how many other streams are partly
   /// received, and keeps the maximum.
-  private static final class PartialStreams implements MessageHandler {
-    final AtomicInteger messages = new AtomicInteger();
-    final AtomicInteger maxPartial = new AtomicInteger();
-    private Runnable sample = () -> {};
+  private static final class PartialStreamRecorder implements MessageHandler {
+    final AtomicInteger messageCount = new AtomicInteger();
+    final AtomicInteger maxPartialStreams = new AtomicInteger();
+    private Runnable samplePartialStreams = () -> {};
 
     @Override
     public void opened(QuicConnection connection, MessageReceiver receiver) {
-      sample = () -> maxPartial.accumulateAndGet(receiver.unfinished(), Math::max);
+      samplePartialStreams =
+          () -> maxPartialStreams.accumulateAndGet(receiver.unfinished(), Math::max);
       boolean _ = receiver.read(System.nanoTime());
     }
 
@@ -161,8 +162,8 @@ final class DeliveryTest {
 
     @Override
     public void message(ByteBuffer bytes) {
-      sample.run();
-      messages.incrementAndGet();
+      samplePartialStreams.run();
+      messageCount.incrementAndGet();
     }
 
     @Override
@@ -175,26 +176,26 @@ final class DeliveryTest {
   @Test
   void spreadsClientsOverTwoEventLoops() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    try (PortLoops loops = twoLoops();
+    try (PortLoops loops = startTwoLoops();
         TpuServer server =
             TpuServer.start(
                 loops,
                 TpuLab.anyPort(),
                 2,
                 lab.serverKey,
-                UNLIMITED,
+                HIGH_LIMITS,
                 Stakes.NONE,
                 (_, _) -> threads.add(Thread.currentThread()))) {
       // The kernel assigns each client to a loop by a hash of its source port. The chance that all
       // 40 clients get the same loop is 1 in 2^39.
-      for (int clients = 1; clients <= 40 && threads.size() < 2; clients++) {
+      for (int clientCount = 1; clientCount <= 40 && threads.size() < 2; clientCount++) {
         var _ =
             lab.sender(Keypair.generate(), NO_RETRIES, LeaderSource.NONE)
                 .submit(lab.transfer(lab.target(server)));
-        int expected = clients;
+        int expectedAcks = clientCount;
         TpuLab.await(
             "the acknowledgement of the new client's transaction",
-            () -> lab.events.acknowledged.get() == expected);
+            () -> lab.events.acknowledged.get() == expectedAcks);
       }
       assertEquals(2, threads.size());
     }
@@ -202,10 +203,16 @@ final class DeliveryTest {
 
   @Test
   void doesNotShareItsPortWithAnotherServer() {
-    try (PortLoops loops = twoLoops();
+    try (PortLoops loops = startTwoLoops();
         TpuServer server =
             TpuServer.start(
-                loops, TpuLab.anyPort(), 2, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received)) {
+                loops,
+                TpuLab.anyPort(),
+                2,
+                lab.serverKey,
+                HIGH_LIMITS,
+                Stakes.NONE,
+                lab.received)) {
       var bindFailure =
           assertThrows(
               IllegalStateException.class,
@@ -215,14 +222,14 @@ final class DeliveryTest {
                       server.localAddress(),
                       2,
                       lab.serverKey,
-                      UNLIMITED,
+                      HIGH_LIMITS,
                       Stakes.NONE,
                       lab.received));
       assertTrue(bindFailure.toString().contains("in use"), bindFailure::getMessage);
     }
   }
 
-  private static PortLoops twoLoops() {
+  private static PortLoops startTwoLoops() {
     return PortLoops.start("tpu", 2, () -> PacketEngines.local(EngineOptions.DEFAULT));
   }
 

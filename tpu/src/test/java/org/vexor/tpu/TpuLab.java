@@ -51,7 +51,7 @@ public final class TpuLab implements AutoCloseable {
   public final Received received = new Received();
 
   private final Ed25519Signer payer = new Ed25519Signer(Keypair.generate());
-  private final List<Runnable> closers = new ArrayList<>();
+  private final List<Runnable> closeActions = new ArrayList<>();
   private long transferCount;
 
   /// Records a sender's events.
@@ -63,7 +63,7 @@ public final class TpuLab implements AutoCloseable {
     /// The number of failed attempts for each reason.
     public final Map<LossReason, AtomicInteger> lost = new ConcurrentHashMap<>();
 
-    public final Queue<String> details = new ConcurrentLinkedQueue<>();
+    public final Queue<String> lossDetails = new ConcurrentLinkedQueue<>();
 
     /// How each transaction ended.
     public final Map<Signature, Ending> ended = new ConcurrentHashMap<>();
@@ -74,19 +74,19 @@ public final class TpuLab implements AutoCloseable {
     }
 
     @Override
-    public void sent(Signature signature, TpuTarget target, long waitedNs) {
+    public void sent(Signature signature, TpuTarget target, long queueTimeNs) {
       sent.incrementAndGet();
     }
 
     @Override
-    public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
+    public void acknowledged(Signature signature, TpuTarget target, long latencyNs) {
       acknowledged.incrementAndGet();
     }
 
     @Override
     public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
       lost.computeIfAbsent(reason, _ -> new AtomicInteger()).incrementAndGet();
-      details.add(detail);
+      lossDetails.add(detail);
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class TpuLab implements AutoCloseable {
   /// Starts one event loop, which [#close] stops.
   public PortLoops loops() {
     PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-    closers.add(loops::close);
+    closeActions.add(loops::close);
     return loops;
   }
 
@@ -152,7 +152,7 @@ public final class TpuLab implements AutoCloseable {
             limits,
             staked ? allStakeFor(clientKey) : Stakes.NONE,
             received);
-    closers.add(server::close);
+    closeActions.add(server::close);
     return server;
   }
 
@@ -167,7 +167,7 @@ public final class TpuLab implements AutoCloseable {
     TpuServer server =
         TpuServer.start(
             loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allStakeFor(clientKey), receiver);
-    closers.add(server::close);
+    closeActions.add(server::close);
     return server;
   }
 
@@ -195,7 +195,7 @@ public final class TpuLab implements AutoCloseable {
 
   public QuicSender sender(Keypair identity, SenderOptions options, LeaderSource leaders) {
     LeaderPaths paths = LeaderPaths.direct(loops(), anyPort(), 1, identity);
-    closers.add(paths::close);
+    closeActions.add(paths::close);
     QuicSender sender =
         QuicSender.start(
             paths,
@@ -205,7 +205,7 @@ public final class TpuLab implements AutoCloseable {
             paths.timer(),
             new SplittableRandom(1),
             CacheObserver.NONE);
-    closers.add(sender::close);
+    closeActions.add(sender::close);
     return sender;
   }
 
@@ -248,6 +248,6 @@ public final class TpuLab implements AutoCloseable {
 
   @Override
   public void close() {
-    closers.reversed().forEach(Runnable::run);
+    closeActions.reversed().forEach(Runnable::run);
   }
 }

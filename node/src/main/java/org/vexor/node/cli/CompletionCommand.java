@@ -77,10 +77,10 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   /// Adapts picocli's bash completion script to zsh.
-  private static String forZsh(String script) {
+  private static String forZsh(String bashScript) {
     // Replace the `compopt` alias with a function that does nothing. zsh does not expand an alias
     // inside functions that it parses together with the definition of that alias.
-    return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
+    return ZSH_BEGIN + bashScript.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 
   private static void writeManPages(CommandSpec root, Path directory) throws UserException {

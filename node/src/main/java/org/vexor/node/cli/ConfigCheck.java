@@ -21,13 +21,13 @@ import picocli.CommandLine.ParseResult;
 final class ConfigCheck {
   /// The names of the TOML tables that must be a complete, valid set of options for their command.
   /// Other commands may receive their required options on the command line.
-  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+  private static final Set<String> SERVICE_TABLES = Set.of("run", "proxy", "aggregate");
 
-  private final TomlTable root;
-  private final List<Object> parsedFiles = new ArrayList<>();
+  private final TomlTable rootTable;
+  private final List<Object> parsedValues = new ArrayList<>();
 
-  private ConfigCheck(TomlTable root) {
-    this.root = root;
+  private ConfigCheck(TomlTable rootTable) {
+    this.rootTable = rootTable;
   }
 
   /// Validates a configuration file.
@@ -41,7 +41,7 @@ final class ConfigCheck {
     var check = new ConfigCheck(TomlTable.read(file));
     check.validateMasque();
     for (OptionTable table : OptionTable.all(rootCommand)) {
-      Settings settings = Settings.of(table, check.root, Map.of());
+      Settings settings = Settings.of(table, check.rootTable, Map.of());
       if (table.name().equals(VexorToml.PROXY)) {
         var _ = settings.proxy();
       }
@@ -49,15 +49,15 @@ final class ConfigCheck {
         check.validate(table, settings);
       }
     }
-    return check.parsedFiles;
+    return check.parsedValues;
   }
 
   private void validateMasque() throws ConfigException {
-    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(root));
+    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(rootTable));
     try {
-      parsedFiles.add(masque.validate());
+      parsedValues.add(masque.validate());
     } catch (ConfigException e) {
-      throw invalid(VexorToml.MASQUE, e);
+      throw errorInTable(VexorToml.MASQUE, e);
     }
   }
 
@@ -65,33 +65,33 @@ final class ConfigCheck {
   private void validate(OptionTable table, Settings settings)
       throws ConfigException, InterruptedException {
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
-    arguments.add(OptionTable.FILE + "=" + root.file());
+    arguments.add(OptionTable.CONFIG_OPTION + "=" + rootTable.file());
     arguments.addAll(settings.arguments());
     ParseResult parsed =
-        ConfiguredLine.parseLeniently(
+        ConfiguredCommandLine.parseLeniently(
             VexorCommand.withoutSettings(arguments.getFirst()), arguments.toArray(String[]::new));
     settings.attributeErrors(parsed.errors());
     try {
-      if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {
+      if (SERVICE_TABLES.contains(table.name()) && !parsed.errors().isEmpty()) {
         throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
       }
       validate(parsed.commandSpec());
     } catch (UserException | ConfigException e) {
-      throw invalid(table.name(), e);
+      throw errorInTable(table.name(), e);
     }
   }
 
-  private void validate(CommandSpec options)
+  private void validate(CommandSpec commandOrMixin)
       throws UserException, ConfigException, InterruptedException {
-    if (options.userObject() instanceof Validated validated) {
-      parsedFiles.addAll(validated.validate());
+    if (commandOrMixin.userObject() instanceof Validated validated) {
+      parsedValues.addAll(validated.validate());
     }
-    for (CommandSpec mixin : options.mixins().values()) {
+    for (CommandSpec mixin : commandOrMixin.mixins().values()) {
       validate(mixin);
     }
   }
 
-  private ConfigException invalid(String table, Exception cause) {
-    return new ConfigException(root.file() + ": [" + table + "] " + cause.getMessage(), cause);
+  private ConfigException errorInTable(String table, Exception cause) {
+    return new ConfigException(rootTable.file() + ": [" + table + "] " + cause.getMessage(), cause);
   }
 }

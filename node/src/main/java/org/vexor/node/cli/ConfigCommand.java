@@ -68,13 +68,14 @@ final class ConfigCommand implements Runnable {
               description = "File to create (default ${DEFAULT-VALUE}); - for standard output")
           String file)
       throws UserException {
-    Set<RoleTemplate> chosen = EnumSet.noneOf(RoleTemplate.class);
+    Set<RoleTemplate> selectedRoles = EnumSet.noneOf(RoleTemplate.class);
     for (String role : roles == null ? List.<String>of() : roles) {
-      chosen.add(
-          BackendOptions.word(
+      selectedRoles.add(
+          BackendOptions.parseChoice(
               "--role", role, RoleTemplate.values(), each -> each.name().toLowerCase(Locale.ROOT)));
     }
-    String text = chosen.isEmpty() ? ConfigTemplate.of(spec.root()) : RoleTemplate.of(chosen);
+    String text =
+        selectedRoles.isEmpty() ? ConfigTemplate.of(spec.root()) : RoleTemplate.of(selectedRoles);
     PrintWriter out = spec.commandLine().getOut();
     if (file.equals("-")) {
       out.print(text);
@@ -127,11 +128,11 @@ final class ConfigCommand implements Runnable {
               description = "The command, such as 'run' or 'tpu serve'")
           List<String> words)
       throws UserException {
-    String name = String.join(".", words);
-    List<OptionTable> all = OptionTable.all(spec.root());
+    String tableName = String.join(".", words);
+    List<OptionTable> tables = OptionTable.all(spec.root());
     OptionTable table =
-        all.stream()
-            .filter(each -> each.name().equals(name))
+        tables.stream()
+            .filter(each -> each.name().equals(tableName))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -139,7 +140,7 @@ final class ConfigCommand implements Runnable {
                         "'%s' has no settings; choose one of: %s"
                             .formatted(
                                 String.join(" ", words),
-                                all.stream()
+                                tables.stream()
                                     .map(each -> each.name().replace('.', ' '))
                                     .collect(Collectors.joining(", ")))));
     Map<String, String> environment = System.getenv();

@@ -35,12 +35,12 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       return CommandLine.ExitCode.USAGE;
     }
     err.println(
-        "vexor: unexpected failure: " + summary(error) + "; details " + saveStackTrace(error));
+        "vexor: unexpected failure: " + firstLine(error) + "; details " + saveStackTrace(error));
     err.flush();
     return CommandLine.ExitCode.SOFTWARE;
   }
 
-  private static String summary(Exception error) {
+  private static String firstLine(Exception error) {
     return String.valueOf(error).lines().findFirst().orElse("");
   }
 
@@ -53,8 +53,8 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
         error.printStackTrace(out);
       }
       return "in " + file;
-    } catch (IOException unwritable) {
-      return "could not be written: " + unwritable.getMessage();
+    } catch (IOException writeError) {
+      return "could not be written: " + writeError.getMessage();
     }
   }
 }

@@ -24,11 +24,11 @@ final class HelpCommand implements Callable<Integer> {
   public Integer call() {
     CommandLine command = spec.root().commandLine();
     for (String word : words) {
-      CommandLine next = command.getSubcommands().get(word);
-      if (next == null) {
+      CommandLine subcommand = command.getSubcommands().get(word);
+      if (subcommand == null) {
         throw new UnmatchedArgumentException(command, List.of(word));
       }
-      command = next;
+      command = subcommand;
     }
     command.usage(spec.commandLine().getOut(), command.getColorScheme());
     return 0;

@@ -21,15 +21,15 @@ final class HelpPage extends Help {
   private static final int MIN_OPTIONS_FOR_TOPICS = 16;
 
   /// The column at which option descriptions start.
-  private static final int INDENT = 26;
+  private static final int DESCRIPTION_COLUMN = 26;
 
   /// The title of the topic for options that belong to no other topic.
-  private static final String GENERAL = "Options";
+  private static final String DEFAULT_TOPIC = "Options";
 
   /// Maps the simple name of the class that declares an option to the title of the option's topic.
   /// For a nested class, the key is the name of its enclosing class. Topics are displayed in the
   /// order of their first entry.
-  private static final List<Map.Entry<String, String>> TITLES =
+  private static final List<Map.Entry<String, String>> TOPIC_BY_CLASS =
       List.of(
           Map.entry("ClusterOptions", "Cluster"),
           Map.entry("ClusterAccessOptions", "Cluster"),
@@ -62,12 +62,12 @@ final class HelpPage extends Help {
           Map.entry("ReportOptions", "Monitoring"));
 
   private final CommandSpec command;
-  private final int columns;
+  private final int terminalWidth;
 
   HelpPage(CommandSpec command, ColorScheme colors) {
     super(command, colors);
     this.command = command;
-    columns = command.usageMessage().width();
+    terminalWidth = command.usageMessage().width();
   }
 
   @Override
@@ -90,7 +90,7 @@ final class HelpPage extends Help {
   }
 
   @Override
-  public String description(Object... unused) {
+  public String description(Object... ignoredParams) {
     var text = new StringBuilder(paragraph(CommandTree.summary(command) + "."));
     text.append("\nExamples:\n");
     for (String example : CommandTree.examples(command)) {
@@ -106,13 +106,13 @@ final class HelpPage extends Help {
     return command.positionalParameters().isEmpty()
         ? ""
         : command.positionalParameters().stream()
-            .map(each -> entry(each.paramLabel(), each.description()))
+            .map(each -> formatEntry(each.paramLabel(), each.description()))
             .collect(Collectors.joining("", "Arguments:\n", "\n"));
   }
 
   @Override
   public String optionList() {
-    List<OptionSpec> common =
+    List<OptionSpec> exampleOptions =
         CommandTree.examples(command).stream()
             .flatMap(example -> words(example).stream())
             .map(command.optionsMap()::get)
@@ -120,12 +120,13 @@ final class HelpPage extends Help {
             .distinct()
             .toList();
     var sections = new LinkedHashMap<String, List<OptionSpec>>();
-    sections.put("Common options", common);
+    sections.put("Common options", exampleOptions);
     byTopic(command)
         .forEach(
             (title, options) ->
                 sections.put(
-                    title, options.stream().filter(each -> !common.contains(each)).toList()));
+                    title,
+                    options.stream().filter(each -> !exampleOptions.contains(each)).toList()));
     return sections.entrySet().stream()
         .filter(each -> !each.getValue().isEmpty())
         .map(each -> section(each.getKey(), each.getValue()))
@@ -133,17 +134,17 @@ final class HelpPage extends Help {
   }
 
   @Override
-  public String commandListHeading(Object... unused) {
+  public String commandListHeading(Object... ignoredParams) {
     return command.subcommands().isEmpty() ? "" : "\nCommands:\n";
   }
 
   @Override
-  public String exitCodeListHeading(Object... unused) {
+  public String exitCodeListHeading(Object... ignoredParams) {
     return command.usageMessage().exitCodeList().isEmpty() ? "" : "\nExit codes:\n";
   }
 
   @Override
-  public String footer(Object... unused) {
+  public String footer(Object... ignoredParams) {
     return CommandTree.details(command).stream()
         .map(each -> "\n" + paragraph(each))
         .collect(Collectors.joining());
@@ -154,12 +155,12 @@ final class HelpPage extends Help {
   static Map<String, List<OptionSpec>> byTopic(CommandSpec command) {
     List<OptionSpec> options = CommandTree.options(command);
     var topics = new LinkedHashMap<String, List<OptionSpec>>();
-    topics.put(GENERAL, new ArrayList<>());
-    TITLES.forEach(each -> topics.put(each.getValue(), new ArrayList<>()));
+    topics.put(DEFAULT_TOPIC, new ArrayList<>());
+    TOPIC_BY_CLASS.forEach(each -> topics.put(each.getValue(), new ArrayList<>()));
     for (OptionSpec option : options) {
       topics
           .computeIfAbsent(
-              options.size() < MIN_OPTIONS_FOR_TOPICS ? GENERAL : title(option),
+              options.size() < MIN_OPTIONS_FOR_TOPICS ? DEFAULT_TOPIC : title(option),
               _ -> new ArrayList<>())
           .add(option);
     }
@@ -169,33 +170,35 @@ final class HelpPage extends Help {
   /// Returns the title of the topic to which an option belongs.
   private static String title(OptionSpec option) {
     if (option.userObject() instanceof Field field
-        && !option.longestName().equals(OptionTable.FILE)) {
-      Class<?> owner = field.getDeclaringClass();
-      Class<?> outer = owner.getEnclosingClass();
-      String name = (outer == null ? owner : outer).getSimpleName();
-      return TITLES.stream()
+        && !option.longestName().equals(OptionTable.CONFIG_OPTION)) {
+      Class<?> declaringClass = field.getDeclaringClass();
+      Class<?> enclosingClass = declaringClass.getEnclosingClass();
+      String name = (enclosingClass == null ? declaringClass : enclosingClass).getSimpleName();
+      return TOPIC_BY_CLASS.stream()
           .filter(each -> each.getKey().equals(name))
           .map(Map.Entry::getValue)
           .findFirst()
-          .orElse(GENERAL);
+          .orElse(DEFAULT_TOPIC);
     }
-    return GENERAL;
+    return DEFAULT_TOPIC;
   }
 
   private String section(String title, List<OptionSpec> options) {
     return options.stream()
-        .map(each -> entry(signature(each), each.description()))
+        .map(each -> formatEntry(signature(each), each.description()))
         .collect(Collectors.joining("", title + ":\n", ""));
   }
 
   /// Formats an option or parameter with its description. The description starts on the next line
   /// if `term` is too long.
-  private String entry(String term, String... description) {
-    String plain = "  " + term;
-    boolean fits = plain.length() < INDENT - 1;
-    return colorScheme().optionText(plain)
-        + (fits ? " ".repeat(INDENT - plain.length()) : "\n" + " ".repeat(INDENT))
-        + wrap(words(String.join(" ", description)), INDENT, INDENT, "")
+  private String formatEntry(String term, String... description) {
+    String indentedTerm = "  " + term;
+    boolean fits = indentedTerm.length() < DESCRIPTION_COLUMN - 1;
+    return colorScheme().optionText(indentedTerm)
+        + (fits
+            ? " ".repeat(DESCRIPTION_COLUMN - indentedTerm.length())
+            : "\n" + " ".repeat(DESCRIPTION_COLUMN))
+        + wrap(words(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
         + "\n";
   }
 
@@ -222,7 +225,7 @@ final class HelpPage extends Help {
     int column = startColumn;
     for (String word : words) {
       if (!text.isEmpty()) {
-        boolean fits = column + 1 + word.length() + continuation.length() <= columns;
+        boolean fits = column + 1 + word.length() + continuation.length() <= terminalWidth;
         text.append(fits ? " " : continuation + "\n" + " ".repeat(indent));
         column = fits ? column + 1 : indent;
       }

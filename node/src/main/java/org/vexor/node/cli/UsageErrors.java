@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.vexor.node.settings.PlainWords;
+import org.vexor.node.settings.ParseErrorMessages;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -15,9 +15,14 @@ final class UsageErrors implements IParameterExceptionHandler {
   public int handleParseException(ParameterException error, String[] arguments) {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
-    String message = PlainWords.of(String.valueOf(error.getMessage()));
+    String message = ParseErrorMessages.simplify(String.valueOf(error.getMessage()));
     err.println(
-        "vexor: " + message + suggestionHint(error) + "; see '" + name(command) + " --help'");
+        "vexor: "
+            + message
+            + suggestionHint(error)
+            + "; see '"
+            + qualifiedName(command)
+            + " --help'");
     err.flush();
     return CommandLine.ExitCode.USAGE;
   }
@@ -34,7 +39,7 @@ final class UsageErrors implements IParameterExceptionHandler {
     return "";
   }
 
-  private static String name(CommandLine command) {
+  private static String qualifiedName(CommandLine command) {
     return command.getCommandSpec().qualifiedName();
   }
 }

@@ -93,7 +93,7 @@ public final class VexorCommand implements Runnable {
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
   /// The top-level commands that take no settings from `vexor.toml` or the environment.
-  private static final Set<String> UNCONFIGURED =
+  private static final Set<String> COMMANDS_WITHOUT_SETTINGS =
       Set.of("completion", "config", "help", "keygen", "version");
 
   VexorCommand() {}
@@ -108,21 +108,21 @@ public final class VexorCommand implements Runnable {
   /// up the logging of the whole process before it runs a command. To start faster, it registers
   /// only the command named by the first argument where possible.
   public static CommandLine commandLineFor(String... arguments) {
-    List<Class<?>> requested =
+    List<Class<?>> namedCommands =
         COMMANDS.stream()
-            .filter(each -> arguments.length > 0 && name(each).equals(arguments[0]))
+            .filter(each -> arguments.length > 0 && commandName(each).equals(arguments[0]))
             .filter(each -> !NEED_ALL_COMMANDS.contains(each))
             .toList();
-    return commandLine(requested.isEmpty() ? COMMANDS : requested, System.getenv())
+    return commandLine(namedCommands.isEmpty() ? COMMANDS : namedCommands, System.getenv())
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
 
   /// Runs the parsed command as the main program. It first applies the `--user` option of `vexor
   /// run`, and sets up logging and the standard streams.
   private static int executeAsMain(ParseResult parseResult) {
-    Integer help = CommandLine.executeHelpRequest(parseResult);
-    if (help != null) {
-      return help;
+    Integer helpExitCode = CommandLine.executeHelpRequest(parseResult);
+    if (helpExitCode != null) {
+      return helpExitCode;
     }
     CommandSpec command = parseResult.asCommandLineList().getLast().getCommandSpec();
     try {
@@ -136,7 +136,7 @@ public final class VexorCommand implements Runnable {
     return new CommandLine.RunLast().execute(parseResult);
   }
 
-  private static String name(Class<?> command) {
+  private static String commandName(Class<?> command) {
     Command annotation = command.getAnnotation(Command.class);
     return annotation == null ? "" : annotation.name();
   }
@@ -149,7 +149,7 @@ public final class VexorCommand implements Runnable {
 
   private static CommandLine commandLine(List<Class<?>> commands, Map<String, String> environment) {
     return configure(
-        new ConfiguredLine(
+        new ConfiguredCommandLine(
             new VexorCommand(),
             () -> configure(new CommandLine(new VexorCommand()), commands),
             environment),
@@ -161,22 +161,23 @@ public final class VexorCommand implements Runnable {
   static CommandLine withoutSettings(String command) {
     return configure(
         new CommandLine(new VexorCommand()),
-        COMMANDS.stream().filter(each -> name(each).equals(command)).toList());
+        COMMANDS.stream().filter(each -> commandName(each).equals(command)).toList());
   }
 
-  private static CommandLine configure(CommandLine line, List<Class<?>> commands) {
-    commands.forEach(line::addSubcommand);
-    CommandTree.all(line.getCommandSpec()).stream()
+  private static CommandLine configure(CommandLine rootCommandLine, List<Class<?>> commands) {
+    commands.forEach(rootCommandLine::addSubcommand);
+    CommandTree.all(rootCommandLine.getCommandSpec()).stream()
         .filter(VexorCommand::needsConfigOption)
         .forEach(VexorCommand::addConfigOption);
-    CommandTree.all(line.getCommandSpec()).stream()
+    CommandTree.all(rootCommandLine.getCommandSpec()).stream()
         .filter(command -> LONG_RUNNING.contains(command.name()) && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
-    CommandLine doctor = line.getSubcommands().get("doctor");
+    CommandLine doctor = rootCommandLine.getSubcommands().get("doctor");
     if (doctor != null) {
       RunOnlyOptions.addTo(doctor.getCommandSpec());
     }
-    return line.setUsageHelpAutoWidth(true)
+    return rootCommandLine
+        .setUsageHelpAutoWidth(true)
         .setHelpFactory(HelpPage::new)
         .setParameterExceptionHandler(new UsageErrors())
         .setExecutionExceptionHandler(new ExecutionErrors());
@@ -185,13 +186,13 @@ public final class VexorCommand implements Runnable {
   /// Whether a command needs a `--config` option added.
   private static boolean needsConfigOption(CommandSpec command) {
     return command.subcommands().isEmpty()
-        && !UNCONFIGURED.contains(command.qualifiedName(" ").split(" ", -1)[1])
-        && !command.optionsMap().containsKey(OptionTable.FILE);
+        && !COMMANDS_WITHOUT_SETTINGS.contains(command.qualifiedName(" ").split(" ", -1)[1])
+        && !command.optionsMap().containsKey(OptionTable.CONFIG_OPTION);
   }
 
   private static void addConfigOption(CommandSpec command) {
     command.addOption(
-        OptionSpec.builder(OptionTable.FILE)
+        OptionSpec.builder(OptionTable.CONFIG_OPTION)
             .paramLabel("FILE")
             .type(Path.class)
             .description("TOML configuration file; see 'vexor config'")

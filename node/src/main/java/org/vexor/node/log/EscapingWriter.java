@@ -26,15 +26,15 @@ public final class EscapingWriter extends Writer {
   }
 
   @Override
-  public void write(char[] text, int from, int length) throws IOException {
-    int start = from;
-    for (int i = from; i < from + length; i++) {
+  public void write(char[] text, int offset, int length) throws IOException {
+    int start = offset;
+    for (int i = offset; i < offset + length; i++) {
       if (text[i] == '\n' || text[i] == '\t') {
         out.append(Printable.line(new String(text, start, i - start))).append(text[i]);
         start = i + 1;
       }
     }
-    out.write(Printable.line(new String(text, start, from + length - start)));
+    out.write(Printable.line(new String(text, start, offset + length - start)));
   }
 
   @Override

@@ -58,8 +58,8 @@ public final class LineOutput implements AutoCloseable {
   private final String name;
   private final Destination destination;
   private final boolean isRegularFile;
-  private final LongFunction<String> marker;
-  private final int capacity;
+  private final LongFunction<String> markerFormatter;
+  private final int capacityChars;
   private volatile boolean isReopenRequested;
   private volatile boolean isClosed;
   private volatile String writeError = "";
@@ -72,15 +72,15 @@ public final class LineOutput implements AutoCloseable {
   private StringBuilder queue = new StringBuilder();
 
   /// The number of lines offered so far, including dropped lines.
-  private long offered;
+  private long offeredLines;
 
   /// The number of offered lines that have been written or replaced by a marker.
-  private long completed;
+  private long completedLines;
 
   /// The number of dropped lines that no marker has reported yet.
   private long droppedSinceMarker;
 
-  private long dropped;
+  private long droppedLines;
   private long lastDropNs;
   private long lastProgressNs;
 
@@ -91,47 +91,47 @@ public final class LineOutput implements AutoCloseable {
       String name,
       Destination destination,
       boolean isRegularFile,
-      LongFunction<String> marker,
-      int capacity)
+      LongFunction<String> markerFormatter,
+      int capacityChars)
       throws IOException {
     this.name = name;
     this.destination = destination;
     this.isRegularFile = isRegularFile;
-    this.marker = marker;
-    this.capacity = capacity;
+    this.markerFormatter = markerFormatter;
+    this.capacityChars = capacityChars;
     channel = destination.open();
     OPEN_OUTPUTS.add(this);
-    Thread.ofPlatform().daemon().name("write-" + name).start(this::run);
+    Thread.ofPlatform().daemon().name("write-" + name).start(this::writeLoop);
   }
 
   /// Creates an output that appends to a file.
   ///
   /// @param name identifies the output in messages and metrics
   /// @param markerFormatter formats the marker line for a given number of dropped lines
-  public static LineOutput file(String name, Path file, LongFunction<String> marker)
+  public static LineOutput file(String name, Path file, LongFunction<String> markerFormatter)
       throws IOException {
     return new LineOutput(
         name,
-        () -> append(file),
+        () -> openForAppend(file),
         Files.notExists(file) || Files.isRegularFile(file),
-        marker,
+        markerFormatter,
         CAPACITY_CHARS);
   }
 
   /// Creates an output that writes to standard output.
-  public static LineOutput stdout(LongFunction<String> marker) throws IOException {
+  public static LineOutput stdout(LongFunction<String> markerFormatter) throws IOException {
     return new LineOutput(
         "stdout",
         new StandardStream(FileDescriptor.out),
         Files.isRegularFile(Path.of("/dev/stdout")),
-        marker,
+        markerFormatter,
         CAPACITY_CHARS);
   }
 
   /// Creates the output named `log`, which writes to standard error.
-  static LineOutput stderr(LongFunction<String> marker) throws IOException {
+  static LineOutput stderr(LongFunction<String> markerFormatter) throws IOException {
     return new LineOutput(
-        "log", new StandardStream(FileDescriptor.err), false, marker, CAPACITY_CHARS);
+        "log", new StandardStream(FileDescriptor.err), false, markerFormatter, CAPACITY_CHARS);
   }
 
   /// The component is named `open` so that its accessor implements [Destination#open].
@@ -141,7 +141,7 @@ public final class LineOutput implements AutoCloseable {
     }
   }
 
-  private static FileChannel append(Path file) throws IOException {
+  private static FileChannel openForAppend(Path file) throws IOException {
     if (endsMidLine(file)) {
       Files.writeString(file, "\n", StandardOpenOption.APPEND);
     }
@@ -153,8 +153,8 @@ public final class LineOutput implements AutoCloseable {
       return false;
     }
     try (FileChannel in = FileChannel.open(file)) {
-      ByteBuffer last = ByteBuffer.allocate(1);
-      return in.read(last, Math.max(0, in.size() - 1)) == 1 && last.get(0) != '\n';
+      ByteBuffer lastByte = ByteBuffer.allocate(1);
+      return in.read(lastByte, Math.max(0, in.size() - 1)) == 1 && lastByte.get(0) != '\n';
     }
   }
 
@@ -167,7 +167,7 @@ public final class LineOutput implements AutoCloseable {
   /// The outputs are flushed in reverse order of opening, so that the log, which is opened first,
   /// is flushed last.
   public static void flushAll() {
-    List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::drain);
+    List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::flushBeforeExit);
   }
 
   /// Returns the status of every open output.
@@ -189,12 +189,12 @@ public final class LineOutput implements AutoCloseable {
 
   /// Queues a line without blocking, or drops it if the queue is full.
   synchronized void offer(String line) {
-    if (offered++ == completed) {
+    if (offeredLines++ == completedLines) {
       lastProgressNs = System.nanoTime();
     }
-    if (queue.length() >= capacity) {
+    if (queue.length() >= capacityChars) {
       droppedSinceMarker++;
-      dropped++;
+      droppedLines++;
       lastDropNs = System.nanoTime();
     } else {
       queue.append(line).append('\n');
@@ -209,53 +209,53 @@ public final class LineOutput implements AutoCloseable {
   }
 
   private synchronized void flush() {
-    if (completed >= offeredAtFlushTimeout && awaitWritten(FLUSH_TIMEOUT) > 0) {
-      offeredAtFlushTimeout = offered;
+    if (completedLines >= offeredAtFlushTimeout && awaitWritten(FLUSH_TIMEOUT) > 0) {
+      offeredAtFlushTimeout = offeredLines;
     }
   }
 
   /// Waits until the lines offered so far are written or the timeout expires, and returns how many
   /// of them are still pending.
   synchronized long awaitWritten(Duration timeout) {
-    long target = offered;
+    long targetCount = offeredLines;
     long deadlineNs = System.nanoTime() + timeout.toNanos();
     try {
-      while (completed < target && deadlineNs - System.nanoTime() > 0) {
+      while (completedLines < targetCount && deadlineNs - System.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    return Math.max(0, target - completed);
+    return Math.max(0, targetCount - completedLines);
   }
 
   /// The lines that the writer thread took from the queue, the number of lines dropped after them,
   /// and the value of `offeredLines` at that time.
-  private record Batch(StringBuilder text, long lost, long offeredCount) {}
+  private record Batch(StringBuilder text, long droppedCount, long offeredCount) {}
 
-  private synchronized Batch take() throws InterruptedException {
+  private synchronized Batch takeBatch() throws InterruptedException {
     while (queue.isEmpty() && !isReopenRequested && !isClosed) {
       wait();
     }
-    var batch = new Batch(queue, droppedSinceMarker, offered);
+    var batch = new Batch(queue, droppedSinceMarker, offeredLines);
     queue = new StringBuilder();
     droppedSinceMarker = 0;
     return batch;
   }
 
   private synchronized void complete(Batch batch) {
-    completed = batch.offeredCount();
+    completedLines = batch.offeredCount();
     lastProgressNs = System.nanoTime();
     notifyAll();
   }
 
-  private void run() {
+  private void writeLoop() {
     try {
       while (!isClosed) {
-        Batch batch = take();
-        if (batch.lost() > 0) {
-          batch.text().append(marker.apply(batch.lost())).append('\n');
-          warn("dropped " + batch.lost() + " lines: the queue was full");
+        Batch batch = takeBatch();
+        if (batch.droppedCount() > 0) {
+          batch.text().append(markerFormatter.apply(batch.droppedCount())).append('\n');
+          warn("dropped " + batch.droppedCount() + " lines: the queue was full");
         }
         write(ByteBuffer.wrap(batch.text().toString().getBytes(UTF_8)));
         complete(batch);
@@ -273,7 +273,7 @@ public final class LineOutput implements AutoCloseable {
   private void write(ByteBuffer bytes) throws InterruptedException {
     do {
       if (isReopenRequested) {
-        switchFile(bytes);
+        reopenDestination(bytes);
       }
       try {
         if (bytes.hasRemaining() && channel.write(bytes) == 0) {
@@ -291,17 +291,17 @@ public final class LineOutput implements AutoCloseable {
     } while (bytes.hasRemaining() && !isClosed);
   }
 
-  private void switchFile(ByteBuffer pending) {
+  private void reopenDestination(ByteBuffer pending) {
     isReopenRequested = false;
     try {
-      WritableByteChannel old = channel;
+      WritableByteChannel oldChannel = channel;
       channel = destination.open();
       reopenError = "";
       // Rewind to the start of a partly written line, so that the new file gets the whole line.
       while (pending.position() > 0 && pending.get(pending.position() - 1) != '\n') {
         pending.position(pending.position() - 1);
       }
-      old.close();
+      oldChannel.close();
     } catch (IOException e) {
       reopenError = "cannot reopen: " + FileFailure.why(e) + "; still writing to the old file";
       warn(reopenError);
@@ -320,24 +320,32 @@ public final class LineOutput implements AutoCloseable {
   synchronized ComponentStatus status() {
     long nowNs = System.nanoTime();
     String reason = writeError.isEmpty() ? reopenError : writeError;
-    if (reason.isEmpty() && offered > completed && nowNs - lastProgressNs > STALL_TIMEOUT_NS) {
+    if (reason.isEmpty()
+        && offeredLines > completedLines
+        && nowNs - lastProgressNs > STALL_TIMEOUT_NS) {
       reason = "blocked for " + TimeUnit.NANOSECONDS.toSeconds(nowNs - lastProgressNs) + " s";
-    } else if (reason.isEmpty() && dropped > 0 && nowNs - lastDropNs < DROP_REPORT_PERIOD_NS) {
+    } else if (reason.isEmpty() && droppedLines > 0 && nowNs - lastDropNs < DROP_REPORT_PERIOD_NS) {
       reason = "dropped lines in the last minute";
     }
     return new ComponentStatus(
         "output " + name,
         reason.isEmpty() ? State.READY : State.DEGRADED,
         reason,
-        offered + " lines, " + dropped + " dropped",
+        offeredLines + " lines, " + droppedLines + " dropped",
         reason.isEmpty()
             ? ""
             : "check the free disk space, the permissions, or the program that reads this output",
         new TreeMap<>(
-            Map.of("lines", offered, "pending", offered - completed, "dropped", dropped)));
+            Map.of(
+                "lines",
+                offeredLines,
+                "pending",
+                offeredLines - completedLines,
+                "dropped",
+                droppedLines)));
   }
 
-  private void drain() {
+  private void flushBeforeExit() {
     long pending = awaitWritten(FLUSH_TIMEOUT);
     // The log itself gets no warning: that would go to standard error, which may be blocked.
     if (pending > 0 && !name.equals("log")) {
@@ -347,7 +355,7 @@ public final class LineOutput implements AutoCloseable {
 
   @Override
   public void close() {
-    drain();
+    flushBeforeExit();
     OPEN_OUTPUTS.remove(this);
     synchronized (this) {
       isClosed = true;

@@ -6,20 +6,20 @@ import java.util.function.Consumer;
 /// A writer that splits its input into lines and passes each complete line to a consumer. It relies
 /// on the enclosing `PrintWriter` for locking.
 final class LineSplitter extends Writer {
-  private final Consumer<String> lines;
+  private final Consumer<String> lineConsumer;
   private final Runnable onFlush;
   private final StringBuilder line = new StringBuilder();
 
-  LineSplitter(Consumer<String> lines, Runnable onFlush) {
-    this.lines = lines;
+  LineSplitter(Consumer<String> lineConsumer, Runnable onFlush) {
+    this.lineConsumer = lineConsumer;
     this.onFlush = onFlush;
   }
 
   @Override
-  public void write(char[] text, int from, int length) {
-    for (int i = from; i < from + length; i++) {
+  public void write(char[] text, int offset, int length) {
+    for (int i = offset; i < offset + length; i++) {
       if (text[i] == '\n') {
-        lines.accept(line.toString());
+        lineConsumer.accept(line.toString());
         line.setLength(0);
       } else if (text[i] != '\r') {
         line.append(text[i]);

@@ -11,7 +11,7 @@ import java.util.logging.Level;
 /// @param components the thresholds by logger name, relative to `org.vexor`
 public record LogLevels(Level base, Map<String, Level> components) {
   /// Maps logger names of earlier releases to their current names.
-  private static final Map<String, String> RENAMED =
+  private static final Map<String, String> RENAMED_LOGGERS =
       Map.of(
           "node.run",
           "node.process",
@@ -27,9 +27,9 @@ public record LogLevels(Level base, Map<String, Level> components) {
     Level base = Level.INFO;
     var components = new HashMap<String, Level>();
     for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
-      int equals = item.indexOf('=');
+      int equalsIndex = item.indexOf('=');
       Level level =
-          switch (item.substring(equals + 1).strip()) {
+          switch (item.substring(equalsIndex + 1).strip()) {
             case "error" -> Level.SEVERE;
             case "warn", "warning" -> Level.WARNING;
             case "info" -> Level.INFO;
@@ -38,10 +38,10 @@ public record LogLevels(Level base, Map<String, Level> components) {
                 throw new IllegalArgumentException(
                     "'" + item + "': the level must be error, warn, info or debug");
           };
-      if (equals < 0) {
+      if (equalsIndex < 0) {
         base = level;
       } else {
-        String name = item.substring(0, equals).strip().replace('-', '_');
+        String name = item.substring(0, equalsIndex).strip().replace('-', '_');
         components.put(currentName(name), level);
       }
     }
@@ -49,7 +49,7 @@ public record LogLevels(Level base, Map<String, Level> components) {
   }
 
   private static String currentName(String name) {
-    for (Map.Entry<String, String> renamed : RENAMED.entrySet()) {
+    for (Map.Entry<String, String> renamed : RENAMED_LOGGERS.entrySet()) {
       if ((name + ".").startsWith(renamed.getKey() + ".")) {
         return renamed.getValue() + name.substring(renamed.getKey().length());
       }

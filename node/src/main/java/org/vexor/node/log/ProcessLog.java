@@ -19,20 +19,20 @@ import org.vexor.runtime.status.NodeLog;
 /// The asynchronous log of a long-running command. The loggers of the libraries, the [NodeLog] and
 /// the command's own messages share its levels, format and output. Thread-safe.
 public final class ProcessLog extends Handler {
-  private static final String ROOT = "org.vexor";
+  private static final String BASE_PACKAGE = "org.vexor";
 
   private final LineOutput output;
   private final LogFormat format;
   private final LogLevels levels;
-  private final boolean isFile;
+  private final boolean logsToFile;
 
   /// Strong references to the configured loggers, because the JDK forgets the level of a logger
   /// that is garbage collected.
-  private final List<Logger> configured = new ArrayList<>();
+  private final List<Logger> configuredLoggers = new ArrayList<>();
 
-  ProcessLog(LineOutput output, boolean isFile, LogFormat format, LogLevels levels) {
+  ProcessLog(LineOutput output, boolean logsToFile, LogFormat format, LogLevels levels) {
     this.output = output;
-    this.isFile = isFile;
+    this.logsToFile = logsToFile;
     this.format = format;
     this.levels = levels;
     setFormatter(new SimpleFormatter());
@@ -45,10 +45,12 @@ public final class ProcessLog extends Handler {
   /// @param file the log file; empty for standard error
   public static PrintWriter install(Optional<Path> file, LogFormat format, LogLevels levels)
       throws IOException {
-    LongFunction<String> marker =
+    LongFunction<String> droppedLinesMarker =
         count -> format.line(Level.WARNING, "", "dropped " + count + " log lines", null);
     LineOutput output =
-        file.isPresent() ? LineOutput.file("log", file.get(), marker) : LineOutput.stderr(marker);
+        file.isPresent()
+            ? LineOutput.file("log", file.get(), droppedLinesMarker)
+            : LineOutput.stderr(droppedLinesMarker);
     var log = new ProcessLog(output, file.isPresent(), format, levels);
     Logger root = Logger.getLogger("");
     for (Handler handler : root.getHandlers()) {
@@ -58,12 +60,14 @@ public final class ProcessLog extends Handler {
     }
     root.addHandler(log);
     if (!levels.base().equals(Level.INFO)) {
-      log.configure(ROOT, levels.base());
+      log.setLoggerLevel(BASE_PACKAGE, levels.base());
     }
     if (levels.base().intValue() > Level.INFO.intValue()) {
       root.setLevel(levels.base());
     }
-    levels.components().forEach((name, level) -> log.configure(ROOT + "." + name, level));
+    levels
+        .components()
+        .forEach((name, level) -> log.setLoggerLevel(BASE_PACKAGE + "." + name, level));
     Runtime.getRuntime().addShutdownHook(new Thread(LineOutput::flushAll, "flush-outputs"));
     PrintWriter messages = log.messages();
     LineOutput.errorLog = of(messages).named("output");
@@ -72,49 +76,49 @@ public final class ProcessLog extends Handler {
 
   /// Returns a [NodeLog] that writes to the same destination as `messages`.
   public static NodeLog of(PrintWriter messages) {
-    return messages instanceof Messages processMessages
-        ? new Component(processMessages.log, "")
+    return messages instanceof MessageWriter messageWriter
+        ? new ComponentLog(messageWriter.log, "")
         : NodeLog.to(messages);
   }
 
   /// Returns a new writer for the command's own messages, which logs each line.
   PrintWriter messages() {
-    return new Messages(this);
+    return new MessageWriter(this);
   }
 
-  private void configure(String name, Level level) {
-    configured.add(Logger.getLogger(name));
-    configured.getLast().setLevel(level);
+  private void setLoggerLevel(String name, Level level) {
+    configuredLoggers.add(Logger.getLogger(name));
+    configuredLoggers.getLast().setLevel(level);
   }
 
   /// The log of one component. It bypasses the JDK's loggers, because on SIGINT the JDK's shutdown
   /// hook resets them before a command has printed its summary.
-  private record Component(ProcessLog log, String name) implements NodeLog {
+  private record ComponentLog(ProcessLog log, String name) implements NodeLog {
     @Override
     public void log(System.Logger.Level level, String message) {
       String prefix = level.compareTo(System.Logger.Level.INFO) < 0 ? name + ": " : "";
-      log.write(convert(level), name, prefix + message, null);
+      log.write(toJulLevel(level), name, prefix + message, null);
     }
 
     @Override
     public void log(System.Logger.Level level, String message, Throwable thrown) {
-      log.write(convert(level), name, message, thrown);
+      log.write(toJulLevel(level), name, message, thrown);
     }
 
     @Override
     public NodeLog named(String component) {
-      return new Component(log, component);
+      return new ComponentLog(log, component);
     }
 
-    private static Level convert(System.Logger.Level level) {
+    private static Level toJulLevel(System.Logger.Level level) {
       return Level.parse(Integer.toString(level.getSeverity()));
     }
   }
 
-  private static final class Messages extends PrintWriter {
+  private static final class MessageWriter extends PrintWriter {
     private final ProcessLog log;
 
-    Messages(ProcessLog log) {
+    MessageWriter(ProcessLog log) {
       super(new LineSplitter(log::logMessageLine, () -> {}));
       this.log = log;
     }
@@ -130,7 +134,8 @@ public final class ProcessLog extends Handler {
   private void logMessageLine(String line) {
     if (line.startsWith("vexor: ")) {
       write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
-      if (isFile) { // An error explains why the process exits, so also show it in the terminal or
+      if (logsToFile) { // An error explains why the process exits, so also show it in the terminal
+        // or
         // journal.
         System.err.println(Printable.line(line));
       }
@@ -150,7 +155,7 @@ public final class ProcessLog extends Handler {
 
   @Override
   public void publish(LogRecord entry) {
-    String component = String.valueOf(entry.getLoggerName()).replace(ROOT + ".", "");
+    String component = String.valueOf(entry.getLoggerName()).replace(BASE_PACKAGE + ".", "");
     String message = String.valueOf(getFormatter().formatMessage(entry));
     String text = format == LogFormat.JSON ? message : component + ": " + message;
     output.offer(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Queries picocli's model of the commands and options, for generating the help, man pages and
 /// shell completions.
 public final class CommandTree {
-  private static final String EXAMPLE = "Example: ";
+  private static final String EXAMPLE_PREFIX = "Example: ";
 
   private CommandTree() {}
 
@@ -69,8 +69,8 @@ public final class CommandTree {
   /// `Example: `; the prefix is removed.
   public static List<String> examples(CommandSpec command) {
     return Arrays.stream(command.usageMessage().description())
-        .filter(each -> each.startsWith(EXAMPLE))
-        .map(each -> each.substring(EXAMPLE.length()))
+        .filter(each -> each.startsWith(EXAMPLE_PREFIX))
+        .map(each -> each.substring(EXAMPLE_PREFIX.length()))
         .toList();
   }
 
@@ -78,7 +78,7 @@ public final class CommandTree {
   public static List<String> details(CommandSpec command) {
     return Arrays.stream(command.usageMessage().description())
         .skip(1)
-        .filter(each -> !each.startsWith(EXAMPLE))
+        .filter(each -> !each.startsWith(EXAMPLE_PREFIX))
         .toList();
   }
 }

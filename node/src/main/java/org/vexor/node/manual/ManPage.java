@@ -32,28 +32,28 @@ public final class ManPage {
 
   /// Returns the roff source of a command's man page.
   public static String of(CommandSpec command, String version) {
-    return new ManPage(command, version).write();
+    return new ManPage(command, version).render();
   }
 
-  private String write() {
+  private String render() {
     String name = name(command);
     text.append(
         ".TH \"%s\" 1 \"\" \"vexor %s\" \"Vexor\"\n"
             .formatted(name.toUpperCase(Locale.ROOT), version));
-    section("NAME", name + " - " + CommandTree.summary(command));
+    appendSection("NAME", name + " - " + CommandTree.summary(command));
     List<CommandSpec> subcommands = CommandTree.subcommands(command);
     String positionalLabels =
         command.positionalParameters().stream()
             .map(PositionalParamSpec::paramLabel)
             .map(label -> " " + label)
             .collect(Collectors.joining());
-    section(
+    appendSection(
         "SYNOPSIS",
         command.qualifiedName()
             + " [OPTIONS]"
             + positionalLabels
             + (subcommands.isEmpty() ? "" : " COMMAND"));
-    section("DESCRIPTION", command.usageMessage().description());
+    appendSection("DESCRIPTION", command.usageMessage().description());
     appendListSection(
         "ARGUMENTS",
         command.positionalParameters().stream()
@@ -69,22 +69,25 @@ public final class ManPage {
         subcommands.stream()
             .map(each -> new Entry(each.name(), CommandTree.summary(each)))
             .toList());
-    var statuses = new LinkedHashMap<>(command.root().usageMessage().exitCodeList());
+    var exitStatuses = new LinkedHashMap<>(command.root().usageMessage().exitCodeList());
     command
         .usageMessage()
         .exitCodeList()
         .forEach(
             (code, meaning) ->
-                statuses.merge(
+                exitStatuses.merge(
                     code,
                     meaning,
-                    (general, own) -> general.equals(own) ? own : general + ". " + own));
+                    (rootMeaning, commandMeaning) ->
+                        rootMeaning.equals(commandMeaning)
+                            ? commandMeaning
+                            : rootMeaning + ". " + commandMeaning));
     appendListSection(
         "EXIT STATUS",
-        statuses.entrySet().stream()
+        exitStatuses.entrySet().stream()
             .map(each -> new Entry(each.getKey(), each.getValue()))
             .toList());
-    section("SEE ALSO", seeAlso(subcommands));
+    appendSection("SEE ALSO", seeAlso(subcommands));
     return text.toString();
   }
 
@@ -109,7 +112,7 @@ public final class ManPage {
     return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
   }
 
-  private void section(String title, String... paragraphs) {
+  private void appendSection(String title, String... paragraphs) {
     List<String> nonBlank = Arrays.stream(paragraphs).filter(each -> !each.isBlank()).toList();
     if (!nonBlank.isEmpty()) {
       text.append(".SH ").append(title).append('\n');
@@ -128,8 +131,9 @@ public final class ManPage {
   }
 
   /// Escapes roff syntax, and keeps hyphens and quotes as ASCII so that commands can be copied.
-  private static String escaped(String plain) {
-    String escaped = plain.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
+  private static String escaped(String plainText) {
+    String escaped =
+        plainText.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
     return escaped.startsWith(".") ? "\\&" + escaped : escaped;
   }
 }

@@ -27,10 +27,10 @@ public final class HealthMonitor {
   /// components are briefly degraded at every start.
   private static final int CHECKS_UNTIL_WARNING = 4;
 
-  private final MonitoringSources program;
+  private final MonitoringSources sources;
   private final Supervisor supervisor;
   private final NodeLog log;
-  private final Consumer<String> systemd;
+  private final Consumer<String> systemdNotifier;
 
   /// The number of consecutive failed checks of each component, by component name.
   private final Map<String, Integer> failedChecks = new HashMap<>();
@@ -43,44 +43,46 @@ public final class HealthMonitor {
   /// @param systemdNotifier sends an sd_notify(3) message
   /// @param watchdogTimeout the systemd unit's `WatchdogSec`; zero if the unit has no watchdog
   HealthMonitor(
-      MonitoringSources program,
+      MonitoringSources sources,
       Supervisor supervisor,
       NodeLog log,
-      Consumer<String> systemd,
-      Duration watchdog) {
+      Consumer<String> systemdNotifier,
+      Duration watchdogTimeout) {
     // Notify at half of the timeout, as sd_watchdog_enabled(3) recommends, but at most once a
     // second and at least once per check interval.
     notifyIntervalSeconds =
-        watchdog.isZero()
+        watchdogTimeout.isZero()
             ? CHECK_INTERVAL_SECONDS
-            : Math.clamp(watchdog.toSeconds() / 2, 1, CHECK_INTERVAL_SECONDS);
-    if (watchdog.isPositive() && watchdog.toSeconds() < 2) {
+            : Math.clamp(watchdogTimeout.toSeconds() / 2, 1, CHECK_INTERVAL_SECONDS);
+    if (watchdogTimeout.isPositive() && watchdogTimeout.toSeconds() < 2) {
       log.warn(
           "systemd's watchdog is notified at most once a second; set WatchdogSec= to 2 or more");
     }
-    this.program = program;
+    this.sources = sources;
     this.supervisor = supervisor;
     this.log = log;
-    this.systemd = systemd;
+    this.systemdNotifier = systemdNotifier;
   }
 
   /// Schedules the monitoring of `sources` on the supervisor. Monitoring begins when the supervisor
   /// starts.
-  public static void attach(MonitoringSources program, Supervisor supervisor, NodeLog log) {
+  public static void attach(MonitoringSources sources, Supervisor supervisor, NodeLog log) {
     Optional<NotifySocket> socket =
         Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))
             .filter(path -> !path.isEmpty())
             .map(NotifySocket::new);
-    String micros = System.getenv().getOrDefault("WATCHDOG_USEC", "");
-    Duration watchdog =
-        Duration.of(micros.matches("[0-9]{1,18}") ? Long.parseLong(micros) : 0, ChronoUnit.MICROS);
+    String watchdogMicros = System.getenv().getOrDefault("WATCHDOG_USEC", "");
+    Duration watchdogTimeout =
+        Duration.of(
+            watchdogMicros.matches("[0-9]{1,18}") ? Long.parseLong(watchdogMicros) : 0,
+            ChronoUnit.MICROS);
     supervisor.everySecond(
         new HealthMonitor(
-                program,
+                sources,
                 supervisor,
                 log,
                 state -> socket.ifPresent(notifySocket -> notifySocket.send(state)),
-                watchdog)
+                watchdogTimeout)
             ::tick);
   }
 
@@ -88,7 +90,7 @@ public final class HealthMonitor {
   void tick() {
     long second = elapsedSeconds++;
     if (second % CHECK_INTERVAL_SECONDS == 0) {
-      program.feed().components().status().forEach(this::check);
+      sources.feed().components().status().forEach(this::check);
     }
     if (second % notifyIntervalSeconds == 0) {
       notifySystemd();
@@ -96,39 +98,44 @@ public final class HealthMonitor {
   }
 
   private void notifySystemd() {
-    List<ComponentStatus> rows = supervisor.status();
+    List<ComponentStatus> supervisorStatus = supervisor.status();
     boolean isStalled =
         supervisor.obstacle().isPresent()
-            || rows.stream()
+            || supervisorStatus.stream()
                 .anyMatch(
-                    row ->
-                        row.component().equals("threads")
-                            && row.figures().getOrDefault("stalled", 0).longValue() > 0);
+                    componentStatus ->
+                        componentStatus.component().equals("threads")
+                            && componentStatus.figures().getOrDefault("stalled", 0).longValue()
+                                > 0);
     String status =
-        program
+        sources
             .notReadyReason()
             .get()
             .map(reason -> "not ready: " + Printable.line(reason))
             .orElse("ready");
-    systemd.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
+    systemdNotifier.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
   }
 
-  private void check(ComponentStatus row) {
-    String name = row.component();
-    NodeLog component = log.named(ComponentMetrics.kind(row));
-    component.log(System.Logger.Level.DEBUG, name + " " + row.state().word() + " " + row.figures());
-    if (PartsJson.isUnhealthy(row)) {
+  private void check(ComponentStatus componentStatus) {
+    String name = componentStatus.component();
+    NodeLog componentLog = log.named(ComponentMetrics.kind(componentStatus));
+    componentLog.log(
+        System.Logger.Level.DEBUG,
+        name + " " + componentStatus.state().word() + " " + componentStatus.figures());
+    if (PartsJson.isUnhealthy(componentStatus)) {
       if (failedChecks.merge(name, 1, Integer::sum) == CHECKS_UNTIL_WARNING) {
-        component.warn(
+        componentLog.warn(
             "%s is %s: %s%s"
                 .formatted(
                     name,
-                    row.state().word(),
-                    row.why(),
-                    row.action().isEmpty() ? "" : "; to fix: " + row.action()));
+                    componentStatus.state().word(),
+                    componentStatus.why(),
+                    componentStatus.action().isEmpty()
+                        ? ""
+                        : "; to fix: " + componentStatus.action()));
       }
     } else if (Objects.requireNonNullElse(failedChecks.remove(name), 0) >= CHECKS_UNTIL_WARNING) {
-      component.info(name + " has recovered");
+      componentLog.info(name + " has recovered");
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// Shows the progress of a long-running command on one line of standard error. The line appears
 /// after a second, and only on a terminal. Not thread-safe.
 public final class Progress implements AutoCloseable {
-  private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long UPDATE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final String ERASE_LINE = "\r\033[K";
 
   private final String unit;
@@ -19,7 +19,7 @@ public final class Progress implements AutoCloseable {
   private final PrintStream terminal;
   private final LongSupplier clockNs;
   private final long startNs;
-  private long shownNs;
+  private long lastShownNs;
   private long count;
 
   Progress(String unit, long total, PrintStream terminal, LongSupplier clockNs) {
@@ -28,7 +28,7 @@ public final class Progress implements AutoCloseable {
     this.terminal = terminal;
     this.clockNs = clockNs;
     startNs = clockNs.getAsLong();
-    shownNs = startNs;
+    lastShownNs = startNs;
   }
 
   /// Creates a progress display that starts at zero.
@@ -58,8 +58,8 @@ public final class Progress implements AutoCloseable {
   public void add(long items) {
     count += items;
     long nowNs = clockNs.getAsLong();
-    if (nowNs - shownNs >= PERIOD_NS) {
-      shownNs = nowNs;
+    if (nowNs - lastShownNs >= UPDATE_INTERVAL_NS) {
+      lastShownNs = nowNs;
       terminal.printf(
           "%s%,d %s%s, %d s",
           ERASE_LINE,
@@ -74,7 +74,7 @@ public final class Progress implements AutoCloseable {
   /// Erases the line.
   @Override
   public void close() {
-    if (shownNs != startNs) {
+    if (lastShownNs != startNs) {
       terminal.print(ERASE_LINE);
       terminal.flush();
     }

@@ -16,7 +16,7 @@ public final class StopSignal {
   private static final long DEFAULT_TIMEOUT_MS = 800;
 
   /// The exit status of a process killed by SIGTERM.
-  private static final int TERMINATED = 143;
+  private static final int SIGTERM_EXIT_STATUS = 143;
 
   private final CountDownLatch finishedLatch = new CountDownLatch(1);
   private final long timeoutMs;
@@ -51,14 +51,14 @@ public final class StopSignal {
                 .name("stop-signal")
                 .unstarted(
                     () -> {
-                      boolean _ = signal.stop(wakeup);
+                      boolean _ = signal.stopAndAwait(wakeup);
                       LineOutput.flushAll();
                     }));
     SystemSignal.on(
         "TERM",
         () -> {
-          if (signal.finishedLatch.getCount() == 0 || !signal.stop(wakeup)) {
-            System.exit(TERMINATED);
+          if (signal.finishedLatch.getCount() == 0 || !signal.stopAndAwait(wakeup)) {
+            System.exit(SIGTERM_EXIT_STATUS);
           }
         });
     return signal;
@@ -66,13 +66,13 @@ public final class StopSignal {
 
   /// Requests a stop and waits for the command to finish. Returns whether it finished within the
   /// shutdown timeout, which starts at the first signal.
-  private boolean stop(Runnable wakeup) {
+  private boolean stopAndAwait(Runnable wakeup) {
     request();
-    long now = System.nanoTime();
-    if (deadlineNs.compareAndSet(0, now + TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
+    long nowNs = System.nanoTime();
+    if (deadlineNs.compareAndSet(0, nowNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
       wakeup.run();
     }
-    return awaitFinished(deadlineNs.get() - now);
+    return awaitFinished(deadlineNs.get() - nowNs);
   }
 
   /// Requests a stop.
@@ -86,7 +86,7 @@ public final class StopSignal {
   }
 
   /// Marks the command as finished, which lets the JVM exit.
-  public void finished() {
+  public void markFinished() {
     finishedLatch.countDown();
   }
 

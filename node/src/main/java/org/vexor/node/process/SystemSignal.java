@@ -16,20 +16,23 @@ public final class SystemSignal {
   /// @param name the signal name without `SIG`, such as `HUP`
   public static void on(String name, Runnable action) {
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      Object proxy =
+      Class<?> signalClass = Class.forName("sun.misc.Signal");
+      Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");
+      Object handlerProxy =
           Proxy.newProxyInstance(
-              handler.getClassLoader(),
-              new Class<?>[] {handler},
+              handlerClass.getClassLoader(),
+              new Class<?>[] {handlerClass},
               (self, method, arguments) -> {
                 if (method.getName().equals("handle")) {
                   action.run();
                 }
                 return null;
               });
-      Object signalInstance = signal.getConstructor(String.class).newInstance(name);
-      Object _ = signal.getMethod("handle", signal, handler).invoke(null, signalInstance, proxy);
+      Object signalInstance = signalClass.getConstructor(String.class).newInstance(name);
+      Object _ =
+          signalClass
+              .getMethod("handle", signalClass, handlerClass)
+              .invoke(null, signalInstance, handlerProxy);
     } catch (ReflectiveOperationException | IllegalArgumentException e) {
       Throwable cause = e instanceof InvocationTargetException inner ? inner.getCause() : e;
       LOG.log(

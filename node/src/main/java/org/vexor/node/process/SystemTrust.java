@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// `SSL_CERT_FILE`, to the JVM's default trust store. The Java runtime that ships with Vexor would
 /// otherwise trust only the CAs that it was built with.
 public final class SystemTrust extends Provider {
-  private static final String TYPE = "VexorSystemTrust";
-  private static final List<String> BUNDLES =
+  private static final String KEY_STORE_TYPE = "VexorSystemTrust";
+  private static final List<String> CA_BUNDLE_PATHS =
       List.of(
           "/etc/ssl/certs/ca-certificates.crt",
           "/etc/pki/tls/certs/ca-bundle.crt",
@@ -36,8 +36,8 @@ public final class SystemTrust extends Provider {
           "/etc/ssl/cert.pem");
 
   private SystemTrust() {
-    super(TYPE, "1", "CAs of the JDK and the operating system");
-    put("KeyStore." + TYPE, Store.class.getName());
+    super(KEY_STORE_TYPE, "1", "CAs of the JDK and the operating system");
+    put("KeyStore." + KEY_STORE_TYPE, Store.class.getName());
   }
 
   /// Installs this provider as the default trust store, unless `javax.net.ssl.trustStore` or
@@ -48,7 +48,7 @@ public final class SystemTrust extends Provider {
       return;
     }
     Security.addProvider(new SystemTrust());
-    System.setProperty("javax.net.ssl.trustStoreType", TYPE);
+    System.setProperty("javax.net.ssl.trustStoreType", KEY_STORE_TYPE);
   }
 
   /// A read-only key store of trusted certificates.
@@ -62,11 +62,11 @@ public final class SystemTrust extends Provider {
     public void engineLoad(@Nullable InputStream cacerts, char @Nullable [] password)
         throws IOException {
       try {
-        KeyStore jdk = KeyStore.getInstance(KeyStore.getDefaultType());
-        jdk.load(cacerts, password);
-        for (String alias : Collections.list(jdk.aliases())) {
-          if (jdk.isCertificateEntry(alias)) {
-            roots.put(alias, jdk.getCertificate(alias));
+        KeyStore jdkStore = KeyStore.getInstance(KeyStore.getDefaultType());
+        jdkStore.load(cacerts, password);
+        for (String alias : Collections.list(jdkStore.aliases())) {
+          if (jdkStore.isCertificateEntry(alias)) {
+            roots.put(alias, jdkStore.getCertificate(alias));
           }
         }
       } catch (GeneralSecurityException e) {
@@ -75,11 +75,11 @@ public final class SystemTrust extends Provider {
       Optional.ofNullable(System.getenv("SSL_CERT_FILE"))
           .filter(name -> !name.isEmpty())
           .map(Path::of)
-          .or(() -> BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst())
-          .ifPresent(this::add);
+          .or(() -> CA_BUNDLE_PATHS.stream().map(Path::of).filter(Files::isReadable).findFirst())
+          .ifPresent(this::addBundle);
     }
 
-    private void add(Path bundle) {
+    private void addBundle(Path bundle) {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle))) {
         CertificateFactory.getInstance("X.509")
             .generateCertificates(in)

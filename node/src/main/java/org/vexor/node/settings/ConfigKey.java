@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public record ConfigKey(String name, String sample, String description) {
   /// The keys that are described here instead of being derived from a command-line option, by table
   /// name.
-  public static final Map<String, List<ConfigKey>> WITHOUT_OPTION =
+  public static final Map<String, List<ConfigKey>> EXPLICIT_KEYS =
       Map.of(
           "masque",
           List.of(
@@ -117,10 +117,10 @@ public record ConfigKey(String name, String sample, String description) {
       return "false";
     }
     String label = option.paramLabel();
-    boolean number = Number.class.isAssignableFrom(boxed(option.type()));
+    boolean isNumber = Number.class.isAssignableFrom(boxed(option.type()));
     String value = Setting.defaultOf(option).orElse(label.replace("\"", ""));
-    String quoted = number ? value : "\"" + value + "\"";
-    return option.isMultiValue() ? "[" + quoted + "]" : quoted;
+    String tomlValue = isNumber ? value : "\"" + value + "\"";
+    return option.isMultiValue() ? "[" + tomlValue + "]" : tomlValue;
   }
 
   private static Class<?> boxed(Class<?> type) {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// Generates a `vexor.toml` in which every documented key is described and commented out.
 public final class ConfigTemplate {
-  private static final int COLUMNS = 80;
+  private static final int MAX_LINE_LENGTH = 80;
 
   private ConfigTemplate() {}
 
@@ -17,25 +17,21 @@ public final class ConfigTemplate {
     tables.put("run", List.of()); // Insert [run] now, so that it comes first in the file.
     for (OptionTable table : OptionTable.all(root)) {
       var keys = new ArrayList<ConfigKey>();
-      List<ConfigKey> keysWithoutOption =
-          ConfigKey.WITHOUT_OPTION.getOrDefault(table.name(), List.of());
+      List<ConfigKey> explicitKeys = ConfigKey.EXPLICIT_KEYS.getOrDefault(table.name(), List.of());
       table.options().entrySet().stream()
-          .filter(option -> !option.getValue().hidden())
+          .filter(entry -> !entry.getValue().hidden())
           .filter(
-              option ->
-                  keysWithoutOption.stream().noneMatch(each -> each.name().equals(option.getKey())))
-          .forEach(option -> keys.add(ConfigKey.of(option.getKey(), option.getValue())));
-      keys.addAll(keysWithoutOption);
+              entry -> explicitKeys.stream().noneMatch(each -> each.name().equals(entry.getKey())))
+          .forEach(entry -> keys.add(ConfigKey.of(entry.getKey(), entry.getValue())));
+      keys.addAll(explicitKeys);
       tables.put(table.name(), keys);
       if (table.name().equals("proxy")) {
-        tables.put(
-            "proxy.limits", ConfigKey.WITHOUT_OPTION.getOrDefault("proxy.limits", List.of()));
+        tables.put("proxy.limits", ConfigKey.EXPLICIT_KEYS.getOrDefault("proxy.limits", List.of()));
       }
     }
-    tables.put(
-        VexorToml.MASQUE, ConfigKey.WITHOUT_OPTION.getOrDefault(VexorToml.MASQUE, List.of()));
+    tables.put(VexorToml.MASQUE, ConfigKey.EXPLICIT_KEYS.getOrDefault(VexorToml.MASQUE, List.of()));
     var text = new StringBuilder();
-    comment(
+    appendComment(
         text,
         "Vexor configuration: one table per command, one key per option. Uncomment a key to set it; upper-case values are placeholders. The command line overrides the environment (VEXOR_RUN_TVU_BIND for tvu_bind in [run]), which overrides this file. Validate it with 'vexor config check FILE'.");
     tables.forEach((name, keys) -> appendTable(text, name, keys));
@@ -46,15 +42,15 @@ public final class ConfigTemplate {
     text.append("\n[").append(name).append("]\n");
     for (ConfigKey key : keys) {
       text.append('\n');
-      comment(text, key.description());
+      appendComment(text, key.description());
       text.append('#').append(key.name()).append(" = ").append(key.sample()).append('\n');
     }
   }
 
-  private static void comment(StringBuilder text, String description) {
+  private static void appendComment(StringBuilder text, String description) {
     int column = 0;
     for (String word : description.split("\\s+", -1)) {
-      if (column == 0 || column + 1 + word.length() > COLUMNS) {
+      if (column == 0 || column + 1 + word.length() > MAX_LINE_LENGTH) {
         text.append(column == 0 ? "# " : "\n# ").append(word);
         column = 2 + word.length();
       } else {

@@ -20,14 +20,15 @@ import picocli.CommandLine.Model.OptionSpec;
 public record OptionTable(String name, CommandSpec command, Map<String, OptionSpec> options) {
   /// The option that names the configuration file. Only commands that have it take settings from
   /// the file and the environment.
-  public static final String FILE = "--config";
+  public static final String CONFIG_OPTION = "--config";
 
   /// Options that cannot be set in the configuration file.
-  private static final Set<String> WITHOUT_KEY = Set.of("--help", "--version", FILE);
+  private static final Set<String> OPTIONS_WITHOUT_KEY =
+      Set.of("--help", "--version", CONFIG_OPTION);
 
   /// The keys of `[proxy]` that are not named after their option. Maps the key derived from the
   /// option's name to the actual key.
-  private static final Map<String, String> PROXY_KEYS =
+  private static final Map<String, String> RENAMED_PROXY_KEYS =
       Map.of("cert_name", "names", "ip_route", "ip_routes");
 
   /// Returns the table of a command.
@@ -35,7 +36,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
       String name = option.longestName();
-      if (!WITHOUT_KEY.contains(name) && masqueKey(option).isEmpty()) {
+      if (!OPTIONS_WITHOUT_KEY.contains(name) && masqueKey(option).isEmpty()) {
         options.put(key(option), option);
       }
     }
@@ -82,36 +83,44 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// Returns the [ProxyConfig] key that an option of `vexor proxy` sets, or empty if it sets none.
   static Optional<String> proxyKey(OptionSpec option) {
     String key = key(option);
-    return Optional.of(PROXY_KEYS.getOrDefault(key, key)).filter(ProxyConfig.KEYS::contains);
+    return Optional.of(RENAMED_PROXY_KEYS.getOrDefault(key, key))
+        .filter(ProxyConfig.KEYS::contains);
   }
 
   /// Returns the options by the name of their environment variable, such as `VEXOR_RUN_TVU_BIND`
   /// and `VEXOR_MASQUE_PROXY_HOST`.
-  Map<String, OptionSpec> variables() {
-    var variables = new TreeMap<String, OptionSpec>();
+  Map<String, OptionSpec> optionsByVariable() {
+    var optionsByVariable = new TreeMap<String, OptionSpec>();
     acceptedKeys()
-        .forEach((key, option) -> variables.put(prefix() + key.toUpperCase(Locale.ROOT), option));
+        .forEach(
+            (key, option) ->
+                optionsByVariable.put(variablePrefix() + key.toUpperCase(Locale.ROOT), option));
     for (OptionSpec option : CommandTree.options(command)) {
       masqueKey(option)
-          .ifPresent(key -> variables.put("VEXOR_MASQUE_" + key.toUpperCase(Locale.ROOT), option));
+          .ifPresent(
+              key -> optionsByVariable.put("VEXOR_MASQUE_" + key.toUpperCase(Locale.ROOT), option));
     }
-    return variables;
+    return optionsByVariable;
   }
 
   /// The prefix of this command's environment variables.
-  String prefix() {
+  String variablePrefix() {
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
 
   /// Whether a command has a table. The subcommands of `vexor config` have none: their `--config`
   /// names the file to inspect.
-  public static boolean exists(CommandSpec command) {
-    return command.optionsMap().containsKey(FILE) && !command.parent().name().equals("config");
+  public static boolean hasTable(CommandSpec command) {
+    return command.optionsMap().containsKey(CONFIG_OPTION)
+        && !command.parent().name().equals("config");
   }
 
   /// The tables of all commands that have one.
   public static List<OptionTable> all(CommandSpec root) {
-    return CommandTree.all(root).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
+    return CommandTree.all(root).stream()
+        .filter(OptionTable::hasTable)
+        .map(OptionTable::of)
+        .toList();
   }
 
   /// Whether this is the `[proxy]` table and `key` belongs to [ProxyConfig]. Such keys are read

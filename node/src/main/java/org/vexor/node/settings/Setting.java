@@ -100,7 +100,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
                 Pattern.compile("\\(default:? ([0-9][0-9.:-]*)[),;]")
                     .matcher(String.join(" ", option.description()))
                     .results()
-                    .map(found -> found.group(1))
+                    .map(match -> match.group(1))
                     .findFirst());
   }
 }

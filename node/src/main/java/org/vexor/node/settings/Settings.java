@@ -45,17 +45,17 @@ public final class Settings {
 
   private record Entry(Setting setting, Origin origin) {}
 
-  private final OptionTable table;
+  private final OptionTable optionTable;
 
   /// The top-level table of the configuration file; empty if there is no file.
-  private final TomlTable root;
+  private final TomlTable tomlRoot;
 
   /// The setting with the highest precedence for each key.
   private final Map<String, Entry> entries;
 
-  private Settings(OptionTable table, TomlTable root, Map<String, Entry> entries) {
-    this.table = table;
-    this.root = root;
+  private Settings(OptionTable optionTable, TomlTable tomlRoot, Map<String, Entry> entries) {
+    this.optionTable = optionTable;
+    this.tomlRoot = tomlRoot;
     this.entries = new TreeMap<>(entries);
   }
 
@@ -67,29 +67,33 @@ public final class Settings {
     if (command.root().commandLine() instanceof Holder holder && holder.settings().isPresent()) {
       return holder.settings().get().withCommandLine(parsed);
     }
-    Optional<Path> file = Optional.ofNullable(parsed.matchedOptionValue(OptionTable.FILE, null));
+    Optional<Path> file =
+        Optional.ofNullable(parsed.matchedOptionValue(OptionTable.CONFIG_OPTION, null));
     return of(OptionTable.of(command), file, Map.of()).withCommandLine(parsed);
   }
 
   /// Reads a command's settings from the configuration file and the environment.
   ///
   /// @throws ConfigException if the file is unreadable, or a key or variable is unknown
-  public static Settings of(OptionTable table, Optional<Path> file, Map<String, String> environment)
+  public static Settings of(
+      OptionTable optionTable, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
-    return of(table, file.isPresent() ? TomlTable.read(file.get()) : TomlTable.EMPTY, environment);
+    return of(
+        optionTable, file.isPresent() ? TomlTable.read(file.get()) : TomlTable.EMPTY, environment);
   }
 
   /// Like [#of(OptionTable, Optional, Map)], for a file that is already parsed.
-  public static Settings of(OptionTable table, TomlTable root, Map<String, String> environment)
+  public static Settings of(
+      OptionTable optionTable, TomlTable tomlRoot, Map<String, String> environment)
       throws ConfigException {
-    var settings = new Settings(table, root, Map.of());
-    settings.addFile();
-    Map<String, OptionSpec> variables = table.variables();
+    var settings = new Settings(optionTable, tomlRoot, Map.of());
+    settings.addFileSettings();
+    Map<String, OptionSpec> variables = optionTable.optionsByVariable();
     for (Map.Entry<String, String> entry : environment.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
       if (option != null && !isServiceUrl(entry)) {
         settings.addVariable(option, entry.getKey(), entry.getValue());
-      } else if (entry.getKey().startsWith(table.prefix()) && !isServiceLink(entry)) {
+      } else if (entry.getKey().startsWith(optionTable.variablePrefix()) && !isServiceLink(entry)) {
         throw new ConfigException(
             entry.getKey()
                 + " is not a known variable"
@@ -131,16 +135,16 @@ public final class Settings {
     entries.put(OptionTable.key(setting.option()), new Entry(setting, origin));
   }
 
-  private void addFile() throws ConfigException {
-    TomlTable commandTable = ownTable();
-    for (Map.Entry<String, OptionSpec> accepted : table.acceptedKeys().entrySet()) {
+  private void addFileSettings() throws ConfigException {
+    TomlTable commandTable = readCommandTable();
+    for (Map.Entry<String, OptionSpec> accepted : optionTable.acceptedKeys().entrySet()) {
       String keyInFile = accepted.getKey();
       String key = OptionTable.key(accepted.getValue());
       Optional<List<String>> values = commandTable.arguments(keyInFile);
       // Skip an option's alias if [proxy] has a key of its own with that spelling: the key "name"
       // is unrelated to --name, which is an alias of --cert-name.
-      if (values.isPresent() && (keyInFile.equals(key) || !table.isReloadable(keyInFile))) {
-        String source = root.file() + ": " + table.name() + "." + keyInFile;
+      if (values.isPresent() && (keyInFile.equals(key) || !optionTable.isReloadable(keyInFile))) {
+        String source = tomlRoot.file() + ": " + optionTable.name() + "." + keyInFile;
         if (entries.containsKey(key)) {
           throw new ConfigException(
               source
@@ -154,25 +158,25 @@ public final class Settings {
   }
 
   /// Returns this command's table of the file, after checking it for unknown keys.
-  private TomlTable ownTable() throws ConfigException {
-    Set<String> knownKeys = new TreeSet<>(table.acceptedKeys().keySet());
-    if (table.name().equals(VexorToml.PROXY)) {
+  private TomlTable readCommandTable() throws ConfigException {
+    Set<String> knownKeys = new TreeSet<>(optionTable.acceptedKeys().keySet());
+    if (optionTable.name().equals(VexorToml.PROXY)) {
       knownKeys.addAll(ProxyConfig.KEYS);
     }
-    int dot = table.name().indexOf('.');
+    int dot = optionTable.name().indexOf('.');
     if (dot < 0) {
-      return VexorToml.table(root, table.name(), knownKeys);
+      return VexorToml.table(tomlRoot, optionTable.name(), knownKeys);
     }
-    Set<String> siblings = table.command().parent().subcommands().keySet();
-    return VexorToml.table(root, table.name().substring(0, dot), siblings)
-        .table(table.name().substring(dot + 1))
+    Set<String> siblingCommands = optionTable.command().parent().subcommands().keySet();
+    return VexorToml.table(tomlRoot, optionTable.name().substring(0, dot), siblingCommands)
+        .table(optionTable.name().substring(dot + 1))
         .requireKnownKeys(knownKeys);
   }
 
   /// Returns these settings with the options of a command line added. Each option overrides its own
   /// setting, and removes the settings that are mutually exclusive with it.
   public Settings withCommandLine(ParseResult parsed) {
-    var settings = new Settings(table, root, entries);
+    var settings = new Settings(optionTable, tomlRoot, entries);
     settings.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
     for (OptionSpec option : parsed.matchedOptionsSet()) {
       settings.add(Setting.matched(option), Origin.COMMAND_LINE);
@@ -193,10 +197,10 @@ public final class Settings {
   ///
   /// @throws ConfigException if the file is unreadable or not valid TOML
   public Settings reload() throws ConfigException {
-    boolean isReadOnce = Files.exists(root.file()) && !Files.isRegularFile(root.file());
-    return root.equals(TomlTable.EMPTY) || isReadOnce
+    boolean isSpecialFile = Files.exists(tomlRoot.file()) && !Files.isRegularFile(tomlRoot.file());
+    return tomlRoot.equals(TomlTable.EMPTY) || isSpecialFile
         ? this
-        : new Settings(table, TomlTable.read(root.file()), entries);
+        : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries);
   }
 
   /// Reports the first parse error that one of these settings caused, if there is one.
@@ -205,11 +209,11 @@ public final class Settings {
   /// @throws ConfigException for that error; the message says where the setting came from
   public void attributeErrors(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
-      if (error instanceof ParameterException invalid
-          && invalid.getArgSpec() instanceof OptionSpec option) {
+      if (error instanceof ParameterException parameterError
+          && parameterError.getArgSpec() instanceof OptionSpec option) {
         for (Setting setting : byKey().values()) {
           if (setting.option().longestName().equals(option.longestName())) {
-            String reason = PlainWords.of(String.valueOf(error.getMessage()));
+            String reason = ParseErrorMessages.simplify(String.valueOf(error.getMessage()));
             throw new ConfigException(
                 setting.source() + ": " + reason.replaceFirst("^-\\S+: ", ""), error);
           }
@@ -233,7 +237,7 @@ public final class Settings {
         .filter(
             each ->
                 switch (each.getValue().origin()) {
-                  case FILE -> !table.isReloadable(each.getKey());
+                  case FILE -> !optionTable.isReloadable(each.getKey());
                   case ENVIRONMENT -> true;
                   case COMMAND_LINE -> false;
                 })
@@ -245,14 +249,14 @@ public final class Settings {
   ///
   /// @throws ConfigException if a value is invalid
   public MasqueConfig masque() throws ConfigException {
-    return MasqueConfig.of(withOverrides(VexorToml.masque(root), OptionTable::masqueKey));
+    return MasqueConfig.of(withOverrides(VexorToml.masque(tomlRoot), OptionTable::masqueKey));
   }
 
   /// The configuration of `vexor proxy`.
   ///
   /// @throws ConfigException if a value is invalid
   public ProxyConfig proxy() throws ConfigException {
-    TomlTable values = withOverrides(ownTable(), OptionTable::proxyKey);
+    TomlTable values = withOverrides(readCommandTable(), OptionTable::proxyKey);
     List<String> transports = Stream.of("udp", "tcp").filter(this::isEnabled).toList();
     return ProxyConfig.of(
         transports.isEmpty() ? values : values.with("transports", transports, "--udp, --tcp"));

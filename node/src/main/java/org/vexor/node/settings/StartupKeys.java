@@ -27,7 +27,7 @@ public final class StartupKeys {
 
   /// Returns text to append to the log message of a reload. The text lists the changed keys that
   /// need a restart, or warns that the file is now invalid. It is empty if no such key has changed.
-  public String changes() {
+  public String restartNotice() {
     try {
       Map<String, Setting> current = read();
       List<String> changed =

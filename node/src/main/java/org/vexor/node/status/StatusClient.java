@@ -42,28 +42,28 @@ public final class StatusClient {
   /// @param alternatives searched only if `directory` has no socket
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
       throws StatusException {
-    List<Path> alive = new ArrayList<>(directory.alive());
-    if (alive.isEmpty()) {
+    List<Path> candidates = new ArrayList<>(directory.liveSockets());
+    if (candidates.isEmpty()) {
       for (StatusDirectory other : alternatives) {
-        other.alive().stream().filter(StatusClient::responds).forEach(alive::add);
+        other.liveSockets().stream().filter(StatusClient::responds).forEach(candidates::add);
       }
     }
-    if (alive.size() > 1) {
+    if (candidates.size() > 1) {
       // Some of the sockets may be stale, which only a query reveals.
-      alive = alive.stream().filter(StatusClient::responds).toList();
+      candidates = candidates.stream().filter(StatusClient::responds).toList();
     }
-    if (alive.isEmpty()) {
+    if (candidates.isEmpty()) {
       throw new StatusException(
           "no node of this user is running (no socket in "
               + directory.path()
               + "); start one with 'vexor run', or name its socket with --socket");
     }
-    if (alive.size() > 1) {
+    if (candidates.size() > 1) {
       throw new StatusException(
           "several nodes of this user are running; choose one with --socket: "
-              + alive.stream().map(Path::toString).collect(Collectors.joining(", ")));
+              + candidates.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
-    return alive.getFirst();
+    return candidates.getFirst();
   }
 
   private static boolean responds(Path socket) {
@@ -80,7 +80,7 @@ public final class StatusClient {
   ///   than five seconds
   public static JsonNode query(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      byte[] response = read(channel, socket);
+      byte[] response = readResponse(channel, socket);
       return new ObjectMapper().readTree(new String(response, StandardCharsets.UTF_8));
     } catch (JsonProcessingException e) {
       throw new StatusException("invalid status response from " + socket + "; check --socket", e);
@@ -97,7 +97,7 @@ public final class StatusClient {
     }
   }
 
-  private static byte[] read(SocketChannel channel, Path socket)
+  private static byte[] readResponse(SocketChannel channel, Path socket)
       throws IOException, StatusException {
     ByteBuffer buffer = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
     long deadlineNs = System.nanoTime() + TIMEOUT_NS;

@@ -42,10 +42,10 @@ final class StatusDirectory {
   }
 
   static List<StatusDirectory> alternatives(long uid, Path root) {
-    String user = uid == 0 ? "[0-9]*" : Long.toString(uid);
+    String uidGlob = uid == 0 ? "[0-9]*" : Long.toString(uid);
     return Stream.concat(
-            list(root.resolve("tmp"), "vexor-" + user).stream(),
-            list(root.resolve("run/user"), user).stream().map(each -> each.resolve("vexor")))
+            list(root.resolve("tmp"), "vexor-" + uidGlob).stream(),
+            list(root.resolve("run/user"), uidGlob).stream().map(each -> each.resolve("vexor")))
         .filter(
             each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
         .map(StatusDirectory::new)
@@ -69,10 +69,10 @@ final class StatusDirectory {
     if (uid == 0) {
       return root.resolve("run/vexor");
     }
-    String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
-    return runtime.isEmpty()
+    String runtimeDirectory = environment.getOrDefault("XDG_RUNTIME_DIR", "");
+    return runtimeDirectory.isEmpty()
         ? root.resolve("tmp/vexor-" + uid)
-        : root.resolve(Path.of("/").relativize(Path.of(runtime))).resolve("vexor");
+        : root.resolve(Path.of("/").relativize(Path.of(runtimeDirectory))).resolve("vexor");
   }
 
   private static long uid() {
@@ -96,7 +96,7 @@ final class StatusDirectory {
   /// Creates the directory if it is missing.
   ///
   /// @throws StatusException if that fails, or the directory is not private to this user
-  void prepare() throws StatusException {
+  void createIfMissing() throws StatusException {
     try {
       Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
@@ -132,14 +132,14 @@ final class StatusDirectory {
   /// name is not a PID.
   ///
   /// @throws StatusException if the directory is unreadable
-  List<Path> alive() throws StatusException {
+  List<Path> liveSockets() throws StatusException {
     return sockets().stream().filter(socket -> !isStale(socket)).toList();
   }
 
   /// Removes the sockets of dead processes.
   ///
   /// @throws StatusException if the directory is unreadable
-  void clean() throws StatusException {
+  void removeStaleSockets() throws StatusException {
     try {
       for (Path socket : sockets()) {
         if (isStale(socket)) {

@@ -19,7 +19,7 @@ public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;
   private final Optional<Supplier<EngineStatus>> engine;
-  private final Instant started = Instant.now();
+  private final Instant startTime = Instant.now();
 
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
     this(version, components, Optional.of(engine));
@@ -41,8 +41,8 @@ public final class StatusDocument implements Supplier<String> {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("version", version);
     json.put("pid", ProcessHandle.current().pid());
-    json.put("started", started.toString());
-    json.put("uptime_seconds", Duration.between(started, Instant.now()).toSeconds());
+    json.put("started", startTime.toString());
+    json.put("uptime_seconds", Duration.between(startTime, Instant.now()).toSeconds());
     ArrayNode rows = json.putArray("components");
     for (ComponentStatus status : components.status()) {
       ObjectNode row = rows.addObject();
@@ -57,8 +57,8 @@ public final class StatusDocument implements Supplier<String> {
           .figures()
           .forEach(
               (name, value) -> {
-                if (value instanceof Double real) {
-                  metrics.put(name, real);
+                if (value instanceof Double doubleValue) {
+                  metrics.put(name, doubleValue);
                 } else {
                   metrics.put(name, value.longValue());
                 }

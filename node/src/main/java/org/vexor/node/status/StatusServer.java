@@ -28,15 +28,18 @@ public final class StatusServer implements AutoCloseable {
   private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
 
   private final Path socket;
-  private final ServerSocketChannel server;
+  private final ServerSocketChannel serverChannel;
   private final Supplier<String> document;
   private final LongSupplier clockNs;
   private final Thread thread;
 
   private StatusServer(
-      Path socket, ServerSocketChannel server, Supplier<String> document, LongSupplier clockNs) {
+      Path socket,
+      ServerSocketChannel serverChannel,
+      Supplier<String> document,
+      LongSupplier clockNs) {
     this.socket = socket;
-    this.server = server;
+    this.serverChannel = serverChannel;
     this.document = document;
     this.clockNs = clockNs;
     thread = Thread.ofPlatform().daemon().name("vexor-status").unstarted(this::serve);
@@ -48,8 +51,8 @@ public final class StatusServer implements AutoCloseable {
   /// @throws StatusException if the directory is not private, or binding fails
   public static StatusServer start(Supplier<String> document) throws StatusException {
     StatusDirectory directory = StatusDirectory.ofThisUser();
-    directory.prepare();
-    directory.clean();
+    directory.createIfMissing();
+    directory.removeStaleSockets();
     return start(directory.socket(ProcessHandle.current().pid()), document);
   }
 
@@ -62,17 +65,17 @@ public final class StatusServer implements AutoCloseable {
     try {
       // Assume that an existing socket file was left behind by an earlier process.
       Files.deleteIfExists(socket);
-      ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+      ServerSocketChannel serverChannel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       try {
-        server.bind(UnixDomainSocketAddress.of(socket), /* backlog= */ 4);
+        serverChannel.bind(UnixDomainSocketAddress.of(socket), /* backlog= */ 4);
         Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
       } catch (IOException | RuntimeException e) {
-        server.close();
+        serverChannel.close();
         throw e;
       }
-      var started = new StatusServer(socket, server, document, System::nanoTime);
-      started.thread.start();
-      return started;
+      var statusServer = new StatusServer(socket, serverChannel, document, System::nanoTime);
+      statusServer.thread.start();
+      return statusServer;
     } catch (IOException | RuntimeException e) {
       throw new StatusException("cannot bind the status socket " + socket + ": " + e, e);
     }
@@ -84,8 +87,8 @@ public final class StatusServer implements AutoCloseable {
   }
 
   private void serve() {
-    while (server.isOpen()) {
-      try (SocketChannel client = server.accept()) {
+    while (serverChannel.isOpen()) {
+      try (SocketChannel client = serverChannel.accept()) {
         if (isAuthorized(client)) {
           respond(client);
         }
@@ -133,7 +136,7 @@ public final class StatusServer implements AutoCloseable {
   @Override
   public void close() {
     try {
-      server.close();
+      serverChannel.close();
       Files.deleteIfExists(socket);
       thread.join(2 * WRITE_TIMEOUT_NS / 1_000_000);
     } catch (IOException e) {

@@ -57,22 +57,23 @@ public final class StatusTable {
 
   private static void addRow(
       List<String> lines, int nameWidth, String name, String state, String details) {
-    boolean isLong = name.length() > nameWidth;
-    if (isLong) {
+    boolean isNameTooLong = name.length() > nameWidth;
+    if (isNameTooLong) {
       lines.add(name);
     }
     String prefix =
-        ("%-" + nameWidth + "s  %-" + STATE_WIDTH + "s  ").formatted(isLong ? "" : name, state);
+        ("%-" + nameWidth + "s  %-" + STATE_WIDTH + "s  ")
+            .formatted(isNameTooLong ? "" : name, state);
     int width = WIDTH - prefix.length();
-    String rest = details;
-    while (rest.length() > width) {
-      int space = rest.lastIndexOf(' ', width);
+    String remainingDetails = details;
+    while (remainingDetails.length() > width) {
+      int space = remainingDetails.lastIndexOf(' ', width);
       int end = space > 0 ? space : width;
-      lines.add(prefix + rest.substring(0, end));
-      rest = rest.substring(end).stripLeading();
+      lines.add(prefix + remainingDetails.substring(0, end));
+      remainingDetails = remainingDetails.substring(end).stripLeading();
       prefix = " ".repeat(prefix.length());
     }
-    lines.add((prefix + rest).stripTrailing());
+    lines.add((prefix + remainingDetails).stripTrailing());
   }
 
   private static String field(JsonNode object, String name) {

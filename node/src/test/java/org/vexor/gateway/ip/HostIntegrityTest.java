@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
-import static org.vexor.gateway.ip.NetworkLab.SITE;
-import static org.vexor.gateway.ip.NetworkLab.SITE6;
+import static org.vexor.gateway.ip.NetworkLab.SERVER;
+import static org.vexor.gateway.ip.NetworkLab.SERVER_V6;
 import static org.vexor.gateway.ip.NetworkLab.await;
 import static org.vexor.gateway.ip.NetworkLab.hasAdvertisedRoute;
 import static org.vexor.gateway.ip.NetworkLab.kill;
-import static org.vexor.gateway.ip.NetworkLab.on;
+import static org.vexor.gateway.ip.NetworkLab.networkState;
+import static org.vexor.gateway.ip.NetworkLab.runOn;
 import static org.vexor.gateway.ip.NetworkLab.sh;
 import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
-import static org.vexor.gateway.ip.NetworkLab.state;
-import static org.vexor.gateway.ip.NetworkLab.udp;
+import static org.vexor.gateway.ip.NetworkLab.sourceSeenOverUdp;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,41 +60,51 @@ final class HostIntegrityTest {
   /// Waits until TCP and UDP from the laptop and its container go through the proxy.
   private void awaitTunneled() {
     for (Host host : List.of(lab.laptop, lab.container)) {
-      await("tunneled TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(PROXY_PREFIX));
+      await(
+          "tunneled TCP from " + host,
+          () -> lab.sourceSeenOverTcp(host, SERVER, PORT).startsWith(PROXY_PREFIX));
       await(
           "tunneled TCP/IPv6 from " + host,
-          () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
-      await("tunneled UDP from " + host, () -> udp(host, SITE, 64).startsWith(PROXY_PREFIX));
+          () -> lab.sourceSeenOverTcp(host, SERVER_V6, PORT).startsWith(PROXY_PREFIX_V6));
       await(
-          "tunneled UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
+          "tunneled UDP from " + host,
+          () -> sourceSeenOverUdp(host, SERVER, 64).startsWith(PROXY_PREFIX));
+      await(
+          "tunneled UDP/IPv6 from " + host,
+          () -> sourceSeenOverUdp(host, SERVER_V6, 64).startsWith(PROXY_PREFIX_V6));
     }
   }
 
   /// Asserts that the laptop's inbound connections, LAN and container bridge still work, and that
   /// both hosts keep the default route from IPv6 router advertisements.
-  private void assertHostWorks(List<Socket> sessions) throws IOException {
-    for (Socket session : sessions) {
-      assertEquals(session.getLocalAddress().getHostAddress(), sourceAddressSeen(session));
+  private void assertHostWorks(List<Socket> inboundConnections) throws IOException {
+    for (Socket connection : inboundConnections) {
+      assertEquals(connection.getLocalAddress().getHostAddress(), sourceAddressSeen(connection));
     }
-    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new inbound connection must work");
     assertEquals(
-        SITE,
-        lab.tcp(lab.router, "192.0.2.2", 8080),
+        SERVER,
+        lab.sourceSeenOverTcp(lab.router, "192.0.2.2", 22),
+        "a new inbound connection must work");
+    assertEquals(
+        SERVER,
+        lab.sourceSeenOverTcp(lab.router, "192.0.2.2", 8080),
         "the container's published port must be reachable");
     assertEquals(
-        "192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN must be reached directly");
+        "192.0.2.2",
+        lab.sourceSeenOverTcp(lab.laptop, "192.0.2.50", 631),
+        "the LAN must be reached directly");
     assertEquals(
         "192.0.2.2",
-        lab.tcp(lab.container, "192.0.2.50", 631),
+        lab.sourceSeenOverTcp(lab.container, "192.0.2.50", 631),
         "the container must reach the LAN directly");
     assertEquals(
         "172.17.0.1",
-        lab.tcp(lab.laptop, "172.17.0.2", 80),
+        lab.sourceSeenOverTcp(lab.laptop, "172.17.0.2", 80),
         "the container must be reachable over the bridge");
-    assertTrue(hasAdvertisedRoute(lab.laptop) && hasAdvertisedRoute(lab.gate));
+    assertTrue(hasAdvertisedRoute(lab.laptop) && hasAdvertisedRoute(lab.proxyHost));
   }
 
-  private String capture() {
+  private String readPacketCapture() {
     try {
       return Files.readString(directory.resolve("capture"));
     } catch (IOException e) {
@@ -114,36 +124,36 @@ final class HostIntegrityTest {
 
   private void assertHostIntactThroughLifecycle(String mode) throws Exception {
     boolean isIpTunnel = mode.startsWith("ip");
-    lab.serve(lab.laptop, "::", 22);
-    lab.serve(lab.container, "172.17.0.2", 80);
-    lab.serve(lab.router, "192.0.2.50", 631);
-    List<Socket> sessions =
+    lab.startServer(lab.laptop, "::", 22);
+    lab.startServer(lab.container, "172.17.0.2", 80);
+    lab.startServer(lab.router, "192.0.2.50", 631);
+    List<Socket> inboundConnections =
         List.of(
             lab.connect(lab.router, "192.0.2.2", 22),
-            lab.connect(lab.router, udp(lab.laptop, SITE6, 64), 22));
-    String before = state(lab.laptop) + state(lab.gate);
-    VexorProcess proxy = lab.proxy("198.51.100.2", 99);
-    kill(lab.tunnel(mode));
+            lab.connect(lab.router, sourceSeenOverUdp(lab.laptop, SERVER_V6, 64), 22));
+    String initialState = networkState(lab.laptop) + networkState(lab.proxyHost);
+    VexorProcess proxy = lab.startProxy("198.51.100.2", 99);
+    kill(lab.startTunnel(mode));
     await(
         "traffic goes direct after the tunnel is killed",
-        () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
-    VexorProcess tunnel = lab.tunnel(mode);
+        () -> sourceSeenOverUdp(lab.laptop, SERVER, 64).equals("192.0.2.2"));
+    VexorProcess tunnel = lab.startTunnel(mode);
     var _ =
         lab.spawn(
             lab.router, "capture", "tcpdump -i lan -nlA --immediate-mode port 8001 or port 53");
-    await("tcpdump is listening", () -> capture().contains("listening on"));
+    await("tcpdump is listening", () -> readPacketCapture().contains("listening on"));
     for (Host host : List.of(lab.laptop, lab.container)) {
-      lab.probe(host, SITE, PORT);
-      lab.probe(host, SITE6, PORT);
+      lab.startLeakProbe(host, SERVER, PORT);
+      lab.startLeakProbe(host, SERVER_V6, PORT);
       if (isIpTunnel) {
-        lab.probe(host, DNS, 53);
+        lab.startLeakProbe(host, DNS, 53);
       }
     }
     awaitTunneled();
-    assertHostWorks(sessions);
+    assertHostWorks(inboundConnections);
 
     // Roam to a new source address, on a network that blocks QUIC (UDP port 443).
-    Socket tunneledConnection = lab.connect(lab.laptop, SITE, PORT);
+    Socket tunneledConnection = lab.connect(lab.laptop, SERVER, PORT);
     sh(
         lab.router,
         """
@@ -154,53 +164,58 @@ final class HostIntegrityTest {
         lab.laptop,
         "ip addr add 192.0.2.9/24 dev eth0; ip route replace default via 192.0.2.1 src 192.0.2.9");
     awaitTunneled();
-    assertHostWorks(sessions);
+    assertHostWorks(inboundConnections);
     assertTrue(
         !isIpTunnel || sourceAddressSeen(tunneledConnection).startsWith(PROXY_PREFIX),
         "connections through an IP tunnel must survive roaming");
 
     kill(proxy);
-    assertHostWorks(sessions);
-    proxy = lab.proxy("198.51.100.3", 99);
+    assertHostWorks(inboundConnections);
+    proxy = lab.startProxy("198.51.100.3", 99);
     awaitTunneled();
-    assertHostWorks(sessions);
+    assertHostWorks(inboundConnections);
     // The leak probes send "secret". Neither they nor other traffic to port 8001 may appear.
-    assertFalse(capture().contains("secret") || capture().contains(".8001:"), this::capture);
+    assertFalse(
+        readPacketCapture().contains("secret") || readPacketCapture().contains(".8001:"),
+        this::readPacketCapture);
     assertTrue(
-        capture().contains("proxy.test"), "the proxy's name must be resolved outside the tunnel");
+        readPacketCapture().contains("proxy.test"),
+        "the proxy's name must be resolved outside the tunnel");
 
     assertEquals(0, tunnel.terminate());
     assertEquals(0, proxy.terminate());
-    await("the capture shows direct traffic", () -> capture().contains("secret"));
+    await("the capture shows direct traffic", () -> readPacketCapture().contains("secret"));
     sh(lab.laptop, "ip route replace default via 192.0.2.1; ip addr del 192.0.2.9/24 dev eth0");
-    assertHostWorks(sessions);
-    assertEquals(before, state(lab.laptop) + state(lab.gate));
+    assertHostWorks(inboundConnections);
+    assertEquals(initialState, networkState(lab.laptop) + networkState(lab.proxyHost));
   }
 
   @Test
   void aSecondTunnelTakesOverUnderStrictReversePathFiltering() throws Exception {
     sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.default.rp_filter=1");
-    var _ = lab.proxy("198.51.100.2", 99);
-    VexorProcess first = lab.tunnel("ip");
-    var _ = lab.tunnel("ip");
+    var _ = lab.startProxy("198.51.100.2", 99);
+    VexorProcess first = lab.startTunnel("ip");
+    var _ = lab.startTunnel("ip");
     awaitTunneled();
     assertEquals(0, first.terminate());
-    assertNotEquals("192.0.2.2", udp(lab.laptop, SITE, 64));
+    assertNotEquals("192.0.2.2", sourceSeenOverUdp(lab.laptop, SERVER, 64));
     awaitTunneled();
     await(
         "fragmented IPv4 datagrams are tunneled",
-        () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
+        () -> sourceSeenOverUdp(lab.laptop, SERVER, 3_000).startsWith(PROXY_PREFIX));
     await(
         "fragmented IPv6 datagrams are tunneled",
-        () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
+        () -> sourceSeenOverUdp(lab.laptop, SERVER_V6, 3_000).startsWith(PROXY_PREFIX_V6));
   }
 
   /// Puts the container on a private network behind the proxy host, and adds routes to that network
   /// on the router.
   private void addPrivateNetwork() {
-    sh(lab.gate, "ip link add private type veth peer name back netns " + lab.container.namespace());
     sh(
-        lab.gate,
+        lab.proxyHost,
+        "ip link add private type veth peer name back netns " + lab.container.namespace());
+    sh(
+        lab.proxyHost,
         "for a in 10.5.0.1/24 fd05::1/64; do ip addr add $a dev private; done; ip link set private up");
     sh(
         lab.container,
@@ -211,78 +226,80 @@ final class HostIntegrityTest {
     sh(
         lab.router,
         "ip route add 10.5.0.0/24 via 198.51.100.2; ip route add fd05::/64 via "
-            + udp(lab.gate, SITE6, 64));
-    lab.serve(lab.container, "::", 80);
+            + sourceSeenOverUdp(lab.proxyHost, SERVER_V6, 64));
+    lab.startServer(lab.container, "::", 80);
     await(
         "the private network is reachable",
-        () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
+        () -> lab.sourceSeenOverTcp(lab.proxyHost, "fd05::2", 80).startsWith("fd05"));
   }
 
   private boolean proxyHostForwardsTo(String address) {
-    return !lab.tcp(lab.router, address, 80).contains("Exception");
+    return !lab.sourceSeenOverTcp(lab.router, address, 80).contains("Exception");
   }
 
   @Test
-  void natForwardsOnlyThePoolAndYieldsToOtherUsersOfForwarding() throws Exception {
+  void natForwardsOnlyThePoolUnlessAnotherProgramEnablesForwarding() throws Exception {
     addPrivateNetwork();
-    kill(lab.proxy("198.51.100.2", 99));
+    kill(lab.startProxy("198.51.100.2", 99));
     assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
-    VexorProcess first = lab.proxy("198.51.100.2", 99);
-    VexorProcess second = lab.proxy("198.51.100.3", 98);
+    VexorProcess first = lab.startProxy("198.51.100.2", 99);
+    VexorProcess second = lab.startProxy("198.51.100.3", 98);
     assertEquals(0, first.terminate());
-    assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
-    sh(lab.gate, "nft flush ruleset");
+    assertEquals("1", sh(lab.proxyHost, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
+    sh(lab.proxyHost, "nft flush ruleset");
     await(
         "the proxy restores its forwarding filter",
-        () -> state(lab.gate).contains("vexor_forwarding"));
+        () -> networkState(lab.proxyHost).contains("vexor_forwarding"));
     assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
-    sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
+    sh(
+        lab.proxyHost,
+        "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
     await("traffic from outside the pool is forwarded", () -> proxyHostForwardsTo("10.5.0.2"));
     assertEquals(0, second.terminate());
     assertTrue(proxyHostForwardsTo("10.5.0.2"));
-    assertEquals("", sh(lab.gate, "nft list ruleset"));
+    assertEquals("", sh(lab.proxyHost, "nft list ruleset"));
   }
 
   @Test
   void globalIpv6ForwardingKeepsTheAdvertisedRoute() {
     addPrivateNetwork();
-    String before = state(lab.gate);
-    on(
-            lab.gate,
+    String initialState = networkState(lab.proxyHost);
+    runOn(
+            lab.proxyHost,
             () -> {
               new HostForwarding(false).enable(false, true);
               return true;
             })
         .join();
-    assertTrue(hasAdvertisedRoute(lab.gate));
-    assertEquals("1", sh(lab.gate, "sysctl -n net.ipv6.conf.all.forwarding").strip());
+    assertTrue(hasAdvertisedRoute(lab.proxyHost));
+    assertEquals("1", sh(lab.proxyHost, "sysctl -n net.ipv6.conf.all.forwarding").strip());
     assertFalse(proxyHostForwardsTo("fd05::2"));
-    on(
-            lab.gate,
+    runOn(
+            lab.proxyHost,
             () -> {
               new HostForwarding(false).restore();
               return true;
             })
         .join();
-    assertEquals(before, state(lab.gate));
+    assertEquals(initialState, networkState(lab.proxyHost));
   }
 
   @Test
-  void aBlockingFirewallIsNamedWithAFixThatWorks() throws Exception {
+  void warnsAboutABlockingFirewallAndSuggestsAWorkingFix() throws Exception {
     sh(
-        lab.gate,
+        lab.proxyHost,
         "nft 'add table inet wall; add chain inet wall f { type filter hook forward priority 0; policy drop; }'");
     String warning =
-        lab.proxy("198.51.100.2", 99).out().stream()
+        lab.startProxy("198.51.100.2", 99).out().stream()
             .filter(line -> line.contains("chain inet wall f"))
             .findFirst()
             .orElseThrow();
-    sh(lab.gate, warning.substring(warning.indexOf("nft '")));
-    var _ = lab.tunnel("ip --http 1.1");
+    sh(lab.proxyHost, warning.substring(warning.indexOf("nft '")));
+    var _ = lab.startTunnel("ip --http 1.1");
     awaitTunneled();
     assertEquals(
         List.of(),
-        on(lab.gate, () -> ForwardFirewall.warnings(List.of(Network.parse("10.99.0.0/24"))))
+        runOn(lab.proxyHost, () -> ForwardFirewall.warnings(List.of(Network.parse("10.99.0.0/24"))))
             .join());
   }
 }

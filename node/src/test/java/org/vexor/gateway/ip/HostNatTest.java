@@ -34,7 +34,7 @@ final class HostNatTest {
         List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
-  private static void connect(VirtualHosts.Host proxy, VirtualHosts.Host external) {
+  private static void linkHosts(VirtualHosts.Host proxy, VirtualHosts.Host external) {
     proxy.run(
         "ip", "link", "add", "out", "type", "veth", "peer", "in", "netns", external.namespace());
     proxy.run("ip", "addr", "add", "192.0.2.1/24", "dev", "out");
@@ -82,8 +82,8 @@ final class HostNatTest {
   void masqueradesClientsAndRemovesItsRules() throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
         VirtualHosts external = VirtualHosts.create("vxout")) {
-      connect(hosts.right(), external.left());
-      for (boolean killed : new boolean[] {true, false}) {
+      linkHosts(hosts.right(), external.left());
+      for (boolean killProxy : new boolean[] {true, false}) {
         try (VexorProcess proxy = startProxy(hosts.right());
             VexorProcess client = startClient(hosts.left(), hosts.right())) {
           client.await(
@@ -97,7 +97,7 @@ final class HostNatTest {
                   .left()
                   .run("ping", "-c", "3", "-i", "0.2", EXTERNAL_ADDRESS)
                   .contains(" 0% packet loss"));
-          if (killed) {
+          if (killProxy) {
             assertTrue(ProcessHandle.of(proxy.pid()).orElseThrow().destroyForcibly());
           } else {
             assertEquals(0, proxy.terminate());
@@ -107,7 +107,7 @@ final class HostNatTest {
                   !hosts
                       .right()
                       .run("nft", "list", "tables")
-                      .contains(killed ? "vexor_nat" : "vexor"));
+                      .contains(killProxy ? "vexor_nat" : "vexor"));
         }
       }
     }

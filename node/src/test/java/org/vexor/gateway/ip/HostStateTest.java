@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.networkState;
 import static org.vexor.gateway.ip.NetworkLab.sh;
-import static org.vexor.gateway.ip.NetworkLab.state;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -51,30 +51,31 @@ final class HostStateTest {
   @Test
   void everyCommandLeavesTheHostAsItWas(@TempDir Path directory) throws Exception {
     try (var lab = new NetworkLab(directory);
-        VirtualHosts pair = VirtualHosts.create("vxstate")) {
-      Host server = pair.right();
-      String mac = sh(pair.left(), "cat /sys/class/net/v0/address").strip();
+        VirtualHosts hostPair = VirtualHosts.create("vxstate")) {
+      Host server = hostPair.right();
+      String mac = sh(hostPair.left(), "cat /sys/class/net/v0/address").strip();
       sh(
           server,
-          "ip neigh replace %s lladdr %s dev v0 nud permanent".formatted(pair.left().ipv4(), mac));
+          "ip neigh replace %s lladdr %s dev v0 nud permanent"
+              .formatted(hostPair.left().ipv4(), mac));
       addStaticEntries(lab.laptop);
-      addStaticEntries(lab.gate);
-      VexorProcess tpu =
+      addStaticEntries(lab.proxyHost);
+      VexorProcess tpuServer =
           VexorProcess.startWithWrapper(
               List.of("ip", "netns", "exec", server.namespace()),
               "tpu",
               "serve",
               "--bind=0.0.0.0:8009",
               "--backend=af_xdp");
-      try (tpu) {
+      try (tpuServer) {
         String neighbours = sh(server, "ip neigh show nud permanent");
         await(
             "a response over AF_XDP",
-            () -> NetworkLab.on(pair.left(), () -> answersQuic(server)).join());
-        var traffic = NetworkLab.on(pair.left(), () -> sendQuicUntilRefresh(server));
+            () -> NetworkLab.runOn(hostPair.left(), () -> respondsToQuic(server)).join());
+        var traffic = NetworkLab.runOn(hostPair.left(), () -> sendQuicPastNeighbourRefresh(server));
         runTunnelsAndProxies(lab);
         assertTrue(traffic.join());
-        assertEquals(0, tpu.terminate());
+        assertEquals(0, tpuServer.terminate());
         assertEquals(neighbours, sh(server, "ip neigh show nud permanent"));
         assertFalse(sh(server, "ip link").contains("xdp"));
       }
@@ -82,52 +83,58 @@ final class HostStateTest {
   }
 
   private static void runTunnelsAndProxies(NetworkLab lab) throws Exception {
-    String gateBefore = state(lab.gate);
-    String laptopBefore = state(lab.laptop);
-    VexorProcess proxy = lab.proxy("198.51.100.2", 99);
+    String proxyHostBefore = networkState(lab.proxyHost);
+    String laptopBefore = networkState(lab.laptop);
+    VexorProcess proxy = lab.startProxy("198.51.100.2", 99);
     for (String mode : List.of("ip", "transparent")) {
-      VexorProcess tunnel = lab.tunnel(mode);
+      VexorProcess tunnel = lab.startTunnel(mode);
       await("traffic is tunneled", () -> isTunneled(lab));
       assertTrue(sh(lab.laptop, "ip route show table 30400").startsWith("blackhole default"));
       // Break the tunnel's interfaces or routing rules, and expect Vexor to repair them.
       if (mode.equals("ip")) {
         assertWildcardUdpServerRepliesDirectly(lab);
-        sh(lab.gate, "ip link set vexor-ip0 down");
+        sh(lab.proxyHost, "ip link set vexor-ip0 down");
         sh(lab.laptop, "ip link set vexor1 down");
       } else {
         sh(lab.laptop, "ip rule del pref 30329; ip -6 route flush table 30328");
       }
       await("traffic is tunneled again in mode " + mode, () -> isTunneled(lab));
       assertEquals(0, tunnel.terminate());
-      assertEquals(laptopBefore, state(lab.laptop), mode);
+      assertEquals(laptopBefore, networkState(lab.laptop), mode);
     }
     assertEquals(0, proxy.terminate());
-    assertEquals(gateBefore, state(lab.gate));
+    assertEquals(proxyHostBefore, networkState(lab.proxyHost));
   }
 
   private static boolean isTunneled(NetworkLab lab) {
-    return lab.tcp(lab.laptop, NetworkLab.SITE, NetworkLab.PORT).startsWith("198.51.100.")
-        && lab.tcp(lab.laptop, NetworkLab.SITE6, NetworkLab.PORT).startsWith("2001:db8:2:");
+    return lab.sourceSeenOverTcp(lab.laptop, NetworkLab.SERVER, NetworkLab.PORT)
+            .startsWith("198.51.100.")
+        && lab.sourceSeenOverTcp(lab.laptop, NetworkLab.SERVER_V6, NetworkLab.PORT)
+            .startsWith("2001:db8:2:");
   }
 
   /// Asserts that a UDP server on the tunnel client's host, bound to the wildcard address, replies
   /// outside the tunnel. The querying socket is connected, so it accepts only replies from the
   /// address that it queried.
   private static void assertWildcardUdpServerRepliesDirectly(NetworkLab lab) {
-    lab.serve(lab.laptop, "::", NetworkLab.PORT);
+    lab.startServer(lab.laptop, "::", NetworkLab.PORT);
     sh(lab.laptop, "ip addr add 2001:db8:1::2/64 dev eth0 nodad noprefixroute");
-    assertEquals(NetworkLab.SITE, query(lab, NetworkLab.SITE, "192.0.2.2"));
-    assertTrue(query(lab, NetworkLab.SITE6, "2001:db8:1::2").startsWith("2001:db8:80:"));
+    assertEquals(
+        NetworkLab.SERVER, sourceSeenOverUdpFromRouter(lab, NetworkLab.SERVER, "192.0.2.2"));
+    assertTrue(
+        sourceSeenOverUdpFromRouter(lab, NetworkLab.SERVER_V6, "2001:db8:1::2")
+            .startsWith("2001:db8:80:"));
     sh(lab.laptop, "ip addr del 2001:db8:1::2/64 dev eth0");
   }
 
-  private static String query(NetworkLab lab, String from, String to) {
-    return NetworkLab.on(
+  private static String sourceSeenOverUdpFromRouter(
+      NetworkLab lab, String sourceAddress, String serverAddress) {
+    return NetworkLab.runOn(
             lab.router,
             () -> {
-              try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(from))) {
+              try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(sourceAddress))) {
                 socket.setSoTimeout(10_000);
-                socket.connect(InetAddress.ofLiteral(to), NetworkLab.PORT);
+                socket.connect(InetAddress.ofLiteral(serverAddress), NetworkLab.PORT);
                 var packet = new DatagramPacket(new byte[64], 64);
                 socket.send(packet);
                 socket.receive(packet);
@@ -137,23 +144,27 @@ final class HostStateTest {
         .join();
   }
 
-  private static boolean sendQuicUntilRefresh(Host server) throws Exception {
+  private static boolean sendQuicPastNeighbourRefresh(Host server) throws Exception {
     for (int second = 0; second < TRAFFIC_SECONDS; second++) {
-      boolean _ = answersQuic(server);
+      boolean _ = respondsToQuic(server);
       Thread.sleep(1_000);
     }
-    return answersQuic(server);
+    return respondsToQuic(server);
   }
 
   /// Whether the server responds to a packet with an unknown QUIC version, as it should with
   /// Version Negotiation (RFC 9000 §6.1).
-  private static boolean answersQuic(Host server) throws IOException {
-    byte[] initial =
+  private static boolean respondsToQuic(Host server) throws IOException {
+    byte[] unknownVersionPacket =
         Arrays.copyOf(HexFormat.of().parseHex("c00a0a0a0a08010203040506070800"), 1_200);
     try (var socket = new DatagramSocket()) {
       socket.setSoTimeout(3_000);
       var packet =
-          new DatagramPacket(initial, initial.length, InetAddress.ofLiteral(server.ipv4()), 8009);
+          new DatagramPacket(
+              unknownVersionPacket,
+              unknownVersionPacket.length,
+              InetAddress.ofLiteral(server.ipv4()),
+              8009);
       socket.send(packet);
       socket.receive(packet);
       return true;
@@ -164,17 +175,18 @@ final class HostStateTest {
 
   @Test
   void aPoolThatOverlapsTheHostsNetworkIsRefused() {
-    try (VirtualHosts pair = VirtualHosts.create("vxstate")) {
+    try (VirtualHosts hostPair = VirtualHosts.create("vxstate")) {
       var pool = new IpPool(List.of(Network.parse("10.77.0.0/25")), 1);
       String message =
-          NetworkLab.on(
-                  pair.left(),
+          NetworkLab.runOn(
+                  hostPair.left(),
                   () ->
                       assertThrows(
                               IllegalArgumentException.class, () -> new ProxyInterface(pool, false))
                           .toString())
               .join();
-      assertTrue(message.contains("contains this host's address " + pair.left().ipv4()), message);
+      assertTrue(
+          message.contains("contains this host's address " + hostPair.left().ipv4()), message);
     }
   }
 }

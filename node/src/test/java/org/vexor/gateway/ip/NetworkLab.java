@@ -40,9 +40,9 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// ```
 final class NetworkLab implements AutoCloseable {
   /// The address of the test server, which stands for a site on the Internet.
-  static final String SITE = "203.0.113.80";
+  static final String SERVER = "203.0.113.80";
 
-  static final String SITE6 = "2001:db8:80::80";
+  static final String SERVER_V6 = "2001:db8:80::80";
   static final String DNS = "203.0.113.53";
   static final int PORT = 8001;
 
@@ -52,7 +52,7 @@ final class NetworkLab implements AutoCloseable {
   final Host router;
 
   /// The host that runs the MASQUE proxy.
-  final Host gate;
+  final Host proxyHost;
 
   final Host container;
   private final Path directory;
@@ -69,7 +69,7 @@ final class NetworkLab implements AutoCloseable {
     laptop = clientHosts.left();
     container = clientHosts.right();
     router = serverHosts.left();
-    gate = serverHosts.right();
+    proxyHost = serverHosts.right();
     sh(
         router,
         """
@@ -81,9 +81,9 @@ final class NetworkLab implements AutoCloseable {
         for a in 203.0.113.80 203.0.113.53 2001:db8:80::80; do ip addr add $a dev lo; done
         ip link set lan up; ip link set wan up
         """
-            .formatted(laptop.namespace(), gate.namespace()));
+            .formatted(laptop.namespace(), proxyHost.namespace()));
     sh(
-        gate,
+        proxyHost,
         """
         for a in 198.51.100.2/24 198.51.100.3/24; do ip addr add $a dev eth0; done
         ip link set eth0 up; ip route add default via 198.51.100.1
@@ -113,19 +113,19 @@ final class NetworkLab implements AutoCloseable {
     Files.writeString(
         Files.createDirectories(directory.resolve("etc")).resolve("resolv.conf"),
         "nameserver " + DNS + "\n");
-    Path names = Files.writeString(directory.resolve("names"), "198.51.100.2 proxy.test\n");
+    Path hostsFile = Files.writeString(directory.resolve("names"), "198.51.100.2 proxy.test\n");
     dnsmasq =
         spawn(
             router,
             "dnsmasq",
             "dnsmasq -d -C /dev/null -R -h -z --local=/test/ --leasefile-ro -H "
-                + names
+                + hostsFile
                 + " --ra-param=*,4,1800 -F 2001:db8:1::,ra-only -F 2001:db8:2::,ra-only");
     await(
         "router advertisements",
-        () -> Stream.of(laptop, gate).allMatch(NetworkLab::hasAdvertisedRoute));
-    serve(router, SITE, PORT);
-    serve(router, SITE6, PORT);
+        () -> Stream.of(laptop, proxyHost).allMatch(NetworkLab::hasAdvertisedRoute));
+    startServer(router, SERVER, PORT);
+    startServer(router, SERVER_V6, PORT);
   }
 
   private VirtualHosts createHostPair() {
@@ -161,7 +161,8 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// Runs Vexor with the lab's name server, in a private mount namespace.
-  private VexorProcess vexor(Host host, String arguments, String readyText) throws IOException {
+  private VexorProcess startVexor(Host host, String arguments, String readyText)
+      throws IOException {
     String mounts =
         "mount -t tmpfs run /run && mount -t overlay -o lowerdir=%s:/etc etc /etc && exec \"$@\""
             .formatted(directory.resolve("etc"));
@@ -194,21 +195,21 @@ final class NetworkLab implements AutoCloseable {
   /// Starts a proxy with NAT egress on the proxy host, and points the DNS name `proxy.test` at it.
   ///
   /// @param poolNumber the N in the proxy's address pools `10.N.0.0/24` and `fdN::/64`
-  VexorProcess proxy(String address, int pool) throws IOException {
+  VexorProcess startProxy(String address, int poolNumber) throws IOException {
     Files.writeString(directory.resolve("names"), address + " proxy.test\n");
     sh(router, "kill -HUP " + dnsmasq.pid());
-    return vexor(
-        gate,
+    return startVexor(
+        proxyHost,
         ("proxy --listen %1$s:443 --name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
                 + " --allow 203.0.113.0/24 --allow 2001:db8:80::/64"
                 + " --ip-pool 10.%3$d.0.0/24 --ip-pool fd%3$d::/64 --ip-egress nat")
-            .formatted(address, directory, pool),
+            .formatted(address, directory, poolNumber),
         "IP tunnels");
   }
 
   /// Starts `vexor tunnel` on the laptop, and waits until it is ready.
-  VexorProcess tunnel(String arguments) throws IOException {
-    return vexor(
+  VexorProcess startTunnel(String arguments) throws IOException {
+    return startVexor(
         laptop,
         "tunnel %s --proxy proxy.test:443 --ca %s/pki/ca.pem --auth alice:secret"
             .formatted(arguments, directory),
@@ -216,7 +217,7 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// Returns the host's interfaces, static neighbours, routes, rules, firewall and sysctls as text.
-  static String state(Host host) {
+  static String networkState(Host host) {
     return sh(
         host,
         """
@@ -231,16 +232,17 @@ final class NetworkLab implements AutoCloseable {
     int _ = process.awaitExit();
   }
 
-  static void await(String what, BooleanSupplier condition) {
+  static void await(String description, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60), "timeout: " + what);
+      assertTrue(
+          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60), "timeout: " + description);
       LockSupport.parkNanos(100_000_000);
     }
   }
 
   /// Runs a task on a new thread in the host's network namespace.
-  static <T> CompletableFuture<T> on(Host host, Callable<T> task) {
+  static <T> CompletableFuture<T> runOn(Host host, Callable<T> task) {
     var result = new CompletableFuture<T>();
     Thread.ofPlatform()
         .daemon()
@@ -256,25 +258,25 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// Starts TCP and UDP servers that reply to each byte or datagram with the sender's address.
-  void serve(Host host, String address, int port) {
+  void startServer(Host host, String address, int port) {
     ServerSocket tcpServer =
-        on(host, () -> new ServerSocket(port, 50, InetAddress.ofLiteral(address))).join();
+        runOn(host, () -> new ServerSocket(port, 50, InetAddress.ofLiteral(address))).join();
     DatagramSocket udpServer =
-        on(host, () -> new DatagramSocket(port, InetAddress.ofLiteral(address))).join();
+        runOn(host, () -> new DatagramSocket(port, InetAddress.ofLiteral(address))).join();
     resources.push(tcpServer);
     resources.push(udpServer);
     var _ =
-        on(
+        runOn(
             host,
             () -> {
               while (true) {
                 Socket accepted = tcpServer.accept();
                 resources.push(accepted);
-                var _ = on(host, () -> answer(accepted));
+                var _ = runOn(host, () -> replyWithPeerAddress(accepted));
               }
             });
     var _ =
-        on(
+        runOn(
             host,
             () -> {
               while (true) {
@@ -289,7 +291,7 @@ final class NetworkLab implements AutoCloseable {
             });
   }
 
-  private static boolean answer(Socket socket) throws IOException {
+  private static boolean replyWithPeerAddress(Socket socket) throws IOException {
     try (socket) {
       while (socket.getInputStream().read() >= 0) {
         new DataOutputStream(socket.getOutputStream())
@@ -299,15 +301,15 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// Opens a TCP connection from `host`. The router uses [#SITE] or [#SITE6] as its source.
+  /// Opens a TCP connection from `host`. The router uses [#SERVER] or [#SERVER_V6] as its source.
   Socket connect(Host host, String address, int port) {
-    return on(
+    return runOn(
             host,
             () -> {
               var socket = new Socket();
               resources.push(socket);
               if (host.equals(router)) {
-                socket.bind(new InetSocketAddress(address.contains(":") ? SITE6 : SITE, 0));
+                socket.bind(new InetSocketAddress(address.contains(":") ? SERVER_V6 : SERVER, 0));
               }
               socket.setSoTimeout(60_000);
               socket.connect(new InetSocketAddress(address, port), 2_000);
@@ -324,7 +326,7 @@ final class NetworkLab implements AutoCloseable {
 
   /// Connects over TCP and returns the client address that the server sees. Returns the error text
   /// instead if the connection fails or does not close cleanly.
-  String tcp(Host host, String address, int port) {
+  String sourceSeenOverTcp(Host host, String address, int port) {
     try (Socket socket = connect(host, address, port)) {
       socket.setSoTimeout(3_000);
       String seen = sourceAddressSeen(socket);
@@ -337,8 +339,8 @@ final class NetworkLab implements AutoCloseable {
 
   /// Sends a datagram from and to [#PORT], and returns the client address that the server sees, or
   /// the error text.
-  static String udp(Host host, String address, int bytes) {
-    return on(
+  static String sourceSeenOverUdp(Host host, String address, int bytes) {
+    return runOn(
             host,
             () -> {
               try (var socket = new DatagramSocket(PORT)) {
@@ -355,14 +357,14 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// Sends the text `secret` over UDP every 20 ms until the lab closes, to detect leaks.
-  void probe(Host host, String address, int port) {
-    DatagramSocket socket = on(host, () -> new DatagramSocket()).join();
+  void startLeakProbe(Host host, String address, int port) {
+    DatagramSocket socket = runOn(host, () -> new DatagramSocket()).join();
     resources.push(socket);
     var packet =
         new DatagramPacket(
             "secret".getBytes(StandardCharsets.UTF_8), 6, InetAddress.ofLiteral(address), port);
     var _ =
-        on(
+        runOn(
             host,
             () -> {
               while (true) {

@@ -28,7 +28,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// aggregator. The node's host cannot resolve their names.
 @RequiresRoot
 final class EgressFirewallTest {
-  private static final String SERVER = "10.77.0.2";
+  private static final String SERVER_ADDRESS = "10.77.0.2";
 
   @TempDir private Path directory;
   private final ArrayDeque<VexorProcess> processes = new ArrayDeque<>();
@@ -48,11 +48,11 @@ final class EgressFirewallTest {
         VirtualHosts.create("vxegress", new VirtualHosts.Options(1, 1500, false, false))) {
       VirtualHosts.Host office = hosts.left();
       VirtualHosts.Host server = hosts.right();
-      office.ip("route", "add", "default", "via", SERVER);
+      office.ip("route", "add", "default", "via", SERVER_ADDRESS);
       VexorProcess proxy = startProxy(server);
       VexorProcess localnet =
           start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 240");
-      var _ = start(server, "", OfficeProxy.class, SERVER + " 3128");
+      var _ = start(server, "", OfficeProxy.class, SERVER_ADDRESS + " 3128");
       var _ = awaitMatch(proxy, "(allowed)");
       VexorProcess aggregator =
           start(
@@ -62,7 +62,7 @@ final class EgressFirewallTest {
               "aggregate --listen 127.0.0.1:9100 --cert DIR/pki/cert.pem --key DIR/pki/key.pem --token DIR/token");
       String entrypoint =
           "cluster.example:" + awaitMatch(localnet, "--entrypoint 127.0.0.1:(\\d+)");
-      String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER + ":3128";
+      String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER_ADDRESS + ":3128";
       VexorProcess doctor =
           start(
               office,
@@ -75,18 +75,19 @@ final class EgressFirewallTest {
       permitOnly(office, "tcp dport 3128");
       VexorProcess node = startNode(office, httpProxy, "proxy.example", entrypoint, "behind-http");
       var _ = awaitMatch(node, "(waiting for the MASQUE proxy)");
-      node.await(() -> status().contains("waiting for the MASQUE proxy proxy.example"));
-      assertTrue(get(office, "livez").startsWith("HTTP/1.1 200"));
+      node.await(() -> statusTable().contains("waiting for the MASQUE proxy proxy.example"));
+      assertTrue(httpGet(office, "livez").startsWith("HTTP/1.1 200"));
       for (String path : List.of("", "readyz")) {
-        assertTrue(get(office, path).matches("(?s)HTTP/1.1 503.*waiting for the MASQUE proxy.*"));
+        assertTrue(
+            httpGet(office, path).matches("(?s)HTTP/1.1 503.*waiting for the MASQUE proxy.*"));
       }
-      assertTrue(get(office, "metrics").contains("vexor_ready 0"));
+      assertTrue(httpGet(office, "metrics").contains("vexor_ready 0"));
       var _ = startProxy(server);
       var _ = awaitMatch(node, "(ready over HTTP/2)");
       assertFollowsCluster(node, office, aggregator, "behind-http");
 
       permitOnly(office, "th dport 4443");
-      node = startNode(office, "", SERVER, entrypoint, "behind-masque");
+      node = startNode(office, "", SERVER_ADDRESS, entrypoint, "behind-masque");
       var _ = awaitMatch(node, "(ready over HTTP/3)");
       assertFollowsCluster(node, office, aggregator, "behind-masque");
     }
@@ -123,7 +124,7 @@ final class EgressFirewallTest {
     var _ = awaitMatch(node, "(tvu +127\\.0\\.0\\.1:1000\\d)");
     var _ = awaitMatch(aggregator, "(" + name + " connected)");
     var _ = awaitMatch(node, "(final: in [a-z ]+, [0-9.]+ % of stake)");
-    node.await(() -> status().matches("(?s).*aggregator +ready.*"));
+    node.await(() -> statusTable().matches("(?s).*aggregator +ready.*"));
     String bypassed = office.run("nft", "list", "counter", "ip", "egress", "bypassed");
     assertTrue(bypassed.contains("packets 0 "), bypassed);
     assertEquals(0, node.terminate());
@@ -146,10 +147,10 @@ final class EgressFirewallTest {
         add rule ip egress out tcp flags & syn == 0 drop
         add rule ip egress out counter name bypassed drop
         """
-            .formatted(SERVER, match));
+            .formatted(SERVER_ADDRESS, match));
   }
 
-  private String status() {
+  private String statusTable() {
     try {
       return StatusTable.of(StatusClient.query(directory.resolve("status.sock")));
     } catch (StatusException e) {
@@ -157,7 +158,7 @@ final class EgressFirewallTest {
     }
   }
 
-  private static String get(VirtualHosts.Host office, String path) {
+  private static String httpGet(VirtualHosts.Host office, String path) {
     return office.run(
         "bash",
         "-c",
@@ -171,14 +172,14 @@ final class EgressFirewallTest {
       VirtualHosts.Host host, String environment, Class<?> main, String arguments)
       throws IOException {
     List<String> prefix =
-        words(
+        splitArguments(
             "ip netns exec %s env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 %s"
                 .formatted(host.namespace(), environment));
-    processes.push(VexorProcess.startWithWrapper(prefix, main, words(arguments)));
+    processes.push(VexorProcess.startWithWrapper(prefix, main, splitArguments(arguments)));
     return processes.getFirst();
   }
 
-  private List<String> words(String line) {
+  private List<String> splitArguments(String line) {
     return Stream.of(line.strip().split(" +", -1))
         .map(word -> word.replace("DIR", directory.toString()))
         .toList();

@@ -23,7 +23,7 @@ final class OfficeProxy implements AutoCloseable {
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
 
   private final ServerSocket listener;
-  private final List<String> served = new CopyOnWriteArrayList<>();
+  private final List<String> requestLines = new CopyOnWriteArrayList<>();
 
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
@@ -41,20 +41,20 @@ final class OfficeProxy implements AutoCloseable {
 
   OfficeProxy(InetSocketAddress address) throws IOException {
     listener = new ServerSocket(address.getPort(), 50, address.getAddress());
-    Thread.startVirtualThread(this::accept);
+    Thread.startVirtualThread(this::acceptLoop);
   }
 
   /// Returns the proxy's URL with the percent-encoded credentials `NAME:PASSWORD`.
-  String url(String login) {
-    return "http://" + login + "@127.0.0.1:" + listener.getLocalPort();
+  String url(String userInfo) {
+    return "http://" + userInfo + "@127.0.0.1:" + listener.getLocalPort();
   }
 
   /// Returns the request line of each authenticated request so far.
-  List<String> served() {
-    return served;
+  List<String> requestLines() {
+    return requestLines;
   }
 
-  private void accept() {
+  private void acceptLoop() {
     try {
       while (true) {
         Socket client = listener.accept();
@@ -74,10 +74,10 @@ final class OfficeProxy implements AutoCloseable {
             client, "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"a\"");
         return;
       }
-      String request = head.getFirst();
-      served.add(request);
-      boolean isTunnel = request.startsWith("CONNECT ");
-      String authority = request.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
+      String requestLine = head.getFirst();
+      requestLines.add(requestLine);
+      boolean isTunnel = requestLine.startsWith("CONNECT ");
+      String authority = requestLine.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
       int port = Integer.parseInt(authority.substring(authority.indexOf(':') + 1));
       try (var upstream = new Socket(InetAddress.getLoopbackAddress(), port)) {
         if (isTunnel) {
@@ -85,7 +85,7 @@ final class OfficeProxy implements AutoCloseable {
               .getOutputStream()
               .write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
         } else {
-          send(upstream, head);
+          forwardRequest(upstream, head);
         }
         Thread uploadThread = Thread.startVirtualThread(() -> relay(client, upstream));
         relay(upstream, client);
@@ -104,7 +104,7 @@ final class OfficeProxy implements AutoCloseable {
   }
 
   /// Forwards the request in origin form, with `Connection: close`.
-  private static void send(Socket upstream, List<String> head) throws IOException {
+  private static void forwardRequest(Socket upstream, List<String> head) throws IOException {
     var text = new StringBuilder(head.getFirst().replaceFirst("http://[^/ ]+/?", "/"));
     head.stream()
         .skip(1)

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.base.net.Connector;
 import org.vexor.node.VexorProcess;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.crypto.Keypair;
@@ -31,7 +31,7 @@ import org.vexor.solana.rpc.WebSockets;
 /// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. A process reads
 /// its proxy environment variables once, so each case runs in its own process.
 final class OfficeProxyTest {
-  static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
+  static final String GET_SLOT_RESPONSE = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 
   @TempDir private Path directory;
 
@@ -62,54 +62,55 @@ final class OfficeProxyTest {
 
   static final class NoOpSocketListener implements SocketListener {
     @Override
-    public void joined(HttpCall call, SocketClient client) {}
+    public void onConnect(HttpCall call, SocketClient client) {}
 
     @Override
-    public void received(SocketClient client, String text) {}
+    public void onMessage(SocketClient client, String text) {}
 
     @Override
-    public void left(SocketClient client) {}
+    public void onDisconnect(SocketClient client) {}
   }
 
   @Test
   void rpcCallsAndWebSocketsUseTheProxy() throws Exception {
     HttpSite site =
         new HttpSite()
-            .on("POST", "/", _ -> HttpAnswer.of("application/json", RESULT))
+            .on("POST", "/", _ -> ServerResponse.of("application/json", GET_SLOT_RESPONSE))
             .socket("/", new NoOpSocketListener());
     try (var httpProxy = new OfficeProxy();
-        HttpPort node =
+        HttpPort rpcServer =
             HttpPort.start(site, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-      String name = "rpc.example:" + node.address().getPort();
+      String rpcAuthority = "rpc.example:" + rpcServer.address().getPort();
       try (VexorProcess caller =
           VexorProcess.startClass(
-              RpcCaller.class, Map.of("HTTP_PROXY", httpProxy.url("me:p%40ss")), name)) {
+              RpcCaller.class, Map.of("HTTP_PROXY", httpProxy.url("me:p%40ss")), rpcAuthority)) {
         assertEquals(0, caller.awaitExit(), () -> caller.out() + " " + caller.err());
         assertEquals(List.of("slot 40", "connected"), caller.out());
       }
       assertEquals(
-          List.of("POST http://" + name + " HTTP/1.1", "CONNECT " + name + " HTTP/1.1"),
-          httpProxy.served());
+          List.of(
+              "POST http://" + rpcAuthority + " HTTP/1.1", "CONNECT " + rpcAuthority + " HTTP/1.1"),
+          httpProxy.requestLines());
     }
   }
 
   @Test
   void commandsReportFailedProxyAuthentication() throws Exception {
-    Path payer = directory.resolve("payer.json");
-    Keypair key = KeypairFile.generate(payer, false);
+    Path payerFile = directory.resolve("payer.json");
+    Keypair key = KeypairFile.generate(payerFile, false);
     try (var httpProxy = new OfficeProxy();
         VexorProcess sender =
             VexorProcess.startWith(
                 Map.of("ALL_PROXY", httpProxy.url("me:wrong")),
                 "transfer",
                 "--rpc=http://rpc.example:8899",
-                "--identity=" + payer,
+                "--identity=" + payerFile,
                 "--to=" + key.publicKey(),
                 "--lamports=5")) {
       assertEquals(2, sender.awaitExit(), () -> sender.out() + " " + sender.err());
       String message = sender.err().getLast();
       assertTrue(message.contains("proxy authentication failed"), message);
-      assertEquals(List.of(), httpProxy.served());
+      assertEquals(List.of(), httpProxy.requestLines());
     }
   }
 }

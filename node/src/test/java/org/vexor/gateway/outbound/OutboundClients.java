@@ -51,7 +51,7 @@ final class OutboundClients {
   private OutboundClients() {}
 
   private interface Client {
-    void use() throws Exception;
+    void connect() throws Exception;
   }
 
   /// Runs the clients. The arguments are the test's directory, followed by the ports of the HTTP,
@@ -69,14 +69,14 @@ final class OutboundClients {
     }
     Keypair key = KeypairFile.read(directory.resolve("key.json"));
     Map<String, Client> clients = new LinkedHashMap<>();
-    clients.put("http", rpc("http://" + HOST + ":" + arguments[1]));
-    clients.put("ws", webSocket("ws://" + HOST + ":" + arguments[1]));
-    clients.put("ip-echo", ipEcho(arguments[3], masque.enabled()));
+    clients.put("http", rpcClient("http://" + HOST + ":" + arguments[1]));
+    clients.put("ws", webSocketClient("ws://" + HOST + ":" + arguments[1]));
+    clients.put("ip-echo", ipEchoClient(arguments[3], masque.enabled()));
     for (String host : List.of(HOST, WRONG_HOST)) {
       String suffix = host.equals(HOST) ? "" : "@" + WRONG_HOST;
-      clients.put("https" + suffix, rpc("https://" + host + ":" + arguments[2]));
-      clients.put("wss" + suffix, webSocket("wss://" + host + ":" + arguments[2]));
-      clients.put("report" + suffix, report("https://" + host + ":" + arguments[2]));
+      clients.put("https" + suffix, rpcClient("https://" + host + ":" + arguments[2]));
+      clients.put("wss" + suffix, webSocketClient("wss://" + host + ":" + arguments[2]));
+      clients.put("report" + suffix, reportClient("https://" + host + ":" + arguments[2]));
       clients.put(
           "nats" + suffix,
           () -> NatsProbe.ping(URI.create("tls://me:secret@" + host + ":" + arguments[4])));
@@ -84,19 +84,20 @@ final class OutboundClients {
           "shredstream" + suffix,
           () -> ShredstreamProbe.logIn(host, Integer.parseInt(arguments[5]), key));
     }
-    clients.forEach((kind, client) -> Thread.ofPlatform().daemon().start(() -> run(kind, client)));
+    clients.forEach(
+        (kind, client) -> Thread.ofPlatform().daemon().start(() -> repeatAndPrint(kind, client)));
     Thread.sleep(LIFETIME);
   }
 
   /// Connects repeatedly, and prints each new result. Stops once host name verification fails.
-  private static void run(String kind, Client client) {
-    String last = "";
+  private static void repeatAndPrint(String kind, Client client) {
+    String lastResult = "";
     try {
-      while (!last.contains("No subject alternative")) {
+      while (!lastResult.contains("No subject alternative")) {
         String result = attempt(client);
-        if (!result.equals(last)) {
+        if (!result.equals(lastResult)) {
           System.out.println(kind + ": " + result);
-          last = result;
+          lastResult = result;
         }
         Thread.sleep(INTERVAL);
       }
@@ -107,21 +108,21 @@ final class OutboundClients {
 
   private static String attempt(Client client) {
     try {
-      client.use();
+      client.connect();
       return OK;
     } catch (Exception e) {
       return e.toString();
     }
   }
 
-  private static Client rpc(String url) {
+  private static Client rpcClient(String url) {
     var client = new RpcClient(URI.create(url), TIMEOUT).withoutWaiting();
     return () -> {
       var _ = client.call("getSlot");
     };
   }
 
-  private static Client webSocket(String url) {
+  private static Client webSocketClient(String url) {
     HttpClient http = Connector.SYSTEM.httpClient(url.startsWith("wss"), TIMEOUT);
     return () ->
         WebSockets.open(
@@ -134,7 +135,7 @@ final class OutboundClients {
   /// if `ALL_PROXY` is set, the client connects to the wildcard address instead. A direct
   /// connection to that address would fail, because the JDK would look up the local host name,
   /// which is not in the test's hosts file.
-  private static Client ipEcho(String port, boolean hasTunnel) {
+  private static Client ipEchoClient(String port, boolean hasTunnel) {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
     return () -> {
@@ -146,7 +147,7 @@ final class OutboundClients {
     };
   }
 
-  private static Client report(String url) {
+  private static Client reportClient(String url) {
     var destination =
         new Uplink.Destination(URI.create(url), "node", Optional.empty(), Optional.empty());
     var feed = new PageFeed("run", "1", new Components());
@@ -154,9 +155,9 @@ final class OutboundClients {
         Uplink.start(
             destination, new MonitoringSources(feed, () -> "", Optional::empty), (_, _) -> {});
     return () -> {
-      ComponentStatus row = feed.components().status().getFirst();
-      if (row.state() != ComponentStatus.State.READY) {
-        throw new IOException(row.why());
+      ComponentStatus uplinkStatus = feed.components().status().getFirst();
+      if (uplinkStatus.state() != ComponentStatus.State.READY) {
+        throw new IOException(uplinkStatus.why());
       }
     };
   }

@@ -44,9 +44,9 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.aggregate.Aggregator;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.solana.crypto.KeypairFile;
 
@@ -79,21 +79,21 @@ final class OutboundRoutesTest {
 
   @ParameterizedTest
   @EnumSource
-  void connectsVerifiesNamesAndSurvivesProxyOutages(Route route) throws Exception {
+  void connectsVerifiesHostNamesAndSurvivesProxyOutages(Route route) throws Exception {
     var pki =
         LocalAuthority.create(List.of(HOST), List.of(LOOPBACK), Instant.now(), new SecureRandom());
     pki.save(directory.resolve("pki"));
     int proxyPort = freePort();
     VexorProcess clients = startClients(route, proxyPort, startServers(pki));
     // In each round the proxy is first down and then started. DIRECT has no proxy to restart.
-    for (int outage = 0; outage < (route == Route.DIRECT ? 1 : 2); outage++) {
+    for (int round = 0; round < (route == Route.DIRECT ? 1 : 2); round++) {
       if (route != Route.DIRECT) {
-        awaitAll(clients, result -> !result.equals(OK));
+        awaitAllResults(clients, result -> !result.equals(OK));
       }
       try (var _ = startProxy(route, proxyPort)) {
-        awaitAll(clients, OK::equals);
+        awaitAllResults(clients, OK::equals);
         for (String kind : TLS_KINDS) {
-          await(
+          awaitResult(
               clients,
               kind + "@" + WRONG_HOST,
               result -> result.contains("No subject alternative"));
@@ -106,13 +106,13 @@ final class OutboundRoutesTest {
     }
   }
 
-  private static void awaitAll(VexorProcess clients, Predicate<String> result) {
+  private static void awaitAllResults(VexorProcess clients, Predicate<String> result) {
     Stream.concat(PLAIN_KINDS.stream(), TLS_KINDS.stream())
-        .forEach(kind -> await(clients, kind, result));
+        .forEach(kind -> awaitResult(clients, kind, result));
   }
 
   /// Waits until the latest result that the client process printed for `kind` matches.
-  private static void await(VexorProcess clients, String kind, Predicate<String> result) {
+  private static void awaitResult(VexorProcess clients, String kind, Predicate<String> result) {
     clients.await(
         () ->
             clients.out().stream()
@@ -132,13 +132,16 @@ final class OutboundRoutesTest {
                 new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
                 closeAfterTest(new PageFeed("aggregate", "1", new Components())))
             .site()
-            .on("POST", "/", _ -> HttpAnswer.of("application/json", OfficeProxyTest.RESULT))
+            .on(
+                "POST",
+                "/",
+                _ -> ServerResponse.of("application/json", OfficeProxyTest.GET_SLOT_RESPONSE))
             .socket("/", new OfficeProxyTest.NoOpSocketListener());
     var ephemeralAddress = new InetSocketAddress(LOOPBACK, 0);
     var tls = TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(pki.server()));
     Path certificate = directory.resolve("pki/cert.pem");
     Path key = directory.resolve("pki/key.pem");
-    var client = KeypairFile.generate(directory.resolve("key.json"), false);
+    var clientKeypair = KeypairFile.generate(directory.resolve("key.json"), false);
     return List.of(
         closeAfterTest(HttpPort.start(site, ephemeralAddress)).address().getPort(),
         closeAfterTest(HttpPort.start(site, Optional.of(tls), ephemeralAddress))
@@ -146,7 +149,7 @@ final class OutboundRoutesTest {
             .getPort(),
         closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), 7)).localEndpoint().port(),
         startNats(certificate, key),
-        closeAfterTest(new ShredstreamProbe(client, certificate, key)).port());
+        closeAfterTest(new ShredstreamProbe(clientKeypair, certificate, key)).port());
   }
 
   private int startNats(Path certificate, Path key) throws IOException {

@@ -36,24 +36,24 @@ final class KilledClientTest {
   @TempDir private Path directory;
 
   private static void await(Duration timeout, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + timeout.toNanos();
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "timed out");
+      assertTrue(System.nanoTime() < deadlineNs, "timed out");
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
 
-  private static int portOf(VexorProcess client) {
+  private static int awaitListenPort(VexorProcess client) {
     client.await(() -> client.out().stream().anyMatch(line -> line.contains(" leads to ")));
     String line =
         client.out().stream().filter(each -> each.contains(" leads to ")).findFirst().orElseThrow();
-    String listen = line.substring(0, line.indexOf(' '));
-    return Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
+    String listenAddress = line.substring(0, line.indexOf(' '));
+    return Integer.parseInt(listenAddress.substring(listenAddress.lastIndexOf(':') + 1));
   }
 
   /// Sends a datagram to the tunnel's local `port` and echoes it from `target`. Retries until the
   /// echo returns, which shows that the tunnel is open.
-  private static void echo(int port, DatagramSocket target) throws IOException {
+  private static void awaitEcho(int port, DatagramSocket target) throws IOException {
     target.setSoTimeout(200);
     try (var socket = new DatagramSocket()) {
       socket.setSoTimeout(200);
@@ -94,7 +94,7 @@ final class KilledClientTest {
                 "127.0.0.1:0",
                 "--status-socket",
                 "none")) {
-      echo(portOf(client), target);
+      awaitEcho(awaitListenPort(client), target);
       assertEquals(1, proxy.gate().ledger().tunnels());
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());

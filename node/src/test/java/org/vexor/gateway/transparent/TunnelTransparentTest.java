@@ -36,14 +36,14 @@ import org.vexor.testkit.net.VirtualHosts;
 @EnabledOnOs(OS.LINUX)
 @RequiresRoot
 final class TunnelTransparentTest {
-  private static final List<String> SERVERS = List.of("192.0.2.10", "2001:db8:1::10");
+  private static final List<String> SERVER_ADDRESSES = List.of("192.0.2.10", "2001:db8:1::10");
   private static final int PORT = 77;
   private static final int RESPONSE_BYTES = 3_000_000;
-  private static final int ATTEMPTS = 100;
+  private static final int MAX_ATTEMPTS = 100;
 
   @TempDir private Path directory;
 
-  private static <T> T on(VirtualHosts.Host host, Callable<T> work) throws Exception {
+  private static <T> T runOn(VirtualHosts.Host host, Callable<T> work) throws Exception {
     var task =
         new FutureTask<>(
             () -> {
@@ -55,7 +55,7 @@ final class TunnelTransparentTest {
     return task.get();
   }
 
-  private static DatagramSocket udpServer(String address) throws IOException {
+  private static DatagramSocket startUdpServer(String address) throws IOException {
     var socket = new DatagramSocket(new InetSocketAddress(address, PORT));
     Thread.ofPlatform()
         .daemon()
@@ -65,8 +65,10 @@ final class TunnelTransparentTest {
               try {
                 while (!socket.isClosed()) {
                   socket.receive(packet);
-                  byte[] seen = packet.getAddress().getAddress();
-                  socket.send(new DatagramPacket(seen, seen.length, packet.getSocketAddress()));
+                  byte[] sourceAddress = packet.getAddress().getAddress();
+                  socket.send(
+                      new DatagramPacket(
+                          sourceAddress, sourceAddress.length, packet.getSocketAddress()));
                 }
               } catch (IOException _) {
                 // The socket was closed.
@@ -77,7 +79,7 @@ final class TunnelTransparentTest {
 
   /// Starts a TCP server that reads until the client half-closes. It then replies with the client's
   /// address, followed by [#RESPONSE_BYTES] plus as many bytes as it received.
-  private static ServerSocket tcpServer(String address) throws IOException {
+  private static ServerSocket startTcpServer(String address) throws IOException {
     var server = new ServerSocket(PORT, 5, InetAddress.getByName(address));
     Thread.ofPlatform()
         .daemon()
@@ -101,7 +103,7 @@ final class TunnelTransparentTest {
       socket.connect(new InetSocketAddress(address, PORT));
       socket.setSoTimeout(300);
       var packet = new DatagramPacket(new byte[16], 16);
-      for (int i = 0; i < ATTEMPTS; i++) {
+      for (int i = 0; i < MAX_ATTEMPTS; i++) {
         try {
           socket.send(new DatagramPacket(new byte[9], 9));
           socket.receive(packet);
@@ -118,9 +120,9 @@ final class TunnelTransparentTest {
     try (var socket = new Socket(address, PORT)) {
       socket.getOutputStream().write(new byte[100_000]);
       socket.shutdownOutput();
-      byte[] seen = socket.getInputStream().readNBytes(address.contains(":") ? 16 : 4);
+      byte[] sourceAddress = socket.getInputStream().readNBytes(address.contains(":") ? 16 : 4);
       assertEquals(RESPONSE_BYTES + 100_000, socket.getInputStream().readAllBytes().length);
-      return InetAddress.getByAddress(seen);
+      return InetAddress.getByAddress(sourceAddress);
     }
   }
 
@@ -141,7 +143,7 @@ final class TunnelTransparentTest {
     tunnel.await(
         () ->
             ProcessHandle.of(tunnel.pid()).filter(ProcessHandle::isAlive).isEmpty()
-                || (logged(tunnel, "proxy ready") && logged(tunnel, " goes through ")));
+                || (hasLogged(tunnel, "proxy ready") && hasLogged(tunnel, " goes through ")));
     tunnel.err().stream()
         .filter(line -> line.contains("this kernel has neither") || line.contains("cannot run nft"))
         .findFirst()
@@ -149,7 +151,7 @@ final class TunnelTransparentTest {
     return tunnel;
   }
 
-  private static boolean logged(VexorProcess process, String text) {
+  private static boolean hasLogged(VexorProcess process, String text) {
     return process.out().stream().anyMatch(line -> line.contains(text));
   }
 
@@ -158,43 +160,48 @@ final class TunnelTransparentTest {
     try (VirtualHosts hosts = VirtualHosts.create("transparent")) {
       VirtualHosts.Host serverHost = hosts.left();
       VirtualHosts.Host clientHost = hosts.right();
-      serverHost.ip("addr", "add", SERVERS.get(0) + "/32", "dev", "lo");
-      serverHost.ip("addr", "add", SERVERS.get(1) + "/128", "dev", "lo");
+      serverHost.ip("addr", "add", SERVER_ADDRESSES.get(0) + "/32", "dev", "lo");
+      serverHost.ip("addr", "add", SERVER_ADDRESSES.get(1) + "/128", "dev", "lo");
       clientHost.ip("route", "add", "default", "via", serverHost.ipv4());
       clientHost.ip("-6", "route", "add", "default", "via", serverHost.ipv6());
       try (MasqueProxy proxy =
-          on(
+          runOn(
               serverHost,
               () ->
                   LocalProxy.startWithAuthentication(
                       directory, serverHost.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
-        for (String address : SERVERS) {
-          var _ = on(serverHost, () -> udpServer(address));
-          var _ = on(serverHost, () -> tcpServer(address));
+        for (String address : SERVER_ADDRESSES) {
+          var _ = runOn(serverHost, () -> startUdpServer(address));
+          var _ = runOn(serverHost, () -> startTcpServer(address));
         }
-        InetAddress direct = InetAddress.getByName(clientHost.ipv4());
-        assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
+        InetAddress clientAddress = InetAddress.getByName(clientHost.ipv4());
+        assertEquals(
+            clientAddress, runOn(clientHost, () -> sourceSeenOverUdp(SERVER_ADDRESSES.getFirst())));
         int port = proxy.localAddress().getPort();
 
         try (VexorProcess tunnel = startTunnel(hosts, port)) {
-          for (String address : SERVERS) {
+          for (String address : SERVER_ADDRESSES) {
             // The source is the server's own address, because the proxy runs on its host.
             InetAddress server = InetAddress.getByName(address);
-            assertEquals(server, on(clientHost, () -> sourceSeenOverTcp(address)));
-            assertEquals(server, on(clientHost, () -> sourceSeenOverUdp(address)));
+            assertEquals(server, runOn(clientHost, () -> sourceSeenOverTcp(address)));
+            assertEquals(server, runOn(clientHost, () -> sourceSeenOverUdp(address)));
           }
           assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
           int _ = tunnel.awaitExit();
         }
-        assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
+        assertEquals(
+            clientAddress, runOn(clientHost, () -> sourceSeenOverUdp(SERVER_ADDRESSES.getFirst())));
 
         try (VexorProcess tunnel = startTunnel(hosts, port)) {
-          assertFalse(direct.equals(on(clientHost, () -> sourceSeenOverTcp(SERVERS.getFirst()))));
+          assertFalse(
+              clientAddress.equals(
+                  runOn(clientHost, () -> sourceSeenOverTcp(SERVER_ADDRESSES.getFirst()))));
           assertEquals(0, tunnel.terminate(), () -> tunnel.err().toString());
         }
         assertEquals("", clientHost.run("nft", "list", "ruleset"));
         assertFalse(clientHost.ip("rule").contains("fwmark"));
-        assertEquals(direct, on(clientHost, () -> sourceSeenOverTcp(SERVERS.getFirst())));
+        assertEquals(
+            clientAddress, runOn(clientHost, () -> sourceSeenOverTcp(SERVER_ADDRESSES.getFirst())));
       }
     }
   }

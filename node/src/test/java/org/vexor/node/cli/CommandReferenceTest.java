@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Checks that the tables of commands, exit codes and options in `docs/commands.md` and
 /// `docs/options.md` match the picocli annotations from which they are generated.
 final class CommandReferenceTest {
-  private static final Pattern DEFAULT = Pattern.compile(" \\(default:? ([^)]*)\\)");
+  private static final Pattern DEFAULT_VALUE_PATTERN = Pattern.compile(" \\(default:? ([^)]*)\\)");
   private static final Set<String> COMMON_OPTIONS = Set.of("--help", "--version", "--config");
 
   private final CommandSpec root = VexorCommand.commandLine().getCommandSpec();
@@ -59,7 +59,7 @@ final class CommandReferenceTest {
   @Test
   void options() throws IOException {
     commands.forEach(this::appendCommand);
-    new TreeMap<>(ConfigKey.WITHOUT_OPTION)
+    new TreeMap<>(ConfigKey.EXPLICIT_KEYS)
         .forEach(
             (table, keys) -> {
               page.paragraph("## Keys of `[" + table + "]`");
@@ -77,17 +77,19 @@ final class CommandReferenceTest {
         command.positionalParameters().stream()
             .map(each -> List.of(code(each.paramLabel()), markdown(each.description()[0])))
             .toList());
-    var shared = new LinkedHashMap<CommandSpec, List<String>>();
+    var alreadyListed = new LinkedHashMap<CommandSpec, List<String>>();
     var newOptions = new ArrayList<OptionSpec>();
     for (OptionSpec option : CommandTree.options(command)) {
       if (COMMON_OPTIONS.contains(option.longestName())) {
         continue;
       }
-      CommandSpec first = listedUnder.putIfAbsent(row(option), command);
-      if (first == null) {
+      CommandSpec firstCommand = listedUnder.putIfAbsent(row(option), command);
+      if (firstCommand == null) {
         newOptions.add(option);
       } else {
-        shared.computeIfAbsent(first, _ -> new ArrayList<>()).add(code(CommandTree.name(option)));
+        alreadyListed
+            .computeIfAbsent(firstCommand, _ -> new ArrayList<>())
+            .add(code(CommandTree.name(option)));
       }
     }
     if (command.name().equals("run")) {
@@ -102,9 +104,10 @@ final class CommandReferenceTest {
     } else {
       appendOptionTable(newOptions);
     }
-    shared.forEach(
-        (first, names) ->
-            page.paragraph("As for " + link("", first) + ": " + String.join(", ", names) + "."));
+    alreadyListed.forEach(
+        (firstCommand, names) ->
+            page.paragraph(
+                "As for " + link("", firstCommand) + ": " + String.join(", ", names) + "."));
   }
 
   /// Appends the table of `options`. If a description has more than one paragraph, the further
@@ -117,7 +120,9 @@ final class CommandReferenceTest {
       Stream.of(option.description())
           .skip(1)
           .forEach(
-              more -> page.paragraph(code(CommandTree.name(option)) + ": " + markdown(more) + "."));
+              paragraph ->
+                  page.paragraph(
+                      code(CommandTree.name(option)) + ": " + markdown(paragraph) + "."));
     }
   }
 
@@ -132,9 +137,9 @@ final class CommandReferenceTest {
   /// Returns a table row. A "(default ...)" note is moved from the description to the last column,
   /// which holds `fallbackDefault` if there is no such note.
   private static List<String> row(String name, String description, String fallbackDefault) {
-    Matcher found = DEFAULT.matcher(description);
-    String value = found.find() ? markdown(found.group(1)) : fallbackDefault;
-    return List.of(code(name), markdown(found.replaceFirst("")), value);
+    Matcher defaultMatcher = DEFAULT_VALUE_PATTERN.matcher(description);
+    String value = defaultMatcher.find() ? markdown(defaultMatcher.group(1)) : fallbackDefault;
+    return List.of(code(name), markdown(defaultMatcher.replaceFirst("")), value);
   }
 
   /// Returns the table row of a configuration key. A sample value with upper-case letters is a

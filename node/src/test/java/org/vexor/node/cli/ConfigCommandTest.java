@@ -48,9 +48,9 @@ final class ConfigCommandTest {
     Path file = directory.resolve("new.toml");
     assertEquals(0, CliRun.of("config", "init", file.toString()).exitCode());
     assertEquals("", CliRun.of("config", "check", file.toString()).err());
-    CliRun again = CliRun.of("config", "init", file.toString());
-    assertEquals(2, again.exitCode());
-    assertTrue(again.err().contains("file exists"), again.err());
+    CliRun secondInit = CliRun.of("config", "init", file.toString());
+    assertEquals(2, secondInit.exitCode());
+    assertTrue(secondInit.err().contains("file exists"), secondInit.err());
   }
 
   @Test
@@ -72,12 +72,12 @@ final class ConfigCommandTest {
   @Test
   void everyCommandWithSettingsHasItsTable() {
     List<OptionTable> tables = OptionTable.all(VexorCommand.commandLine().getCommandSpec());
-    Set<String> top =
+    Set<String> topLevelTables =
         tables.stream()
             .map(each -> each.name().split("\\.", -1)[0])
             .collect(Collectors.toCollection(TreeSet::new));
-    top.add(VexorToml.MASQUE);
-    assertEquals(new TreeSet<>(VexorToml.TABLES), top);
+    topLevelTables.add(VexorToml.MASQUE);
+    assertEquals(new TreeSet<>(VexorToml.TABLES), topLevelTables);
   }
 
   @Test
@@ -90,16 +90,21 @@ final class ConfigCommandTest {
             """);
     var environment = Map.of("VEXOR_CONFIG", file.toString());
     assertTrue(run(environment, "shreds", "decode", "x").err().contains("--leader file"));
-    var both = Map.of("VEXOR_CONFIG", file.toString(), "VEXOR_SHREDS_DECODE_LEADER", "environment");
-    assertTrue(run(both, "shreds", "decode", "x").err().contains("--leader environment"));
+    var environmentWithLeader =
+        Map.of("VEXOR_CONFIG", file.toString(), "VEXOR_SHREDS_DECODE_LEADER", "environment");
     assertTrue(
-        run(both, "shreds", "decode", "x", "--leader", "typed").err().contains("--leader typed"));
+        run(environmentWithLeader, "shreds", "decode", "x").err().contains("--leader environment"));
+    assertTrue(
+        run(environmentWithLeader, "shreds", "decode", "x", "--leader", "typed")
+            .err()
+            .contains("--leader typed"));
   }
 
   @Test
   void environmentVariablesAreValidated() {
-    var policy = Map.of("VEXOR_MASQUE_ENABLED", "true", "VEXOR_MASQUE_POLICY", "never");
-    String message = run(policy, "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0").err();
+    var invalidPolicy = Map.of("VEXOR_MASQUE_ENABLED", "true", "VEXOR_MASQUE_POLICY", "never");
+    String message =
+        run(invalidPolicy, "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0").err();
     assertTrue(message.contains("'never' is not one of"), message);
     var misspelt = Map.of("VEXOR_RUN_TVU_BND", "x");
     assertTrue(run(misspelt, "run").err().contains("did you mean 'VEXOR_RUN_TVU_BIND'?"));
@@ -158,7 +163,7 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void showPrintsTheOriginOfEachValue() throws Exception {
+  void showPrintsTheSourceOfEachValue() throws Exception {
     Path file = writeConfig("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
@@ -190,7 +195,7 @@ final class ConfigCommandTest {
             .filter(each -> each.name().equals("run"))
             .findFirst()
             .orElseThrow();
-    var links =
+    var serviceVariables =
         Map.of(
             "VEXOR_RUN_SERVICE_HOST",
             "h",
@@ -201,7 +206,8 @@ final class ConfigCommandTest {
             "VEXOR_MASQUE_PROXY_PORT",
             "udp://h:1");
     assertEquals(
-        Map.of(), org.vexor.node.settings.Settings.of(table, Optional.empty(), links).byKey());
+        Map.of(),
+        org.vexor.node.settings.Settings.of(table, Optional.empty(), serviceVariables).byKey());
   }
 
   @Test
@@ -214,14 +220,14 @@ final class ConfigCommandTest {
     var keys =
         new StartupKeys(table, Optional.of(writeConfig("[proxy]\nhttp = '1'\nquiet = true")));
     writeConfig("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
-    assertEquals("; restart to apply http", keys.changes());
+    assertEquals("; restart to apply http", keys.restartNotice());
   }
 
   @Test
   void refusesDeepNesting() throws Exception {
-    for (String deep :
+    for (String nestedToml :
         List.of("a = " + "[".repeat(2_000) + "]".repeat(2_000), "a.".repeat(50_000) + "a = 1")) {
-      CliRun check = CliRun.of("config", "check", writeConfig("[run]\n" + deep).toString());
+      CliRun check = CliRun.of("config", "check", writeConfig("[run]\n" + nestedToml).toString());
       assertEquals(2, check.exitCode(), check.err());
     }
   }

@@ -53,7 +53,8 @@ final class DeepDescription {
           case Object[] array -> describe(Arrays.asList(array));
           case Object primitives when primitives.getClass().isArray() ->
               "#" + Arrays.deepHashCode(new Object[] {primitives});
-          case Object own when !own.getClass().getModule().isNamed() -> describe(fields(own));
+          case Object classPathObject when !classPathObject.getClass().getModule().isNamed() ->
+              describe(fields(classPathObject));
           // A JDK type. Remove the identity hash code that Object.toString appends.
           default -> value.toString().replaceFirst("@\\p{XDigit}+$", "");
         };

@@ -22,20 +22,20 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /// Checks that the program accepts the command lines in the README and the manual.
 final class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
-  private static final Pattern BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
+  private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 
   /// Matches a `vexor` command line after an optional prompt or `sudo`. Group 1 holds the
   /// arguments, up to the end of the line or to the two spaces that precede a trailing comment.
   private static final Pattern COMMAND_LINE =
       Pattern.compile("(?m)^(?:\\$ )?(?:sudo (?:-u \\w+ )?)?(?:\\./)?vexor +(\\S+(?: \\S+)*)");
 
-  private static final Pattern IN_TEXT = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
+  private static final Pattern INLINE_COMMAND = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
 
   /// The arguments of a documented command line, and the name of the page on which it appears.
   private record Example(String page, List<String> words) {
-    static Example of(Path page, MatchResult found) {
-      return new Example(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
+    static Example of(Path page, MatchResult match) {
+      return new Example(page.getFileName().toString(), List.of(match.group(1).split("\\s+", -1)));
     }
   }
 
@@ -49,18 +49,18 @@ final class DocumentedCommandsTest {
   }
 
   private static List<Example> examples() throws IOException {
-    var all = new ArrayList<Example>();
+    var examples = new ArrayList<Example>();
     for (Path page : pages()) {
-      BLOCK
+      CODE_BLOCK
           .matcher(Files.readString(page))
           .results()
           .flatMap(block -> COMMAND_LINE.matcher(block.group(1)).results())
           .map(line -> Example.of(page, line))
           // The code block in architecture.md is a diagram, not a command line.
           .filter(line -> !line.page().equals("architecture.md"))
-          .forEach(all::add);
+          .forEach(examples::add);
     }
-    return all;
+    return examples;
   }
 
   /// Checks only the syntax. Option values are not checked, since many are placeholders.
@@ -91,21 +91,21 @@ final class DocumentedCommandsTest {
 
   @Test
   void everyInlineOptionBelongsToItsCommand() throws IOException {
-    var unknown = new ArrayList<String>();
+    var unknownOptions = new ArrayList<String>();
     for (Path page : pages()) {
-      for (MatchResult found : IN_TEXT.matcher(Files.readString(page)).results().toList()) {
+      for (MatchResult match : INLINE_COMMAND.matcher(Files.readString(page)).results().toList()) {
         CommandLine command = VexorCommand.commandLine();
-        for (String word : found.group(1).split("\\s+", -1)) {
+        for (String word : match.group(1).split("\\s+", -1)) {
           command = command.getSubcommands().getOrDefault(word, command);
         }
-        for (MatchResult option : OPTION.matcher(found.group(1)).results().toList()) {
+        for (MatchResult option : OPTION.matcher(match.group(1)).results().toList()) {
           if (command.getCommandSpec().findOption(option.group()) == null) {
-            unknown.add(page.getFileName() + ": " + found.group() + ": " + option.group());
+            unknownOptions.add(page.getFileName() + ": " + match.group() + ": " + option.group());
           }
         }
       }
     }
-    assertEquals(List.of(), unknown);
+    assertEquals(List.of(), unknownOptions);
   }
 
   @Test
@@ -117,9 +117,10 @@ final class DocumentedCommandsTest {
             .toList();
     assertTrue(configExamples.size() > 2, configExamples.toString());
     for (Example line : configExamples) {
-      List<String> inDirectory = List.of("env", "-C", directory.toString());
+      List<String> changeDirectoryWrapper = List.of("env", "-C", directory.toString());
       try (var run =
-          VexorProcess.startWithWrapper(inDirectory, line.words().toArray(String[]::new))) {
+          VexorProcess.startWithWrapper(
+              changeDirectoryWrapper, line.words().toArray(String[]::new))) {
         assertEquals(0, run.awaitExit(), () -> line + ": " + run.err());
       }
     }

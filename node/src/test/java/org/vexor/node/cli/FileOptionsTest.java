@@ -43,7 +43,7 @@ final class FileOptionsTest {
   /// The keys of path options that this test skips, because they name an output, a directory, a
   /// socket, an executable or a file that Vexor writes. The transaction file of `--like` is covered
   /// by [TransactionFilesTest].
-  private static final Set<String> OTHER_PATHS =
+  private static final Set<String> SKIPPED_KEYS =
       Set.of(
           "access_log",
           "contacts",
@@ -143,24 +143,24 @@ final class FileOptionsTest {
                 Pattern.compile("(\\w+)=@(\\S+)")
                     .matcher(table.getValue())
                     .results()
-                    .map(found -> Arguments.of(table.getKey(), found.group(1), found.group(2))));
+                    .map(match -> Arguments.of(table.getKey(), match.group(1), match.group(2))));
   }
 
   @ParameterizedTest(name = "[{0}] {1}")
   @MethodSource("fileOptions")
-  void readsEveryEncodingAndRefusesWhatIsUnusable(String table, String key, String sample)
+  void readsEveryEncodingAndRejectsEmptyOrOversizedFiles(String table, String key, String sample)
       throws Exception {
-    String clean = Files.readString(directory.resolve(sample));
+    String original = Files.readString(directory.resolve(sample));
     Path file = directory.resolve("variant");
-    Files.writeString(file, clean);
+    Files.writeString(file, original);
     String expected = parse(table, key);
     Map<String, byte[]> variants =
         Map.of(
-            "byte-order mark", (BOM + clean).getBytes(StandardCharsets.UTF_8),
-            "UTF-16", (BOM + clean).getBytes(StandardCharsets.UTF_16LE),
-            "CRLF", clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
+            "byte-order mark", (BOM + original).getBytes(StandardCharsets.UTF_8),
+            "UTF-16", (BOM + original).getBytes(StandardCharsets.UTF_16LE),
+            "CRLF", original.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
             "blank lines",
-                ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8));
+                ("\n \n" + original.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> variant : variants.entrySet()) {
       Files.write(file, variant.getValue());
       assertEquals(expected, parse(table, key), variant.getKey());
@@ -169,18 +169,19 @@ final class FileOptionsTest {
     // The comparison above is meaningful only if the result depends on the file's content.
     Files.write(file, Files.readAllBytes(directory.resolve("other").resolve(sample)));
     if (sample.equals("cert.pem") || sample.equals("key.pem")) {
-      assertTrue(check(table, key, "variant").err().contains("does not match any certificate"));
+      assertTrue(
+          runConfigCheck(table, key, "variant").err().contains("does not match any certificate"));
     } else {
       assertNotEquals(expected, parse(table, key), "the result omits the content of the file");
     }
 
     Files.write(file, new byte[0]);
-    CliRun empty = check(table, key, "variant");
+    CliRun empty = runConfigCheck(table, key, "variant");
     // An empty state file is valid: it means that no node has reported to the aggregator yet.
     assertEquals(key.equals("state") ? 0 : 2, empty.exitCode(), empty.err());
     assertTrue(empty.exitCode() == 0 || empty.err().contains(file.toString()), empty.err());
 
-    CliRun oversized = check(table, key, "oversized");
+    CliRun oversized = runConfigCheck(table, key, "oversized");
     assertEquals(2, oversized.exitCode());
     assertTrue(oversized.err().matches("(?s).*oversized.*exceeds the maximum.*"), oversized.err());
   }
@@ -189,14 +190,14 @@ final class FileOptionsTest {
   void coversEveryFileOption() {
     List<OptionTable> tables = OptionTable.all(VEXOR.getCommandSpec());
     // Track options by their Java field, because commands share option groups.
-    Set<Object> covered = new HashSet<>();
+    Set<Object> coveredFields = new HashSet<>();
     for (OptionTable table : tables) {
       table
           .options()
           .forEach(
               (key, option) -> {
                 if (TABLES.getOrDefault(table.name(), "").matches("(?s)(.*\\s)?" + key + "=@.*")) {
-                  covered.add(option.userObject());
+                  coveredFields.add(option.userObject());
                 }
               });
     }
@@ -211,8 +212,8 @@ final class FileOptionsTest {
                         || option.paramLabel().matches(".*(FILE|KEYPAIR).*");
                 if (isFile
                     && !option.hidden()
-                    && !OTHER_PATHS.contains(key)
-                    && !covered.contains(option.userObject())) {
+                    && !SKIPPED_KEYS.contains(key)
+                    && !coveredFields.contains(option.userObject())) {
                   missing.add(table.name() + "." + key);
                 }
               });
@@ -242,14 +243,14 @@ final class FileOptionsTest {
     return Files.writeString(directory.resolve("vexor.toml"), "[" + table + "]\n" + settings);
   }
 
-  private static CliRun check(String table, String key, String file) throws IOException {
+  private static CliRun runConfigCheck(String table, String key, String file) throws IOException {
     Path config = config(table, key, file);
     var err = new StringWriter();
-    int status =
+    int exitCode =
         VEXOR
             .setOut(new PrintWriter(Writer.nullWriter()))
             .setErr(new PrintWriter(err, true))
             .execute("config", "check", config.toString());
-    return new CliRun(status, "", err.toString());
+    return new CliRun(exitCode, "", err.toString());
   }
 }

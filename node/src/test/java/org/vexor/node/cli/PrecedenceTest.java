@@ -44,14 +44,14 @@ final class PrecedenceTest {
     var arguments = new ArrayList<>(List.of(command.split(" ", -1)));
     arguments.add("--config=" + writeConfig(toml));
     var err = new StringWriter();
-    CommandLine line =
+    CommandLine commandLine =
         VexorCommand.commandLine(environment)
             .setErr(new PrintWriter(err, true))
             .setExecutionStrategy(_ -> 0);
-    if (line.execute(arguments.toArray(String[]::new)) != 0) {
+    if (commandLine.execute(arguments.toArray(String[]::new)) != 0) {
       throw new ConfigException(err.toString());
     }
-    return Settings.of(line.getParseResult().subcommand().commandSpec());
+    return Settings.of(commandLine.getParseResult().subcommand().commandSpec());
   }
 
   @ParameterizedTest
@@ -80,11 +80,11 @@ final class PrecedenceTest {
           --ip-egress=nat               | ip_egress='nat'           | ip_egress='none'
           --ip-addresses-per-client=3   | ip_addresses_per_client=3 | ip_addresses_per_client=4
           """)
-  void eachProxyOptionOverridesItsKey(String option, String equivalent, String overridden)
-      throws Exception {
+  void eachProxyOptionOverridesItsKey(
+      String option, String equivalentSetting, String overriddenSetting) throws Exception {
     assertEquals(
-        settings("[proxy];" + equivalent, Map.of(), "proxy").proxy(),
-        settings("[proxy];" + overridden, Map.of(), "proxy " + option).proxy());
+        settings("[proxy];" + equivalentSetting, Map.of(), "proxy").proxy(),
+        settings("[proxy];" + overriddenSetting, Map.of(), "proxy " + option).proxy());
   }
 
   @ParameterizedTest
@@ -102,15 +102,16 @@ final class PrecedenceTest {
           --masque-bind         | bind=true      | bind=false
           --masque-echo=a:1     | echo='a:1'     | echo='b:1'
           """)
-  void eachMasqueOptionOverridesItsKey(String option, String equivalent, String overridden)
-      throws Exception {
-    MasqueConfig expected = settings("[masque];" + equivalent, Map.of(), "run").masque();
-    MasqueConfig actual = settings("[masque];" + overridden, Map.of(), "run " + option).masque();
+  void eachMasqueOptionOverridesItsKey(
+      String option, String equivalentSetting, String overriddenSetting) throws Exception {
+    MasqueConfig expected = settings("[masque];" + equivalentSetting, Map.of(), "run").masque();
+    MasqueConfig actual =
+        settings("[masque];" + overriddenSetting, Map.of(), "run " + option).masque();
     assertEquals(expected, actual);
   }
 
   @Test
-  void theEnvironmentIsBetweenCommandLineAndFile() throws Exception {
+  void theEnvironmentOverridesTheFileButNotTheCommandLine() throws Exception {
     String toml = "[proxy];cores=2;[masque];proxy_port=2";
     var environment = Map.of("VEXOR_PROXY_CORES", "3", "VEXOR_MASQUE_PROXY_PORT", "3");
     assertEquals(3, settings(toml, environment, "proxy").proxy().cores());
@@ -128,7 +129,7 @@ final class PrecedenceTest {
   }
 
   @Test
-  void theKeysOfRenamedOptionsOverrideTheirReloadableKeys() throws Exception {
+  void certNameAndTcpKeysOverrideNamesAndTransports() throws Exception {
     String toml = "[proxy];name='n';names=['a'];cert_name=['b'];transports=['udp'];tcp=true";
     ProxyConfig config = settings(toml, Map.of(), "proxy").proxy();
     assertEquals("n", config.name());
@@ -137,7 +138,7 @@ final class PrecedenceTest {
   }
 
   @Test
-  void onlyPathsFromTheFileAreResolvedAgainstIt() throws Exception {
+  void onlyPathsFromTheFileAreRelativeToItsDirectory() throws Exception {
     ProxyConfig config = settings("[proxy];cert='c'", Map.of(), "proxy --key k").proxy();
     assertEquals(Optional.of(directory.resolve("c")), config.cert());
     assertEquals(Optional.of(Path.of("k")), config.key());
@@ -145,20 +146,20 @@ final class PrecedenceTest {
 
   @Test
   void aReloadKeepsThePrecedence() throws Exception {
-    Settings started =
+    Settings initialSettings =
         settings(
             "[proxy];deny=['*:1'];log_targets=true",
             Map.of("VEXOR_PROXY_ALLOW", "10.0.0.0/8"),
             "proxy --cores 2");
     writeConfig("[proxy];deny=['*:2'];allow=[];cores=3");
-    ProxyConfig reloaded = started.reload().proxy();
+    ProxyConfig reloaded = initialSettings.reload().proxy();
     assertEquals(List.of(Rule.parse("*:2")), reloaded.deny());
     assertFalse(reloaded.logTargets());
     assertEquals(List.of(Rule.parse("10.0.0.0/8")), reloaded.allow());
     assertEquals(2, reloaded.cores());
 
     Files.delete(writeConfig(""));
-    assertThrows(ConfigException.class, started::reload);
+    assertThrows(ConfigException.class, initialSettings::reload);
   }
 
   @ParameterizedTest
@@ -176,8 +177,8 @@ final class PrecedenceTest {
           proxy --deny=x  | [proxy];deny=['*:25'] | --deny: 'x'
           """)
   void errorsNameTheirSource(String command, String toml, String expected) {
-    var refused =
+    var error =
         assertThrows(ConfigException.class, () -> settings(toml, Map.of(), command).proxy());
-    assertTrue(String.valueOf(refused.getMessage()).contains(expected), refused.getMessage());
+    assertTrue(String.valueOf(error.getMessage()).contains(expected), error.getMessage());
   }
 }

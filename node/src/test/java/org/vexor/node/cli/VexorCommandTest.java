@@ -43,14 +43,14 @@ final class VexorCommandTest {
   @Test
   void loadsOnlyTheNamedSubcommand() {
     assertEquals(Set.of("run"), VexorCommand.commandLineFor("run").getSubcommands().keySet());
-    Set<String> all = VexorCommand.commandLine().getSubcommands().keySet();
-    assertEquals(all, VexorCommand.commandLineFor("help", "run").getSubcommands().keySet());
-    assertEquals(all, VexorCommand.commandLineFor("rnu").getSubcommands().keySet());
-    assertEquals(all, VexorCommand.commandLineFor().getSubcommands().keySet());
+    Set<String> allCommands = VexorCommand.commandLine().getSubcommands().keySet();
+    assertEquals(allCommands, VexorCommand.commandLineFor("help", "run").getSubcommands().keySet());
+    assertEquals(allCommands, VexorCommand.commandLineFor("rnu").getSubcommands().keySet());
+    assertEquals(allCommands, VexorCommand.commandLineFor().getSubcommands().keySet());
   }
 
   @Test
-  void completionKnowsEveryCommandInEachShell() {
+  void completionContainsEveryCommandInEachShell() {
     for (String shell : new String[] {"bash", "zsh", "fish"}) {
       String script = CliRun.of("completion", shell).out();
       for (String command : VexorCommand.commandLine().getSubcommands().keySet()) {
@@ -119,11 +119,11 @@ final class VexorCommandTest {
     assertEquals(1, exitCode);
     String line = err.toString().strip();
     assertEquals(1, line.lines().count(), line);
-    Path details = Path.of(line.substring(line.lastIndexOf(" in ") + 4));
+    Path stackTraceFile = Path.of(line.substring(line.lastIndexOf(" in ") + 4));
     try {
-      assertTrue(Files.readString(details).contains("at index 7"));
+      assertTrue(Files.readString(stackTraceFile).contains("at index 7"));
     } finally {
-      Files.delete(details);
+      Files.delete(stackTraceFile);
     }
   }
 

@@ -22,11 +22,11 @@ final class LineOutputTest {
   /// A fake disk that accepts one byte per write, and fails once it holds `capacityBytes` bytes.
   private static final class Disk implements WritableByteChannel {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
-    private volatile int size = 3;
+    private volatile int capacityBytes = 3;
 
     @Override
     public int write(ByteBuffer bytes) throws IOException {
-      if (content.size() >= size) {
+      if (content.size() >= capacityBytes) {
         throw new IOException("No space left on device");
       }
       content.write(bytes.get());
@@ -43,7 +43,7 @@ final class LineOutputTest {
   }
 
   @Test
-  void aFullDiskIsReportedAndEveryLineIsWrittenOrCountedInItsPlace() throws Exception {
+  void reportsAFullDiskAndReplacesDroppedLinesWithAMarker() throws Exception {
     var disk = new Disk();
     try (var output = new LineOutput("test", () -> disk, true, count -> "lost " + count, 4)) {
       PrintWriter writer = output.flushingWriter();
@@ -56,7 +56,7 @@ final class LineOutputTest {
         writer.println(i);
         writer.flush(); // Returns at once, because the first flush has timed out.
       }
-      disk.size = Integer.MAX_VALUE;
+      disk.capacityBytes = Integer.MAX_VALUE;
       assertEquals(0, output.awaitWritten(TIMEOUT));
       writer.println("last");
       assertEquals(0, output.awaitWritten(TIMEOUT));
@@ -66,7 +66,7 @@ final class LineOutputTest {
   }
 
   @Test
-  void reopensARotatedFileAndNeverContinuesATornLine() throws Exception {
+  void reopensARotatedFileAndNeverAppendsToAPartialLine() throws Exception {
     Path file = Files.writeString(directory.resolve("events"), "torn");
     try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
       output.offer("old");

@@ -23,48 +23,48 @@ import org.vexor.serve.rpc.proxy.RpcProxyService;
 
 final class ProcessLogTest {
   /// Text from a malicious peer, which tries to forge a log line and to clear the terminal.
-  private static final String REMOTE = "a\r\nwarning: forged\033[2J";
+  private static final String REMOTE_TEXT = "a\r\nwarning: forged\033[2J";
 
-  private static final String ESCAPED = "a\\r\\nwarning: forged\\u001b[2J";
+  private static final String ESCAPED_TEXT = "a\\r\\nwarning: forged\\u001b[2J";
 
   @TempDir private Path directory;
 
-  private List<String> captureLog(LogFormat format, String levels, Consumer<ProcessLog> use)
+  private List<String> captureLog(LogFormat format, String levels, Consumer<ProcessLog> action)
       throws IOException {
     Path file = directory.resolve("log");
     try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
-      use.accept(new ProcessLog(output, false, format, LogLevels.parse(levels)));
+      action.accept(new ProcessLog(output, false, format, LogLevels.parse(levels)));
       assertEquals(0, output.awaitWritten(Duration.ofSeconds(30)));
     }
     return Files.readAllLines(file);
   }
 
   @Test
-  void everyPathEscapesRemoteText() throws IOException {
-    var entry = new LogRecord(Level.INFO, REMOTE);
+  void everyLoggingApiEscapesRemoteText() throws IOException {
+    var entry = new LogRecord(Level.INFO, REMOTE_TEXT);
     entry.setLoggerName("org.vexor.quic");
     assertEquals(
-        List.of(ESCAPED, ESCAPED, "quic: " + ESCAPED),
+        List.of(ESCAPED_TEXT, ESCAPED_TEXT, "quic: " + ESCAPED_TEXT),
         captureLog(
             LogFormat.PLAIN,
             "info",
             log -> {
-              log.messages().println(REMOTE);
-              ProcessLog.of(log.messages()).named("leaders").info(REMOTE);
+              log.messages().println(REMOTE_TEXT);
+              ProcessLog.of(log.messages()).named("leaders").info(REMOTE_TEXT);
               log.publish(entry);
             }));
   }
 
   @Test
-  void levelsAndJsonUseTheComponent() throws IOException {
+  void filtersByComponentAndWritesTheComponentInJson() throws IOException {
     List<String> lines =
         captureLog(
             LogFormat.JSON,
             "warn,gossip=debug",
             log -> {
-              NodeLog node = ProcessLog.of(log.messages());
-              node.named("tvu").info("hidden");
-              node.named("gossip").info("shown");
+              NodeLog nodeLog = ProcessLog.of(log.messages());
+              nodeLog.named("tvu").info("hidden");
+              nodeLog.named("gossip").info("shown");
             });
     assertEquals(1, lines.size());
     assertTrue(lines.getFirst().endsWith("\"component\":\"gossip\",\"message\":\"shown\"}"));
@@ -87,7 +87,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void commandOutputKeepsLinesButNoEscapeSequences() {
+  void commandOutputKeepsLineFeedsAndTabsButEscapesOtherControlCharacters() {
     var out = new StringWriter();
     EscapingWriter.to(new PrintWriter(out)).println("a\tb\n\033[2J");
     assertEquals("a\tb\n\\u001b[2J\n", out.toString());

@@ -23,8 +23,8 @@ final class HealthMonitorTest {
 
   @Test
   void aDegradedComponentIsLoggedOnceAndOnlyAStallStopsTheWatchdog() {
-    var lines = new ArrayList<String>();
-    var sent = new ArrayList<String>();
+    var logLines = new ArrayList<String>();
+    var systemdMessages = new ArrayList<String>();
     var components = new Components();
     components.add(() -> List.of(new ComponentStatus("nats", state, "refused", "", "")));
     try (var feed = new PageFeed("run", "1", components);
@@ -35,28 +35,30 @@ final class HealthMonitorTest {
               supervisor,
               (level, line) -> {
                 if (level != System.Logger.Level.DEBUG) {
-                  lines.add(level + " " + line);
+                  logLines.add(level + " " + line);
                 }
               },
-              sent::add,
+              systemdMessages::add,
               Duration.ZERO);
       for (int second = 0; second < 60; second++) {
         monitor.tick();
       }
-      assertEquals("READY=1\nWATCHDOG=1\nSTATUS=not ready: no shreds", sent.getLast());
+      assertEquals("READY=1\nWATCHDOG=1\nSTATUS=not ready: no shreds", systemdMessages.getLast());
       state = State.READY;
       // Advance the clock, so that the supervisor appears stalled.
       nowNs = TimeUnit.MINUTES.toNanos(10);
       monitor.tick();
-      assertEquals("STATUS=not ready: no shreds", sent.getLast());
-      assertEquals(List.of("WARNING nats is degraded: refused", "INFO nats has recovered"), lines);
+      assertEquals("STATUS=not ready: no shreds", systemdMessages.getLast());
+      assertEquals(
+          List.of("WARNING nats is degraded: refused", "INFO nats has recovered"), logLines);
     }
   }
 
   @ParameterizedTest
   @CsvSource({"0, 12", "3, 60", "4, 30", "60, 12"})
-  void notifiesWithinHalfOfTheWatchdogTimeout(int timeoutSeconds, int perMinute) {
-    var sent = new ArrayList<String>();
+  void notifiesWithinHalfOfTheWatchdogTimeout(
+      int timeoutSeconds, int expectedNotificationsPerMinute) {
+    var systemdMessages = new ArrayList<String>();
     try (var feed = new PageFeed("run", "1", new Components());
         var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
       var monitor =
@@ -64,13 +66,14 @@ final class HealthMonitorTest {
               new MonitoringSources(feed, () -> "", Optional::empty),
               supervisor,
               (_, _) -> {},
-              sent::add,
+              systemdMessages::add,
               Duration.ofSeconds(timeoutSeconds));
       for (int second = 0; second < 60; second++) {
         monitor.tick();
       }
     }
     assertEquals(
-        perMinute, sent.stream().filter(message -> message.contains("WATCHDOG=1")).count());
+        expectedNotificationsPerMinute,
+        systemdMessages.stream().filter(message -> message.contains("WATCHDOG=1")).count());
   }
 }

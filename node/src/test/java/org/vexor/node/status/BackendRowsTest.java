@@ -24,11 +24,11 @@ import org.vexor.runtime.status.Components;
 
 /// Tests the status rows that `vexor status` shows for the packet I/O backends.
 final class BackendRowsTest {
-  private static EngineStatus engineStatus(Backend inUse, Attempt... attempts) {
+  private static EngineStatus engineStatus(Backend activeBackend, Attempt... attempts) {
     return new EngineStatus(
         List.of(Endpoint.loopback(9004)),
         new BackendReport(
-            inUse,
+            activeBackend,
             "a mode",
             Optional.of(new BackendReport.Device("v0", "veth", List.of(0), "auto", "native, copy")),
             Instant.EPOCH,
@@ -67,14 +67,14 @@ final class BackendRowsTest {
 
   @Test
   void theActiveBackendIsDegradedWhilePacketsBypassIt() {
-    EngineStatus current = engineStatus(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
-    BackendReport report = current.backend();
+    EngineStatus baseStatus = engineStatus(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
+    BackendReport report = baseStatus.backend();
     var notes =
         List.of(
             new BackendReport.Note("generic mode", "half the channels"),
             new BackendReport.Note("most packets arrive through the kernel", "", true));
     // Only the second note says that packets bypass the backend, so only it degrades the state.
-    for (int count = 1; count <= 2; count++) {
+    for (int noteCount = 1; noteCount <= 2; noteCount++) {
       var reportWithNotes =
           new BackendReport(
               report.backend(),
@@ -83,18 +83,18 @@ final class BackendRowsTest {
               report.since(),
               report.attempts(),
               report.kernelCounters(),
-              notes.subList(0, count));
+              notes.subList(0, noteCount));
       ComponentStatus row =
           rows(new EngineStatus(
-                  current.ports(),
+                  baseStatus.ports(),
                   reportWithNotes,
-                  current.kernel(),
-                  current.totals(),
-                  current.drops(),
-                  current.lastSecond(),
-                  current.lastMinute()))
+                  baseStatus.kernel(),
+                  baseStatus.totals(),
+                  baseStatus.drops(),
+                  baseStatus.lastSecond(),
+                  baseStatus.lastMinute()))
               .getFirst();
-      assertEquals(count == 1 ? State.READY : State.DEGRADED, row.state());
+      assertEquals(noteCount == 1 ? State.READY : State.DEGRADED, row.state());
       assertTrue(row.why().contains("generic mode (half the channels)"), row.why());
     }
   }

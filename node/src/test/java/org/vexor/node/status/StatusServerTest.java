@@ -20,18 +20,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class StatusServerTest {
-  @TempDir private Path temporary;
+  @TempDir private Path tempDirectory;
 
   private Path directory;
 
   @BeforeEach
-  void makePrivate() throws Exception {
-    directory = temporary.resolve("vexor");
-    new StatusDirectory(directory).prepare();
+  void createPrivateDirectory() throws Exception {
+    directory = tempDirectory.resolve("vexor");
+    new StatusDirectory(directory).createIfMissing();
   }
 
   @Test
-  void answersEveryClient() throws Exception {
+  void respondsToEveryClient() throws Exception {
     var requests = new AtomicInteger();
     Path socket = directory.resolve("1.sock");
     try (var server =
@@ -49,10 +49,10 @@ final class StatusServerTest {
   @Test
   void aStalledClientDoesNotBlockOthers() throws Exception {
     Path socket = directory.resolve("1.sock");
-    String large = "{\"text\":\"" + "x".repeat(900_000) + "\"}";
-    try (var server = StatusServer.start(socket, () -> large);
-        var idle = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      assertTrue(idle.isConnected());
+    String largeDocument = "{\"text\":\"" + "x".repeat(900_000) + "\"}";
+    try (var server = StatusServer.start(socket, () -> largeDocument);
+        var stalledClient = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      assertTrue(stalledClient.isConnected());
       assertEquals(900_000, StatusClient.query(server.socket()).path("text").asText().length());
     }
   }
@@ -78,42 +78,45 @@ final class StatusServerTest {
   @Test
   void rejectsADirectoryThatOthersCanAccess() throws Exception {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    StatusException refused =
+    StatusException error =
         assertThrows(
             StatusException.class,
             () -> StatusServer.start(directory.resolve("1.sock"), () -> "{}"));
-    assertTrue(String.valueOf(refused.getMessage()).contains("chmod 700"), refused::getMessage);
-    assertThrows(StatusException.class, () -> new StatusDirectory(directory).prepare());
-    Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
-    assertThrows(StatusException.class, () -> new StatusDirectory(link).prepare());
+    assertTrue(String.valueOf(error.getMessage()).contains("chmod 700"), error::getMessage);
+    assertThrows(StatusException.class, () -> new StatusDirectory(directory).createIfMissing());
+    Path link = Files.createSymbolicLink(tempDirectory.resolve("link"), tempDirectory);
+    assertThrows(StatusException.class, () -> new StatusDirectory(link).createIfMissing());
   }
 
   @Test
   void findsTheRunningNodeAndDeletesNothing() throws Exception {
-    var sockets = new StatusDirectory(directory);
-    String none = message(() -> StatusClient.find(sockets));
-    assertTrue(none.contains("no node of this user is running"), none);
-    Path dead = sockets.socket(999_999_999L); // above the kernel's largest PID
-    createStaleSocket(dead);
-    Path alive = sockets.socket(ProcessHandle.current().pid());
-    try (var server = StatusServer.start(alive, () -> "{}")) {
-      assertEquals(server.socket(), StatusClient.find(sockets));
+    var statusDirectory = new StatusDirectory(directory);
+    String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
+    assertTrue(noNodeMessage.contains("no node of this user is running"), noNodeMessage);
+    Path deadProcessSocket = statusDirectory.socket(999_999_999L); // above the kernel's largest PID
+    createStaleSocket(deadProcessSocket);
+    Path liveSocket = statusDirectory.socket(ProcessHandle.current().pid());
+    try (var server = StatusServer.start(liveSocket, () -> "{}")) {
+      assertEquals(server.socket(), StatusClient.find(statusDirectory));
       // A stale socket named after a running process (PID 1) that does not listen on it.
-      createStaleSocket(sockets.socket(1));
-      assertEquals(server.socket(), StatusClient.find(sockets));
+      createStaleSocket(statusDirectory.socket(1));
+      assertEquals(server.socket(), StatusClient.find(statusDirectory));
     }
-    Path named = directory.resolve("status.sock");
-    try (var service = StatusServer.start(named, () -> "{}")) {
-      assertEquals(service.socket(), StatusClient.find(sockets));
-      try (var _ = StatusServer.start(alive, () -> "{}")) {
-        String several = message(() -> StatusClient.find(sockets));
-        assertTrue(several.contains("--socket") && several.contains(named.toString()), several);
+    Path customSocket = directory.resolve("status.sock");
+    try (var customServer = StatusServer.start(customSocket, () -> "{}")) {
+      assertEquals(customServer.socket(), StatusClient.find(statusDirectory));
+      try (var _ = StatusServer.start(liveSocket, () -> "{}")) {
+        String severalNodesMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
+        assertTrue(
+            severalNodesMessage.contains("--socket")
+                && severalNodesMessage.contains(customSocket.toString()),
+            severalNodesMessage);
       }
     }
-    assertTrue(Files.exists(dead), "a client must not delete stale sockets");
+    assertTrue(Files.exists(deadProcessSocket), "a client must not delete stale sockets");
     createStaleSocket(directory.resolve("status.sock"));
-    sockets.clean();
-    assertFalse(Files.exists(dead));
+    statusDirectory.removeStaleSockets();
+    assertFalse(Files.exists(deadProcessSocket));
     assertTrue(
         Files.exists(directory.resolve("status.sock")),
         "a socket that is not named after a PID must be kept");
@@ -142,14 +145,14 @@ final class StatusServerTest {
 
   @Test
   void aNodeStartedWithAnotherUserIsFoundByThatUserAndRoot(@TempDir Path root) throws Exception {
-    Path switched = Files.createDirectories(root.resolve("tmp/vexor-1000"));
-    Path session = Files.createDirectories(root.resolve("run/user/1001/vexor"));
+    Path tmpDirectory = Files.createDirectories(root.resolve("tmp/vexor-1000"));
+    Path runtimeDirectory = Files.createDirectories(root.resolve("run/user/1001/vexor"));
     Files.createDirectories(root.resolve("tmp/vexor-failure"));
     assertEquals(
-        List.of(switched),
+        List.of(tmpDirectory),
         StatusDirectory.alternatives(1000, root).stream().map(StatusDirectory::path).toList());
     assertEquals(
-        List.of(switched, session),
+        List.of(tmpDirectory, runtimeDirectory),
         StatusDirectory.alternatives(0, root).stream().map(StatusDirectory::path).toList());
   }
 
@@ -160,8 +163,8 @@ final class StatusServerTest {
     assertTrue(Files.exists(socket));
   }
 
-  private static String message(org.junit.jupiter.api.function.Executable fails) {
-    return String.valueOf(assertThrows(StatusException.class, fails).getMessage());
+  private static String exceptionMessage(org.junit.jupiter.api.function.Executable action) {
+    return String.valueOf(assertThrows(StatusException.class, action).getMessage());
   }
 
   private static String permissions(Path file) throws Exception {

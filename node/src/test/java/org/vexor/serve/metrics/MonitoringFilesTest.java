@@ -27,18 +27,19 @@ final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
   private static final Pattern COMPONENT_METRIC = Pattern.compile("metrics.put\\(\"([a-z_]+)\"");
-  private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
+  private static final Pattern METRIC_NAME_LITERAL =
+      Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
   /// Returns the last group of each match, or the whole match if `pattern` has no group.
-  private static Set<String> names(Pattern pattern, String text) {
+  private static Set<String> findNames(Pattern pattern, String text) {
     return pattern
         .matcher(text)
         .results()
-        .map(found -> found.group(found.groupCount()))
+        .map(match -> match.group(match.groupCount()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static String sources() throws IOException {
+  private static String readServeSources() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("..", "serve", "src", "main"))) {
       var text = new StringBuilder();
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
@@ -52,21 +53,23 @@ final class MonitoringFilesTest {
   @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
   void everyQueriedMetricIsExported(String file) throws IOException {
     // Start with all queried metrics, and remove those that Vexor exports. None may remain.
-    Set<String> queried = names(METRIC_NAME, Files.readString(DIRECTORY.resolve(file)));
-    for (String name : names(LITERAL, sources())) {
-      queried.remove(name);
-      queried.remove(name + "_total");
+    Set<String> unmatchedMetrics =
+        findNames(METRIC_NAME, Files.readString(DIRECTORY.resolve(file)));
+    for (String name : findNames(METRIC_NAME_LITERAL, readServeSources())) {
+      unmatchedMetrics.remove(name);
+      unmatchedMetrics.remove(name + "_total");
     }
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
-        .forEach(queried::remove);
-    queried.remove("vexor_component_finality_behind_slots"); // from runtime's FinalityRow
-    queried.remove("vexor_component_ledger_blocks_lost"); // from runtime's Ledger
-    for (String figure : names(COMPONENT_METRIC, sources())) {
+        .forEach(unmatchedMetrics::remove);
+    unmatchedMetrics.remove("vexor_component_finality_behind_slots"); // from runtime's FinalityRow
+    unmatchedMetrics.remove("vexor_component_ledger_blocks_lost"); // from runtime's Ledger
+    for (String metric : findNames(COMPONENT_METRIC, readServeSources())) {
       Stream.of("streams", "nats")
-          .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));
+          .forEach(
+              component -> unmatchedMetrics.remove("vexor_component_" + component + "_" + metric));
     }
-    assertEquals(Set.of(), queried);
+    assertEquals(Set.of(), unmatchedMetrics);
   }
 
   @Test
@@ -88,12 +91,12 @@ final class MonitoringFilesTest {
             .filter(Files::isExecutable)
             .findFirst();
     Assumptions.assumeTrue(promtool.isPresent(), "promtool is not on the PATH");
-    Process check =
+    Process promtoolProcess =
         new ProcessBuilder(promtool.orElseThrow().toString(), "test", "rules", "alerts.test.yml")
             .directory(DIRECTORY.toFile())
             .redirectErrorStream(true)
             .start();
-    String output = new String(check.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(0, check.waitFor(), output);
+    String output = new String(promtoolProcess.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, promtoolProcess.waitFor(), output);
   }
 }

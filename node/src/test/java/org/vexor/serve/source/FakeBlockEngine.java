@@ -34,18 +34,18 @@ final class FakeBlockEngine
   final List<String> heartbeats = new CopyOnWriteArrayList<>();
 
   /// The responses that were not sent because the request failed authentication.
-  final List<String> refused = new CopyOnWriteArrayList<>();
+  final List<String> withheldResponses = new CopyOnWriteArrayList<>();
 
-  private final Pubkey approved;
+  private final Pubkey approvedKey;
   private final Server server;
-  private volatile String authorization = "";
+  private volatile String lastAuthorizationHeader = "";
 
-  FakeBlockEngine(Pubkey approved) throws IOException {
-    this(approved, InsecureServerCredentials.create());
+  FakeBlockEngine(Pubkey approvedKey) throws IOException {
+    this(approvedKey, InsecureServerCredentials.create());
   }
 
-  FakeBlockEngine(Pubkey approved, ServerCredentials credentials) throws IOException {
-    this.approved = approved;
+  FakeBlockEngine(Pubkey approvedKey, ServerCredentials credentials) throws IOException {
+    this.approvedKey = approvedKey;
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
@@ -63,7 +63,7 @@ final class FakeBlockEngine
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    authorization =
+    lastAuthorizationHeader =
         String.valueOf(
             headers.get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)));
     return next.startCall(call, headers);
@@ -71,18 +71,19 @@ final class FakeBlockEngine
 
   @Override
   public void generateAuthChallenge(
-      AuthProto.ChallengeRequest request, StreamObserver<AuthProto.ChallengeResponse> out) {
+      AuthProto.ChallengeRequest request,
+      StreamObserver<AuthProto.ChallengeResponse> responseObserver) {
     // Role 3 is SHREDSTREAM_SUBSCRIBER in Jito's auth.proto.
     respond(
-        request.getRole() == 3 && approved.matches(request.getPubkey().toByteArray(), 0),
-        out,
+        request.getRole() == 3 && approvedKey.matches(request.getPubkey().toByteArray(), 0),
+        responseObserver,
         AuthProto.ChallengeResponse.newBuilder().setChallenge("riddle").build());
   }
 
   @Override
   public void generateAuthTokens(
-      AuthProto.TokensRequest request, StreamObserver<AuthProto.TokensResponse> out) {
-    byte[] text = request.getChallengeBytes().toByteArray();
+      AuthProto.TokensRequest request, StreamObserver<AuthProto.TokensResponse> responseObserver) {
+    byte[] challengeBytes = request.getChallengeBytes().toByteArray();
     var response = AuthProto.TokensResponse.newBuilder();
     response
         .getAccessTokenBuilder()
@@ -90,24 +91,25 @@ final class FakeBlockEngine
         .getExpiresAtUtcBuilder()
         .setSeconds(Instant.now().getEpochSecond() + 1800);
     respond(
-        request.getChallenge().equals(approved + "-riddle")
-            && approved.matches(request.getClientPubkey().toByteArray(), 0)
+        request.getChallenge().equals(approvedKey + "-riddle")
+            && approvedKey.matches(request.getClientPubkey().toByteArray(), 0)
             && new Ed25519Verifier()
                 .verify(
-                    text,
+                    challengeBytes,
                     0,
-                    text.length,
+                    challengeBytes.length,
                     request.getSignedChallenge().toByteArray(),
                     0,
-                    approved.bytes(),
+                    approvedKey.bytes(),
                     0),
-        out,
+        responseObserver,
         response.build());
   }
 
   @Override
   public void sendHeartbeat(
-      ShredstreamProto.Heartbeat request, StreamObserver<ShredstreamProto.HeartbeatResponse> out) {
+      ShredstreamProto.Heartbeat request,
+      StreamObserver<ShredstreamProto.HeartbeatResponse> responseObserver) {
     heartbeats.add(
         request.getSocket().getIp()
             + ":"
@@ -115,18 +117,18 @@ final class FakeBlockEngine
             + " "
             + request.getRegionsList());
     respond(
-        authorization.equals("Bearer token"),
-        out,
+        lastAuthorizationHeader.equals("Bearer token"),
+        responseObserver,
         ShredstreamProto.HeartbeatResponse.newBuilder().setTtlMs(300).build());
   }
 
-  private <T> void respond(boolean isValid, StreamObserver<T> out, T response) {
+  private <T> void respond(boolean isValid, StreamObserver<T> responseObserver, T response) {
     if (isValid) {
-      out.onNext(response);
-      out.onCompleted();
+      responseObserver.onNext(response);
+      responseObserver.onCompleted();
     } else {
-      refused.add(String.valueOf(response));
-      out.onError(Status.UNAUTHENTICATED.withDescription("who are you").asException());
+      withheldResponses.add(String.valueOf(response));
+      responseObserver.onError(Status.UNAUTHENTICATED.withDescription("who are you").asException());
     }
   }
 

@@ -20,8 +20,8 @@ import org.vexor.solana.crypto.KeypairFile;
 final class ShredstreamTest {
   @Test
   void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {
-    Path file = directory.resolve("key.json");
-    Keypair key = KeypairFile.generate(file, false);
+    Path keyFile = directory.resolve("key.json");
+    Keypair key = KeypairFile.generate(keyFile, false);
     try (var engine = new FakeBlockEngine(key.publicKey());
         VexorProcess node =
             VexorProcess.start(
@@ -30,11 +30,11 @@ final class ShredstreamTest {
                 "--tvu-bind=127.0.0.1:0",
                 "--backend=udp",
                 "--source=shredstream://127.0.0.1:" + engine.address().getPort() + "/ny,tokyo",
-                "--shredstream-key=" + file,
+                "--shredstream-key=" + keyFile,
                 "--shredstream-bind=127.0.0.1:0");
         var sender = new DatagramSocket()) {
       node.await(() -> engine.heartbeats.size() > 2);
-      assertEquals(List.of(), engine.refused);
+      assertEquals(List.of(), engine.withheldResponses);
       String heartbeat = engine.heartbeats.getFirst();
       assertTrue(heartbeat.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), heartbeat);
       int port = Integer.parseInt(heartbeat.replaceAll(".*:(\\d+) .*", "$1"));
@@ -52,12 +52,12 @@ final class ShredstreamTest {
         var session =
             new ShredstreamSession(
                 engine.address(), new org.vexor.solana.crypto.Ed25519Signer(Keypair.generate()))) {
-      IOException refused =
+      IOException error =
           assertThrows(
               IOException.class,
               () ->
                   session.heartbeat(org.vexor.packet.Endpoint.parse("127.0.0.1:9"), List.of("ny")));
-      assertTrue(String.valueOf(refused.getMessage()).contains("who are you"));
+      assertTrue(String.valueOf(error.getMessage()).contains("who are you"));
     }
   }
 }

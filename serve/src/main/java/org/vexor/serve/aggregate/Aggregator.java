@@ -62,7 +62,7 @@ public final class Aggregator {
 
   /// Returns the monitoring sources of the aggregator itself. They have only the metrics that every
   /// program has, and always report that the aggregator is ready.
-  public MonitoringSources self() {
+  public MonitoringSources ownSources() {
     return new MonitoringSources(overview, () -> "", Optional::empty);
   }
 
@@ -74,21 +74,21 @@ public final class Aggregator {
 
   private String metrics() {
     // The aggregator's own metrics get an empty label, which Prometheus treats as absent.
-    MergedMetrics all = new MergedMetrics().add("", self().exposition());
+    MergedMetrics merged = new MergedMetrics().add("", ownSources().exposition());
     for (NodeView node : nodes.values()) {
-      String up = "vexor_node_up";
-      all.add(
+      String upMetric = "vexor_node_up";
+      merged.add(
           node.name(),
           "# HELP %s 1 if the node is connected\n# TYPE %s gauge\n%s %d\n"
-              .formatted(up, up, up, node.isLive() ? 1 : 0));
+              .formatted(upMetric, upMetric, upMetric, node.isLive() ? 1 : 0));
       if (node.isLive()) {
-        all.add(node.name(), node.metrics());
+        merged.add(node.name(), node.metrics());
       }
     }
-    return all.text();
+    return merged.text();
   }
 
-  private static Optional<String> parameter(HttpCall call, String name) {
+  private static Optional<String> queryParameter(HttpCall call, String name) {
     List<String> values =
         new QueryStringDecoder(call.query(), false).parameters().getOrDefault(name, List.of());
     return values.stream().findFirst().filter(value -> !value.isEmpty());
@@ -100,16 +100,16 @@ public final class Aggregator {
     private final Map<SocketClient, NodeView> nodeByViewer = new ConcurrentHashMap<>();
 
     @Override
-    public void onConnect(HttpCall call, SocketClient reader) {
-      Optional<NodeView> node = parameter(call, "node").map(nodes::get);
-      node.ifPresent(view -> nodeByViewer.put(reader, view));
-      node.ifPresentOrElse(view -> view.join(reader), () -> overview.join(reader));
+    public void onConnect(HttpCall call, SocketClient client) {
+      Optional<NodeView> node = queryParameter(call, "node").map(nodes::get);
+      node.ifPresent(view -> nodeByViewer.put(client, view));
+      node.ifPresentOrElse(view -> view.addViewer(client), () -> overview.subscribe(client));
     }
 
     @Override
-    public void onDisconnect(SocketClient reader) {
-      Optional.ofNullable(nodeByViewer.remove(reader))
-          .ifPresentOrElse(node -> node.leave(reader), () -> overview.onDisconnect(reader));
+    public void onDisconnect(SocketClient client) {
+      Optional.ofNullable(nodeByViewer.remove(client))
+          .ifPresentOrElse(node -> node.removeViewer(client), () -> overview.onDisconnect(client));
     }
   }
 
@@ -123,28 +123,29 @@ public final class Aggregator {
     }
 
     @Override
-    public void joined(HttpCall call, SocketClient client) {
-      String name = parameter(call, "name").orElse("");
+    public void onConnect(HttpCall call, SocketClient client) {
+      String name = queryParameter(call, "name").orElse("");
       Optional<String> rejectionReason = rejectionReason(call, name);
       if (rejectionReason.isPresent()) {
-        client.send(Uplink.REFUSED + rejectionReason.get());
+        client.send(Uplink.REFUSED_PREFIX + rejectionReason.get());
         client.close();
         return;
       }
       NodeView node = registry.register(name);
       nodeByConnection.put(client, node);
-      node.connected(client, parameter(call, "run").orElse(""));
+      node.onConnect(client, queryParameter(call, "run").orElse(""));
     }
 
     private Optional<String> rejectionReason(HttpCall call, String name) {
       if (call.header("Origin").isPresent()) {
         return Optional.of("reports from browsers are not accepted");
       }
-      if (!NodeRegistry.NAME.matcher(name).matches()) {
+      if (!NodeRegistry.NAME_PATTERN.matcher(name).matches()) {
         return Optional.of("--report-as takes 1 to 64 letters, digits, spaces or .:@_-");
       }
       NodeView existing = nodes.get(name);
-      if (existing != null && existing.isUsedByOtherProcess(parameter(call, "run").orElse(""))) {
+      if (existing != null
+          && existing.isUsedByOtherProcess(queryParameter(call, "run").orElse(""))) {
         return Optional.of("another node reports as " + name + "; set a unique --report-as NAME");
       }
       if (nodes.size() >= NodeRegistry.MAX_NODES && !nodes.containsKey(name)) {
@@ -159,7 +160,7 @@ public final class Aggregator {
     /// Handles one report, which has the format of a server-sent event with JSON data. Closes the
     /// connection if the report is malformed or exceeds the limits of [NodeView].
     @Override
-    public void received(SocketClient client, String event) {
+    public void onMessage(SocketClient client, String event) {
       NodeView node = nodeByConnection.get(client);
       String[] lines = event.split("\n", -1);
       if (node == null || lines.length < 2 || !lines[0].matches("event: [a-z]{1,20}")) {
@@ -167,9 +168,10 @@ public final class Aggregator {
         return;
       }
       try {
-        String text = lines[1].substring(Math.min(lines[1].length(), "data: ".length()));
-        JsonNode state = mapper.readTree(text);
-        if (state.isMissingNode() || node.update(lines[0].substring("event: ".length()), state)) {
+        String data = lines[1].substring(Math.min(lines[1].length(), "data: ".length()));
+        JsonNode topicValue = mapper.readTree(data);
+        if (topicValue.isMissingNode()
+            || node.update(lines[0].substring("event: ".length()), topicValue)) {
           client.close();
         }
       } catch (JacksonException e) {
@@ -178,9 +180,9 @@ public final class Aggregator {
     }
 
     @Override
-    public void left(SocketClient client) {
+    public void onDisconnect(SocketClient client) {
       Optional.ofNullable(nodeByConnection.remove(client))
-          .ifPresent(node -> node.disconnected(client));
+          .ifPresent(node -> node.onDisconnect(client));
     }
   }
 }

@@ -34,16 +34,16 @@ final class MergedMetrics {
   MergedMetrics add(String node, String text) {
     String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     String currentMetric = "";
-    boolean isNew = false;
+    boolean isNewMetric = false;
     for (String line : text.lines().filter(each -> each.length() <= MAX_LINE_LENGTH).toList()) {
       Matcher metadata = METADATA.matcher(line);
       if (metadata.matches()) {
-        isNew =
+        isNewMetric =
             metadata.group(2).equals(currentMetric)
-                ? isNew
+                ? isNewMetric
                 : !metrics.containsKey(metadata.group(2));
         currentMetric = metadata.group(2);
-        if (isNew) {
+        if (isNewMetric) {
           metric(currentMetric).metadata().append(line).append('\n');
         }
         continue;

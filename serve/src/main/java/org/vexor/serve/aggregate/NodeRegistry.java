@@ -28,7 +28,7 @@ import org.vexor.runtime.status.NodeLog;
 /// but only one thread may call [#tick].
 public final class NodeRegistry implements ComponentSource {
   static final int MAX_NODES = 1_000;
-  static final Pattern NAME = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
+  static final Pattern NAME_PATTERN = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
   private static final String NAME_RULE =
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
@@ -67,7 +67,7 @@ public final class NodeRegistry implements ComponentSource {
   ///
   /// @throws IllegalArgumentException if the name is invalid
   public static String requireValidName(String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!NAME_PATTERN.matcher(name).matches()) {
       throw new IllegalArgumentException(NAME_RULE);
     }
     return name;
@@ -80,7 +80,7 @@ public final class NodeRegistry implements ComponentSource {
           file + ": expected up to " + MAX_NODES + " node names, one on each line");
     }
     for (TextLine line : lines) {
-      if (!NAME.matcher(line.text()).matches()) {
+      if (!NAME_PATTERN.matcher(line.text()).matches()) {
         throw new ConfigException(file + ", " + line + ": " + NAME_RULE);
       }
     }
@@ -123,15 +123,15 @@ public final class NodeRegistry implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    List<String> down =
+    List<String> downNames =
         nodes.values().stream().filter(node -> !node.isLive()).map(NodeView::name).toList();
     String reason = saveError;
     String action = reason.isEmpty() ? "" : "check the directory of --state";
     if (nodes.isEmpty()) {
       reason = "no node has reported yet";
       action = "start nodes with --report-to URL";
-    } else if (!down.isEmpty() && reason.isEmpty()) {
-      reason = "not reporting: " + String.join(", ", down);
+    } else if (!downNames.isEmpty() && reason.isEmpty()) {
+      reason = "not reporting: " + String.join(", ", downNames);
       action = "check these nodes and their connection to the aggregator";
     }
     return List.of(
@@ -139,8 +139,8 @@ public final class NodeRegistry implements ComponentSource {
             "nodes",
             reason.isEmpty() ? State.READY : State.DEGRADED,
             reason,
-            "%d known, %d down".formatted(nodes.size(), down.size()),
+            "%d known, %d down".formatted(nodes.size(), downNames.size()),
             action,
-            Map.of("known", nodes.size(), "down", down.size())));
+            Map.of("known", nodes.size(), "down", downNames.size())));
   }
 }

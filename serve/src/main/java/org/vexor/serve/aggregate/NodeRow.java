@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// One node's row in the aggregator's table of all nodes, built from the dashboard topics in
-/// [Uplink#SUMMARY]. Not thread-safe.
+/// [Uplink#SUMMARY_TOPICS]. Not thread-safe.
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
   private static final int MAX_TEXT_LENGTH = 500;
@@ -18,57 +18,57 @@ final class NodeRow {
   private String version = "";
   private String backend = "";
   private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
-  private long slot = -1;
+  private long newestSlot = -1;
   private long finalizedSlot = -1;
-  private long dropped;
+  private long droppedPackets;
   private long receivedPackets;
   private long lastTrafficMs;
   private double receivedPerSecond;
 
   /// Updates the row from the latest value of a dashboard topic.
-  void update(String topic, JsonNode state) {
+  void update(String topic, JsonNode topicValue) {
     switch (topic) {
       case "about" -> {
-        program = truncate(state.path("program").asText());
-        version = truncate(state.path("version").asText());
+        program = truncate(topicValue.path("program").asText());
+        version = truncate(topicValue.path("version").asText());
       }
-      case "parts" -> alerts = alerts(state);
+      case "parts" -> alerts = alerts(topicValue);
       case "slots" -> {
-        JsonNode slots = state.path("slots");
-        slot = slots.path(slots.size() - 1).path(0).asLong(-1);
-        finalizedSlot = state.path("final").asLong(-1);
+        JsonNode slots = topicValue.path("slots");
+        newestSlot = slots.path(slots.size() - 1).path(0).asLong(-1);
+        finalizedSlot = topicValue.path("final").asLong(-1);
       }
-      case "traffic" -> updateTraffic(state);
+      case "traffic" -> updateTraffic(topicValue);
       default -> {
         // Other topics appear only on the node's own page.
       }
     }
   }
 
-  private void updateTraffic(JsonNode state) {
-    double seconds = (state.path("atMs").asLong() - lastTrafficMs) / MS_PER_SECOND;
-    long totalReceived = state.path("in").asLong();
+  private void updateTraffic(JsonNode topicValue) {
+    double seconds = (topicValue.path("atMs").asLong() - lastTrafficMs) / MS_PER_SECOND;
+    long totalReceived = topicValue.path("in").asLong();
     if (lastTrafficMs > 0 && seconds > 0) {
       receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
     receivedPackets = totalReceived;
-    backend = truncate(state.path("by").path("backend").asText());
-    lastTrafficMs = state.path("atMs").asLong();
-    dropped = 0;
-    for (JsonNode count : state.path("drops")) {
-      dropped += count.asLong();
+    backend = truncate(topicValue.path("by").path("backend").asText());
+    lastTrafficMs = topicValue.path("atMs").asLong();
+    droppedPackets = 0;
+    for (JsonNode count : topicValue.path("drops")) {
+      droppedPackets += count.asLong();
     }
   }
 
-  /// Returns up to [#MAX_ALERTS] alerts from the topic `parts`, which lists the node's components.
-  /// A component is an alert if its field `now` is true.
-  private static ArrayNode alerts(JsonNode parts) {
+  /// Returns up to [#MAX_ALERTS] alerts from the topic `components`, which lists the node's
+  /// components. A component is an alert if its field `now` is true.
+  private static ArrayNode alerts(JsonNode components) {
     ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
-    for (JsonNode part : parts) {
-      if (part.path("now").asBoolean() && alerts.size() < MAX_ALERTS) {
+    for (JsonNode component : components) {
+      if (component.path("now").asBoolean() && alerts.size() < MAX_ALERTS) {
         ObjectNode alert = alerts.addObject();
         for (String field : List.of("name", "state", "why", "action")) {
-          alert.put(field, truncate(part.path(field).asText()));
+          alert.put(field, truncate(component.path(field).asText()));
         }
       }
     }
@@ -90,10 +90,10 @@ final class NodeRow {
         .put("program", program)
         .put("version", version)
         .put("backend", backend)
-        .put("slot", slot)
+        .put("slot", newestSlot)
         .put("final", finalizedSlot)
         .put("inPerSecond", Math.round(receivedPerSecond))
-        .put("dropped", dropped)
+        .put("dropped", droppedPackets)
         .put("needs", truncate(alertSummary))
         .set("alerts", alerts);
   }

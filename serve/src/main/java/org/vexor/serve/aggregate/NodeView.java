@@ -24,11 +24,11 @@ final class NodeView {
   private final NodeRow row = new NodeRow();
   private final Map<String, Integer> lengthByTopic = new HashMap<>();
   private volatile String metrics = "";
-  private volatile Optional<SocketClient> client = Optional.empty();
+  private volatile Optional<SocketClient> currentConnection = Optional.empty();
   private volatile String currentRunId = "";
 
   /// When the node was registered, or last connected or disconnected, in Unix milliseconds.
-  private volatile long sinceMs;
+  private volatile long stateChangedMs;
 
   private final LongSupplier clockNs;
   private long lastReportNs;
@@ -41,10 +41,10 @@ final class NodeView {
 
   synchronized void disconnectIfIdle(long timeoutNs) {
     if (clockNs.getAsLong() - lastReportNs > timeoutNs) {
-      client.ifPresent(
-          idleClient -> {
-            disconnected(idleClient);
-            idleClient.close();
+      currentConnection.ifPresent(
+          idleConnection -> {
+            onDisconnect(idleConnection);
+            idleConnection.close();
           });
     }
   }
@@ -52,32 +52,32 @@ final class NodeView {
   /// Replaces the node's connection, and closes the previous one.
   ///
   /// @param runId identifies the reporting process, to detect two nodes with the same name
-  synchronized void connected(SocketClient connection, String runId) {
+  synchronized void onConnect(SocketClient connection, String runId) {
     lastReportNs = clockNs.getAsLong();
-    client.ifPresent(SocketClient::close);
-    client = Optional.of(connection);
+    currentConnection.ifPresent(SocketClient::close);
+    currentConnection = Optional.of(connection);
     currentRunId = runId;
     publishConnectionState();
     requestTopics();
   }
 
   /// Marks the node as disconnected, unless `connection` has already been replaced.
-  synchronized void disconnected(SocketClient connection) {
-    if (client.filter(connection::equals).isPresent()) {
-      client = Optional.empty();
+  synchronized void onDisconnect(SocketClient connection) {
+    if (currentConnection.filter(connection::equals).isPresent()) {
+      currentConnection = Optional.empty();
       publishConnectionState();
     }
   }
 
   private void publishConnectionState() {
-    sinceMs = System.currentTimeMillis();
+    stateChangedMs = System.currentTimeMillis();
     broadcast.publish(
         "node",
         JsonNodeFactory.instance
             .objectNode()
             .put("name", name)
             .put("live", isLive())
-            .put("sinceMs", sinceMs)
+            .put("sinceMs", stateChangedMs)
             .toString());
   }
 
@@ -86,44 +86,45 @@ final class NodeView {
     return isLive() && !currentRunId.equals(otherRunId);
   }
 
-  /// Stores the reported value of a topic. The topic [Uplink#METRICS] is kept for [#metrics()]; all
-  /// others are published to the node's viewers.
+  /// Stores the reported value of a topic. The topic [Uplink#METRICS_TOPIC] is kept for
+  /// [#metrics()]; all others are published to the node's viewers.
   ///
   /// @return true if the report was rejected because the node exceeds [#MAX_TOPICS] or
   ///   [#MAX_CHARACTERS]; false if it was stored
-  synchronized boolean update(String topic, JsonNode state) {
+  synchronized boolean update(String topic, JsonNode topicValue) {
     lastReportNs = clockNs.getAsLong();
-    String text = state.toString();
+    String text = topicValue.toString();
     lengthByTopic.put(topic, text.length());
     if (lengthByTopic.size() > MAX_TOPICS
         || lengthByTopic.values().stream().mapToLong(Integer::longValue).sum() > MAX_CHARACTERS) {
       return true;
     }
-    if (topic.equals(Uplink.METRICS)) {
-      metrics = state.asText();
+    if (topic.equals(Uplink.METRICS_TOPIC)) {
+      metrics = topicValue.asText();
     } else {
-      row.update(topic, state);
+      row.update(topic, topicValue);
       broadcast.publish(topic, text);
     }
     return false;
   }
 
   /// Subscribes a dashboard client to this node's topics.
-  void join(SocketClient reader) {
-    broadcast.join(reader);
+  void addViewer(SocketClient viewer) {
+    broadcast.subscribe(viewer);
     requestTopics();
   }
 
-  void leave(SocketClient reader) {
-    broadcast.leave(reader);
+  void removeViewer(SocketClient viewer) {
+    broadcast.unsubscribe(viewer);
     requestTopics();
   }
 
   /// Asks the node to report all topics if its page has a viewer, and otherwise only the topics in
-  /// [Uplink#SUMMARY].
+  /// [Uplink#SUMMARY_TOPICS].
   private void requestTopics() {
-    client.ifPresent(
-        node -> node.send(broadcast.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
+    currentConnection.ifPresent(
+        connection ->
+            connection.send(broadcast.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
   }
 
   String name() {
@@ -132,7 +133,7 @@ final class NodeView {
 
   /// Whether the node is connected.
   boolean isLive() {
-    return client.isPresent();
+    return currentConnection.isPresent();
   }
 
   /// The metrics that the node last reported, in the Prometheus text format.
@@ -142,6 +143,6 @@ final class NodeView {
 
   /// The node's row in the table of all nodes.
   synchronized ObjectNode row() {
-    return row.json().put("name", name).put("live", isLive()).put("sinceMs", sinceMs);
+    return row.json().put("name", name).put("live", isLive()).put("sinceMs", stateChangedMs);
   }
 }

@@ -100,7 +100,7 @@ final class ReportConnection implements WebSocket.Listener {
   }
 
   /// Whether all earlier sends have completed.
-  boolean isIdle() {
+  boolean isSendComplete() {
     return lastSend.isDone();
   }
 
@@ -121,8 +121,8 @@ final class ReportConnection implements WebSocket.Listener {
   public @Nullable CompletionStage<?> onText(WebSocket webSocket, CharSequence text, boolean last) {
     String message = text.toString();
     lastReceivedNs = System.nanoTime();
-    if (message.startsWith(Uplink.REFUSED)) {
-      closeReason = Optional.of(message.substring(Uplink.REFUSED.length()));
+    if (message.startsWith(Uplink.REFUSED_PREFIX)) {
+      closeReason = Optional.of(message.substring(Uplink.REFUSED_PREFIX.length()));
     } else {
       isViewed = message.equals(Uplink.SEND_ALL);
       isAccepted = true;

@@ -6,8 +6,8 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.ServerResponse;
 
 /// Authenticates the aggregator's HTTP requests. [#apply] returns a 401 response, or empty if the
 /// request may proceed. Clients send the token as a bearer token (RFC 6750), or as the Basic
@@ -17,23 +17,23 @@ import org.vexor.serve.http.HttpCall;
 /// @param reportToken the token for [Uplink#PATH], on which nodes send their reports
 /// @param readToken the token for all other paths
 public record TokenAuthenticator(String reportToken, String readToken)
-    implements Function<HttpCall, Optional<HttpAnswer>> {
-  private static final HttpAnswer UNAUTHORIZED =
-      HttpAnswer.of(
+    implements Function<HttpCall, Optional<ServerResponse>> {
+  private static final ServerResponse UNAUTHORIZED =
+      ServerResponse.of(
               "text/plain; charset=utf-8",
               "authentication required: use the token as a bearer token or as the password\n")
           .withStatus(401)
-          .with("WWW-Authenticate", "Basic realm=\"vexor aggregate\", charset=\"UTF-8\"");
+          .withHeader("WWW-Authenticate", "Basic realm=\"vexor aggregate\", charset=\"UTF-8\"");
 
   @Override
-  public Optional<HttpAnswer> apply(HttpCall call) {
-    String[] parts = call.header("Authorization").orElse("").split(" ", 2);
+  public Optional<ServerResponse> apply(HttpCall call) {
+    String[] schemeAndCredentials = call.header("Authorization").orElse("").split(" ", 2);
     String token = call.path().equals(Uplink.PATH) ? reportToken : readToken;
     boolean isAuthenticated =
-        parts.length == 2
-            && switch (parts[0].toLowerCase(Locale.ROOT)) {
-              case "bearer" -> matches(parts[1], token);
-              case "basic" -> matches(password(parts[1]), token);
+        schemeAndCredentials.length == 2
+            && switch (schemeAndCredentials[0].toLowerCase(Locale.ROOT)) {
+              case "bearer" -> matches(schemeAndCredentials[1], token);
+              case "basic" -> matches(basicPassword(schemeAndCredentials[1]), token);
               default -> false;
             };
     return isAuthenticated || call.path().equals("/livez")
@@ -46,7 +46,7 @@ public record TokenAuthenticator(String reportToken, String readToken)
         presented.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String password(String credentials) {
+  private static String basicPassword(String credentials) {
     try {
       String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
       return text.substring(text.indexOf(':') + 1);

@@ -28,8 +28,8 @@ import org.vexor.serve.dashboard.MonitoringSources;
 /// program.
 ///
 /// While this node's page is open at the aggregator, all topics are sent as they change. Otherwise
-/// only the [#SUMMARY] topics are sent, every five seconds. The metrics are sent every ten seconds
-/// in both cases.
+/// only the [#SUMMARY_TOPICS] topics are sent, every five seconds. The metrics are sent every ten
+/// seconds in both cases.
 public final class Uplink implements ComponentSource, AutoCloseable {
   /// The component name under which `vexor status` lists this connection.
   public static final String COMPONENT = "aggregator";
@@ -38,31 +38,31 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   static final String PATH = "/nodes";
 
   /// The topic that carries the node's Prometheus metrics.
-  static final String METRICS = "metrics";
+  static final String METRICS_TOPIC = "metrics";
 
   /// The message with which the aggregator requests all topics.
   static final String SEND_ALL = "lively";
 
-  /// The message with which the aggregator requests only the [#SUMMARY] topics.
+  /// The message with which the aggregator requests only the [#SUMMARY_TOPICS] topics.
   static final String SEND_SUMMARY = "calm";
 
   /// The prefix of the message with which the aggregator rejects a node; the reason follows.
-  static final String REFUSED = "refused: ";
+  static final String REFUSED_PREFIX = "refused: ";
 
   /// The topics that the aggregator needs for its table of all nodes.
-  static final Set<String> SUMMARY = Set.of("about", "parts", "slots", "traffic");
+  static final Set<String> SUMMARY_TOPICS = Set.of("about", "parts", "slots", "traffic");
 
   private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
   private static final int TICK_MS = 500;
-  private static final int SUMMARY_TICKS = 10;
-  private static final int METRICS_TICKS = 20;
+  private static final int SUMMARY_INTERVAL_TICKS = 10;
+  private static final int METRICS_INTERVAL_TICKS = 20;
   private static final int MIN_BACKOFF_TICKS = 2;
   private static final int MAX_BACKOFF_TICKS = 60;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
   private final Destination destination;
   private final URI address;
-  private final MonitoringSources program;
+  private final MonitoringSources sources;
   private final NodeLog log;
   private final Connector connector;
   private final HttpClient http;
@@ -79,10 +79,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private int backoffTicks;
   private Optional<ReportConnection> connection = Optional.empty();
   private boolean isSubscribed;
-  private String lastMessage = "";
+  private String lastLogMessage = "";
 
   /// Why reports cannot be delivered; an empty string while the connection works.
-  private volatile String failure = "not connected yet";
+  private volatile String failureReason = "not connected yet";
 
   private final AtomicLong connectionCount = new AtomicLong();
 
@@ -111,10 +111,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
   }
 
-  private Uplink(Destination destination, MonitoringSources program, NodeLog log) {
+  private Uplink(Destination destination, MonitoringSources sources, NodeLog log) {
     this.destination = destination;
     this.address = destination.address();
-    this.program = program;
+    this.sources = sources;
     this.log = log;
     connector =
         destination.proxy().isPresent() ? Connector.of(_ -> destination.proxy()) : Connector.SYSTEM;
@@ -124,10 +124,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// Starts reporting `sources` to `destination`.
   ///
   /// @param log receives a line whenever the connection is established, or fails for a new reason
-  public static Uplink start(Destination destination, MonitoringSources program, NodeLog log) {
-    var uplink = new Uplink(destination, program, log);
-    program.feed().recordHistory();
-    program.feed().addComponent(uplink);
+  public static Uplink start(Destination destination, MonitoringSources sources, NodeLog log) {
+    var uplink = new Uplink(destination, sources, log);
+    sources.feed().recordHistory();
+    sources.feed().addComponent(uplink);
     var _ = uplink.executor.scheduleWithFixedDelay(uplink::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
@@ -135,7 +135,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private void tick() {
     try {
       if (connection.isEmpty()) {
-        connect();
+        connectAfterBackoff();
       } else {
         poll(connection.get());
       }
@@ -144,7 +144,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
   }
 
-  private void connect() {
+  private void connectAfterBackoff() {
     if (ticks++ >= backoffTicks) {
       ticks = 0;
       connection =
@@ -156,20 +156,20 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     Optional<String> closeReason = current.closeReason();
     if (closeReason.isPresent()) {
       current.abort();
-      failure = closeReason.get();
+      failureReason = closeReason.get();
       connection = Optional.empty();
       setSubscribed(false);
       ticks = 0;
       backoffTicks = Math.clamp(2L * backoffTicks, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
-      logChange(
+      logIfChanged(
           System.Logger.Level.WARNING,
           "cannot report to " + address.getAuthority() + ", retrying: " + closeReason.get());
     } else if (current.isAccepted()) {
-      logChange(
+      logIfChanged(
           System.Logger.Level.INFO,
           "reporting to " + address.getAuthority() + " as " + destination.name());
-      if (!failure.isEmpty()) {
-        failure = "";
+      if (!failureReason.isEmpty()) {
+        failureReason = "";
         connectionCount.incrementAndGet();
       }
       backoffTicks = 0;
@@ -179,15 +179,15 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private void report(ReportConnection current) {
     setSubscribed(current.isViewed());
-    if (!isSubscribed && ticks % SUMMARY_TICKS == 0) {
-      program.feed().publish(SUMMARY, outbox);
+    if (!isSubscribed && ticks % SUMMARY_INTERVAL_TICKS == 0) {
+      sources.feed().publish(SUMMARY_TOPICS, outbox);
     }
-    if (ticks % METRICS_TICKS == 0) {
-      outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
+    if (ticks % METRICS_INTERVAL_TICKS == 0) {
+      outbox.send("event: metrics\ndata: " + TextNode.valueOf(sources.exposition()) + "\n\n");
     }
     // The feed queues the summary topics asynchronously, so they are sent one tick after they were
     // requested.
-    if (current.isIdle() && (isSubscribed || ticks % SUMMARY_TICKS == 1)) {
+    if (current.isSendComplete() && (isSubscribed || ticks % SUMMARY_INTERVAL_TICKS == 1)) {
       current.send(outbox.drain());
     }
     ticks++;
@@ -196,23 +196,23 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// Subscribes the outbox to all topics of the dashboard feed, or unsubscribes it.
   private void setSubscribed(boolean subscribe) {
     if (subscribe && !isSubscribed) {
-      program.feed().join(outbox);
+      sources.feed().subscribe(outbox);
     } else if (!subscribe && isSubscribed) {
-      program.feed().onDisconnect(outbox);
+      sources.feed().onDisconnect(outbox);
     }
     isSubscribed = subscribe;
   }
 
-  private void logChange(System.Logger.Level level, String message) {
-    if (!message.equals(lastMessage)) {
-      lastMessage = message;
+  private void logIfChanged(System.Logger.Level level, String message) {
+    if (!message.equals(lastLogMessage)) {
+      lastLogMessage = message;
       log.log(level, message);
     }
   }
 
   @Override
   public List<ComponentStatus> status() {
-    String reason = failure;
+    String reason = failureReason;
     String server = Target.of(address).authority();
     return List.of(
         new ComponentStatus(
@@ -229,7 +229,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   @Override
   public void close() {
     executor.shutdownNow();
-    program.feed().onDisconnect(outbox);
+    sources.feed().onDisconnect(outbox);
     http.shutdownNow();
   }
 }

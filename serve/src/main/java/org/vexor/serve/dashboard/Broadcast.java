@@ -14,13 +14,13 @@ public final class Broadcast {
   private final Set<SocketClient> subscribers = new LinkedHashSet<>();
 
   /// Adds a subscriber.
-  public synchronized void join(SocketClient subscriber) {
+  public synchronized void subscribe(SocketClient subscriber) {
     latestByTopic.forEach((topic, text) -> subscriber.send(event(topic, text)));
     subscribers.add(subscriber);
   }
 
   /// Removes a subscriber.
-  public synchronized void leave(SocketClient subscriber) {
+  public synchronized void unsubscribe(SocketClient subscriber) {
     subscribers.remove(subscriber);
   }
 

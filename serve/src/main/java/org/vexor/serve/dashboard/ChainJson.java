@@ -14,7 +14,7 @@ import org.vexor.turbine.block.BlockSummary;
 /// blocks to count the transactions.
 public final class ChainJson implements NodeListener {
   private final String cluster;
-  private final AtomicLong transactions = new AtomicLong();
+  private final AtomicLong transactionCount = new AtomicLong();
 
   /// Creates a builder whose transaction count starts at zero.
   ///
@@ -25,7 +25,7 @@ public final class ChainJson implements NodeListener {
 
   @Override
   public void finished(BlockSummary block) {
-    transactions.addAndGet(block.content().liveTransactions());
+    transactionCount.addAndGet(block.content().liveTransactions());
   }
 
   /// Returns the topic's current value.
@@ -38,23 +38,25 @@ public final class ChainJson implements NodeListener {
             .put("identity", node.identity().publicKey().toString())
             .put("cluster", cluster)
             .put("shredVersion", node.shredVersion())
-            .put("transactions", transactions.get());
+            .put("transactions", transactionCount.get());
     new ChainPosition(node).finalityLag().ifPresent(lag -> json.put("lag", lag));
     node.epochs()
         .ifPresent(
-            rpc -> {
-              long slot = Math.max(rpc.known().slot(), node.receiver().newestSlot());
-              long epoch = rpc.epochs().epoch(slot);
+            epochSource -> {
+              long slot = Math.max(epochSource.known().slot(), node.receiver().newestSlot());
+              long epoch = epochSource.epochs().epoch(slot);
               json.put("epoch", epoch)
                   .put(
                       "epochPercent",
-                      100 * rpc.epochs().slotIndex(slot) / rpc.epochs().slots(epoch));
+                      100
+                          * epochSource.epochs().slotIndex(slot)
+                          / epochSource.epochs().slots(epoch));
             });
-    for (ComponentStatus row : node.status()) {
-      if (row.component().equals("repair")) {
-        json.put("repair", row.figures().getOrDefault("answered", 0).longValue());
-      } else if (row.component().equals("streams")) {
-        json.put("subscribers", row.figures().getOrDefault("subscribers", 0).longValue());
+    for (ComponentStatus status : node.status()) {
+      if (status.component().equals("repair")) {
+        json.put("repair", status.figures().getOrDefault("answered", 0).longValue());
+      } else if (status.component().equals("streams")) {
+        json.put("subscribers", status.figures().getOrDefault("subscribers", 0).longValue());
       }
     }
     return json;

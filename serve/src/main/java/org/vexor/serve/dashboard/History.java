@@ -14,7 +14,7 @@ final class History {
   static final int PERIOD_SECONDS = 2;
   private static final int MAX_POINTS = 600 / PERIOD_SECONDS;
 
-  private final ObjectNode series = JsonNodeFactory.instance.objectNode();
+  private final ObjectNode seriesByName = JsonNodeFactory.instance.objectNode();
   private final Map<String, JsonNode> previousTotals = new HashMap<>();
   private long lastSampleMs;
 
@@ -24,7 +24,7 @@ final class History {
     long elapsedMs = nowMs - lastSampleMs;
     lastSampleMs = nowMs;
     if (elapsedMs <= 0) {
-      series.removeAll();
+      seriesByName.removeAll();
       previousTotals.clear(); // The clock was set back.
     }
     seriesWithRoom("time").add(nowMs / 1_000);
@@ -33,7 +33,8 @@ final class History {
     }
     addRate(
         "dropped",
-        series.numberNode(traffic.path("drops").valueStream().mapToLong(JsonNode::asLong).sum()),
+        seriesByName.numberNode(
+            traffic.path("drops").valueStream().mapToLong(JsonNode::asLong).sum()),
         elapsedMs);
     for (String name : List.of("transactions", "repair")) {
       addRate(name, chain.path(name), elapsedMs);
@@ -54,7 +55,7 @@ final class History {
   /// Returns the array of the named series with room for one more point: if the array is full, its
   /// oldest point is removed.
   private ArrayNode seriesWithRoom(String name) {
-    ArrayNode points = series.withArrayProperty(name);
+    ArrayNode points = seriesByName.withArrayProperty(name);
     if (points.size() == MAX_POINTS) {
       points.remove(0);
     }
@@ -62,6 +63,6 @@ final class History {
   }
 
   JsonNode json() {
-    return series;
+    return seriesByName;
   }
 }

@@ -20,9 +20,9 @@ import org.vexor.turbine.tvu.TvuReceiver;
 public final class MonitoringService implements Service {
   private static final int SUMMARY_INTERVAL_SECONDS = 60;
 
-  private final ChainJson chain;
+  private final ChainJson chainJson;
   private final Optional<Path> ledger;
-  private final Optional<RpcProxyService> rpc;
+  private final Optional<RpcProxyService> rpcProxy;
   private final Publisher publisher;
   private long elapsedSeconds;
 
@@ -49,16 +49,19 @@ public final class MonitoringService implements Service {
   /// @param ledger the ledger directory, whose disk usage the dashboard shows
   /// @param rpcProxy the JSON-RPC proxy, whose refused requests and sent transactions are monitored
   public MonitoringService(
-      String cluster, Optional<Path> ledger, Optional<RpcProxyService> rpc, Publisher publisher) {
-    chain = new ChainJson(cluster);
+      String cluster,
+      Optional<Path> ledger,
+      Optional<RpcProxyService> rpcProxy,
+      Publisher publisher) {
+    chainJson = new ChainJson(cluster);
     this.ledger = ledger;
-    this.rpc = rpc;
+    this.rpcProxy = rpcProxy;
     this.publisher = publisher;
   }
 
   @Override
   public void prepare(NodeContext node) {
-    node.subscribe().blocks(chain);
+    node.subscribe().blocks(chainJson);
   }
 
   @Override
@@ -91,7 +94,7 @@ public final class MonitoringService implements Service {
             receiver.progress(),
             () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
             node.leaders().orElse((_, _) -> false)));
-    feed.add("chain", 4, () -> chain.of(node));
+    feed.add("chain", 4, () -> chainJson.of(node));
     ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));
     feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
     node.membership()
@@ -100,8 +103,9 @@ public final class MonitoringService implements Service {
               metrics.add(gossip.node());
               feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts()));
             });
-    rpc.flatMap(RpcProxyService::refusals).ifPresent(metrics::add);
-    rpc.flatMap(RpcProxyService::transactions)
+    rpcProxy.flatMap(RpcProxyService::refusals).ifPresent(metrics::add);
+    rpcProxy
+        .flatMap(RpcProxyService::transactions)
         .ifPresent(
             history -> {
               metrics.add(history);

@@ -37,7 +37,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
           Thread.ofPlatform().daemon().name("vexor-page").factory());
 
   /// The number of polling rounds so far. Only the feed's thread uses this field and `isPolling`.
-  private long tick;
+  private long tickCount;
 
   private boolean isPolling;
 
@@ -87,18 +87,19 @@ public final class PageFeed implements EventSource, AutoCloseable {
       var _ =
           executor.scheduleWithFixedDelay(
               () ->
-                  history.sample(System.currentTimeMillis(), current("traffic"), current("chain")),
+                  history.sample(
+                      System.currentTimeMillis(), currentValue("traffic"), currentValue("chain")),
               History.PERIOD_SECONDS,
               History.PERIOD_SECONDS,
               TimeUnit.SECONDS);
     }
   }
 
-  private JsonNode current(String name) {
+  private JsonNode currentValue(String name) {
     return topics.stream()
         .filter(topic -> topic.name().equals(name))
         .findFirst()
-        .flatMap(PageFeed::json)
+        .flatMap(PageFeed::readValue)
         .orElse(JsonNodeFactory.instance.missingNode());
   }
 
@@ -107,8 +108,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
   /// @param intervalTicks the polling interval, in ticks of 500 ms
   /// @param valueSupplier supplies the topic's value; it is called on the feed's thread and must
   ///   not block
-  public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> valueSupplier) {
-    topics.add(new Topic(name, halfSeconds, valueSupplier));
+  public PageFeed add(String name, int intervalTicks, Supplier<JsonNode> valueSupplier) {
+    topics.add(new Topic(name, intervalTicks, valueSupplier));
     return this;
   }
 
@@ -120,9 +121,9 @@ public final class PageFeed implements EventSource, AutoCloseable {
       broadcast.clear();
       return;
     }
-    tick++;
+    tickCount++;
     for (Topic topic : topics) {
-      if (tick % topic.intervalTicks() == 0 || !broadcast.hasValue(topic.name())) {
+      if (tickCount % topic.intervalTicks() == 0 || !broadcast.hasValue(topic.name())) {
         publish(topic);
       }
     }
@@ -134,10 +135,10 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   private static Optional<String> readValueAsText(Topic topic) {
-    return json(topic).map(JsonNode::toString);
+    return readValue(topic).map(JsonNode::toString);
   }
 
-  private static Optional<JsonNode> json(Topic topic) {
+  private static Optional<JsonNode> readValue(Topic topic) {
     try {
       return Optional.of(topic.valueSupplier().get());
     } catch (RuntimeException e) {
@@ -147,7 +148,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   /// Sends the current values of the named topics to one client, asynchronously.
-  public void publish(Set<String> names, SocketClient reader) {
+  public void publish(Set<String> names, SocketClient client) {
     executor.execute(
         () ->
             topics.stream()
@@ -155,17 +156,17 @@ public final class PageFeed implements EventSource, AutoCloseable {
                 .forEach(
                     topic ->
                         readValueAsText(topic)
-                            .ifPresent(text -> reader.send(Broadcast.event(topic.name(), text)))));
+                            .ifPresent(text -> client.send(Broadcast.event(topic.name(), text)))));
   }
 
   @Override
-  public void onConnect(HttpCall call, SocketClient reader) {
-    join(reader);
+  public void onConnect(HttpCall call, SocketClient client) {
+    subscribe(client);
   }
 
   /// Adds a subscriber.
-  public void join(SocketClient reader) {
-    broadcast.join(reader);
+  public void subscribe(SocketClient client) {
+    broadcast.subscribe(client);
     executor.execute(
         () -> {
           if (!isPolling) {
@@ -175,8 +176,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   @Override
-  public void onDisconnect(SocketClient reader) {
-    broadcast.leave(reader);
+  public void onDisconnect(SocketClient client) {
+    broadcast.unsubscribe(client);
   }
 
   @Override

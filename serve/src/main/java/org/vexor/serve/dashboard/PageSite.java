@@ -10,17 +10,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.vexor.serve.http.EventSource;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 
 /// Serves the dashboard's static files.
 public final class PageSite {
-  private static final String SCRIPT = "text/javascript; charset=utf-8";
-  private static final String STYLE = "text/css; charset=utf-8";
-  private static final String HTML = "text/html; charset=utf-8";
+  private static final String JAVASCRIPT_TYPE = "text/javascript; charset=utf-8";
+  private static final String CSS_TYPE = "text/css; charset=utf-8";
+  private static final String HTML_TYPE = "text/html; charset=utf-8";
 
-  private static final Map<String, String> TYPES =
-      Map.of("html", HTML, "css", STYLE, "js", SCRIPT, "txt", "text/plain; charset=utf-8");
+  private static final Map<String, String> CONTENT_TYPE_BY_EXTENSION =
+      Map.of(
+          "html",
+          HTML_TYPE,
+          "css",
+          CSS_TYPE,
+          "js",
+          JAVASCRIPT_TYPE,
+          "txt",
+          "text/plain; charset=utf-8");
   private static final List<String> FILES =
       List.of(
           "index.html",
@@ -42,7 +50,7 @@ public final class PageSite {
       "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  private static final List<String> STYLES = List.of("page.css", "uplot.css");
+  private static final List<String> STYLE_SHEETS = List.of("page.css", "uplot.css");
 
   /// The Content-Security-Policy of `figures.html`, the metrics table, whose script and style are
   /// inline.
@@ -57,12 +65,14 @@ public final class PageSite {
   /// @throws IOException if a resource is missing from the jar
   public static HttpSite on(HttpSite site, EventSource feed) throws IOException {
     for (String name : FILES) {
-      String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
-      HttpAnswer answer =
+      String type =
+          Objects.requireNonNull(
+              CONTENT_TYPE_BY_EXTENSION.get(name.substring(name.indexOf('.') + 1)));
+      ServerResponse response =
           name.equals("index.html")
-              ? index()
-              : answer(type, read(name), name.equals("figures.html") ? METRICS_TABLE_CSP : CSP);
-      site.get(path(name), _ -> answer);
+              ? indexResponse()
+              : response(type, read(name), name.equals("figures.html") ? METRICS_TABLE_CSP : CSP);
+      site.get(urlPath(name), _ -> response);
     }
     return site.events("/events", feed);
   }
@@ -70,10 +80,10 @@ public final class PageSite {
   /// Builds the response for `index.html` with its style sheets inlined, which saves the round
   /// trips that would delay the first paint. The Content-Security-Policy allows each inlined style
   /// sheet by its hash.
-  private static HttpAnswer index() throws IOException {
+  private static ServerResponse indexResponse() throws IOException {
     String page = new String(read("index.html"), StandardCharsets.UTF_8);
     var policy = new StringBuilder("style-src 'self'");
-    for (String name : STYLES) {
+    for (String name : STYLE_SHEETS) {
       byte[] style = read(name);
       String text = new String(style, StandardCharsets.UTF_8);
       page =
@@ -81,8 +91,8 @@ public final class PageSite {
               "<link rel=\"stylesheet\" href=\"" + name + "\">", "<style>" + text + "</style>");
       policy.append(" 'sha256-").append(sha256(style)).append('\'');
     }
-    return answer(
-        HTML, page.getBytes(StandardCharsets.UTF_8), CSP.replace("style-src 'self'", policy));
+    return response(
+        HTML_TYPE, page.getBytes(StandardCharsets.UTF_8), CSP.replace("style-src 'self'", policy));
   }
 
   private static String sha256(byte[] bytes) {
@@ -93,15 +103,15 @@ public final class PageSite {
     }
   }
 
-  private static HttpAnswer answer(String type, byte[] body, String policy) {
-    return HttpAnswer.of(type, body)
-        .with("Content-Security-Policy", policy)
-        .with("X-Content-Type-Options", "nosniff")
-        .with("Referrer-Policy", "no-referrer")
-        .with("Cache-Control", "no-cache");
+  private static ServerResponse response(String type, byte[] body, String policy) {
+    return ServerResponse.of(type, body)
+        .withHeader("Content-Security-Policy", policy)
+        .withHeader("X-Content-Type-Options", "nosniff")
+        .withHeader("Referrer-Policy", "no-referrer")
+        .withHeader("Cache-Control", "no-cache");
   }
 
-  private static String path(String name) {
+  private static String urlPath(String name) {
     return switch (name) {
       case "index.html" -> "/";
       case "figures.html" -> "/figures";

@@ -16,26 +16,27 @@ import org.vexor.runtime.status.ComponentStatus.State;
 public final class PartsJson {
   /// The components whose metrics are included in the JSON, because the dashboard's Tunnels panel
   /// shows them.
-  private static final Set<String> WITH_METRICS = Set.of("MASQUE", "routes");
+  private static final Set<String> COMPONENTS_WITH_METRICS = Set.of("MASQUE", "routes");
 
   private PartsJson() {}
 
-  public static ArrayNode of(List<ComponentStatus> rows) {
+  public static ArrayNode of(List<ComponentStatus> statuses) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
-    for (ComponentStatus row : rows) {
-      ObjectNode part =
+    for (ComponentStatus status : statuses) {
+      ObjectNode componentJson =
           json.addObject()
-              .put("name", row.component())
-              .put("state", row.state().word())
-              .put("why", row.why())
-              .put("measured", row.performance())
-              .put("action", row.action())
+              .put("name", status.component())
+              .put("state", status.state().word())
+              .put("why", status.why())
+              .put("measured", status.performance())
+              .put("action", status.action())
               .put(
                   "now",
-                  isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
-      if (WITH_METRICS.contains(row.component())) {
-        ObjectNode metrics = part.putObject("figures");
-        row.figures().forEach((name, value) -> metrics.put(name, value.longValue()));
+                  isUnhealthy(status)
+                      || (status.state() == State.READY && !status.action().isEmpty()));
+      if (COMPONENTS_WITH_METRICS.contains(status.component())) {
+        ObjectNode metrics = componentJson.putObject("figures");
+        status.figures().forEach((name, value) -> metrics.put(name, value.longValue()));
       }
     }
     return json;
@@ -43,16 +44,16 @@ public final class PartsJson {
 
   /// Whether the component is a packet backend that is off. Such a backend raises no alert, because
   /// another one is used instead.
-  private static boolean isUnusedBackend(ComponentStatus row) {
-    return row.state() == State.OFF
+  private static boolean isUnusedBackend(ComponentStatus status) {
+    return status.state() == State.OFF
         && Arrays.stream(Backend.values())
-            .anyMatch(backend -> backend.label().equals(row.component()));
+            .anyMatch(backend -> backend.label().equals(status.component()));
   }
 
   /// Whether a component is degraded, or is off and suggests an action to the operator. An unused
   /// packet backend does not count.
-  public static boolean isUnhealthy(ComponentStatus row) {
-    return row.state() == State.DEGRADED
-        || (row.state() == State.OFF && !row.action().isEmpty() && !isUnusedBackend(row));
+  public static boolean isUnhealthy(ComponentStatus status) {
+    return status.state() == State.DEGRADED
+        || (status.state() == State.OFF && !status.action().isEmpty() && !isUnusedBackend(status));
   }
 }

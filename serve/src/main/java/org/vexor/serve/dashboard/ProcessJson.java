@@ -17,15 +17,15 @@ import org.vexor.serve.metrics.ProcessMetrics;
 /// Supplies the JSON of the dashboard topic `process`: memory use, and the CPU load of the process
 /// and of each thread since the previous call. Not thread-safe.
 final class ProcessJson implements Supplier<JsonNode> {
-  private Map<Long, Long> cpuNsByThread = Map.of();
-  private long processCpuNs;
-  private long uptimeNs;
+  private Map<Long, Long> previousCpuNsByThread = Map.of();
+  private long previousProcessCpuNs;
+  private long previousUptimeNs;
 
   @Override
   public JsonNode get() {
     long nowNs = TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
-    double elapsedNs = Math.max(1, nowNs - uptimeNs);
-    uptimeNs = nowNs;
+    double elapsedNs = Math.max(1, nowNs - previousUptimeNs);
+    previousUptimeNs = nowNs;
     long cpuNs =
         ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
     Runtime jvm = Runtime.getRuntime();
@@ -33,10 +33,10 @@ final class ProcessJson implements Supplier<JsonNode> {
         JsonNodeFactory.instance
             .objectNode()
             .put("cores", jvm.availableProcessors())
-            .put("cpuPercent", percent(cpuNs - processCpuNs, elapsedNs))
+            .put("cpuPercent", percent(cpuNs - previousProcessCpuNs, elapsedNs))
             .put("heapBytes", jvm.totalMemory() - jvm.freeMemory())
             .put("maxHeapBytes", jvm.maxMemory());
-    processCpuNs = cpuNs;
+    previousProcessCpuNs = cpuNs;
     ProcessMetrics.residentBytes().ifPresent(bytes -> json.put("residentBytes", bytes));
     addThreads(json.putArray("threads"), elapsedNs);
     return json;
@@ -46,19 +46,19 @@ final class ProcessJson implements Supplier<JsonNode> {
   /// a percentage of one core.
   private void addThreads(ArrayNode rows, double elapsedNs) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    Map<Long, Long> currentCpuNs = new HashMap<>();
+    Map<Long, Long> cpuNsByThreadId = new HashMap<>();
     for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
       // A thread that has just exited has no info, or a negative CPU time.
       long cpuNs = thread == null ? -1 : threads.getThreadCpuTime(thread.getThreadId());
       if (thread != null && cpuNs >= 0) {
-        currentCpuNs.put(thread.getThreadId(), cpuNs);
-        long spentNs = cpuNs - cpuNsByThread.getOrDefault(thread.getThreadId(), 0L);
+        cpuNsByThreadId.put(thread.getThreadId(), cpuNs);
+        long spentNs = cpuNs - previousCpuNsByThread.getOrDefault(thread.getThreadId(), 0L);
         if (spentNs > 0) {
           rows.addArray().add(thread.getThreadName()).add(percent(spentNs, elapsedNs));
         }
       }
     }
-    cpuNsByThread = currentCpuNs;
+    previousCpuNsByThread = cpuNsByThreadId;
   }
 
   private static double percent(long spentNs, double elapsedNs) {

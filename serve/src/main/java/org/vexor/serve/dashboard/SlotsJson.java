@@ -25,12 +25,13 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
 
   @Override
   public ObjectNode get() {
-    List<Slot> all = progress.slots();
-    List<Slot> recent = all.subList(Math.max(0, all.size() - MAX_SLOTS), all.size());
+    List<Slot> allSlots = progress.slots();
+    List<Slot> recentSlots =
+        allSlots.subList(Math.max(0, allSlots.size() - MAX_SLOTS), allSlots.size());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("final", finalizedSlot.getAsLong());
     ArrayNode slots = json.putArray("slots");
-    for (Slot slot : recent) {
+    for (Slot slot : recentSlots) {
       slots
           .addArray()
           .add(slot.slot())
@@ -40,8 +41,9 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
           .add(slot.state().ordinal())
           .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()));
     }
-    if (!recent.isEmpty()) {
-      addLeaders(json.putArray("leaders"), recent.getFirst().slot(), recent.getLast().slot());
+    if (!recentSlots.isEmpty()) {
+      addLeaders(
+          json.putArray("leaders"), recentSlots.getFirst().slot(), recentSlots.getLast().slot());
     }
     return json;
   }
@@ -49,15 +51,16 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
   /// Adds the first slot and the leader of each leader window, from the window of `oldestSlot` to
   /// [#WINDOWS_AHEAD] windows after that of `newestSlot`. The list starts at most [#MAX_SLOTS]
   /// windows back, even if the recent slots are far apart.
-  private void addLeaders(ArrayNode json, long first, long newest) {
+  private void addLeaders(ArrayNode json, long oldestSlot, long newestSlot) {
     int windowSlots = Epochs.LEADER_WINDOW_SLOTS;
-    byte[] key = new byte[Pubkey.LENGTH];
-    long lastWindow = newest / windowSlots + WINDOWS_AHEAD;
-    for (long windowIndex = Math.max(first / windowSlots, newest / windowSlots - MAX_SLOTS);
+    byte[] leaderKey = new byte[Pubkey.LENGTH];
+    long lastWindow = newestSlot / windowSlots + WINDOWS_AHEAD;
+    for (long windowIndex =
+            Math.max(oldestSlot / windowSlots, newestSlot / windowSlots - MAX_SLOTS);
         windowIndex <= lastWindow;
         windowIndex++) {
-      if (leaders.leader(windowIndex * windowSlots, key)) {
-        json.addArray().add(windowIndex * windowSlots).add(Pubkey.of(key).toString());
+      if (leaders.leader(windowIndex * windowSlots, leaderKey)) {
+        json.addArray().add(windowIndex * windowSlots).add(Pubkey.of(leaderKey).toString());
       }
     }
   }

@@ -18,7 +18,7 @@ public final class TrafficJson {
   private TrafficJson() {}
 
   /// Builds the JSON for a node, from the counters of its TVU, which receives shreds.
-  public static ObjectNode of(EngineStatus engine, IntakeCounters intake) {
+  public static ObjectNode of(EngineStatus engine, IntakeCounters tvuCounters) {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
@@ -38,14 +38,14 @@ public final class TrafficJson {
                     .put("queues", device.queueRanges()));
     backend.put("port", String.join(", ", engine.ports().stream().map(Object::toString).toList()));
     json.putObject("became")
-        .put("kept", intake.kept())
-        .put("kept before", intake.duplicates())
-        .put("of complete slots", intake.surplus());
+        .put("kept", tvuCounters.kept())
+        .put("kept before", tvuCounters.duplicates())
+        .put("of complete slots", tvuCounters.surplus());
     ObjectNode drops = json.putObject("drops");
     engine
         .drops()
         .forEach((reason, count) -> drops.put(reason.name().toLowerCase(Locale.ROOT), count));
-    intake.drops().forEach(drops::put);
+    tvuCounters.drops().forEach(drops::put);
     report.kernelCounters().entrySet().stream()
         .filter(counter -> counter.getValue() > 0 && counter.getKey().contains("drop"))
         .forEach(counter -> drops.put("kernel: " + counter.getKey(), counter.getValue()));
@@ -79,9 +79,9 @@ public final class TrafficJson {
     return json;
   }
 
-  private static long sum(Map<String, Number> counters, Predicate<String> names) {
+  private static long sum(Map<String, Number> counters, Predicate<String> nameFilter) {
     return counters.entrySet().stream()
-        .filter(entry -> names.test(entry.getKey()))
+        .filter(entry -> nameFilter.test(entry.getKey()))
         .mapToLong(entry -> entry.getValue().longValue())
         .sum();
   }

@@ -39,36 +39,37 @@ public final class TransactionsJson {
     var countBySlot = new HashMap<Long, Integer>();
     history.latest(SAMPLE_SIZE).stream()
         .filter(
-            story -> countBySlot.merge(firstAttemptSlot(story), 1, Integer::sum) <= MAX_PER_SLOT)
+            transaction ->
+                countBySlot.merge(firstAttemptSlot(transaction), 1, Integer::sum) <= MAX_PER_SLOT)
         .limit(MAX_LISTED)
-        .forEach(story -> put(recent.addObject(), story));
+        .forEach(transaction -> putTransaction(recent.addObject(), transaction));
     return json;
   }
 
   /// Returns the lowest slot in which the transaction was sent, or -1 if no such slot is known.
-  private static long firstAttemptSlot(TransactionStory story) {
-    return story.attempts().stream()
+  private static long firstAttemptSlot(TransactionStory transaction) {
+    return transaction.attempts().stream()
         .mapToLong(Attempt::slot)
         .filter(slot -> slot >= 0)
         .min()
         .orElse(-1);
   }
 
-  private static void put(ObjectNode json, TransactionStory story) {
-    json.put("signature", story.signature().toString());
-    json.put("stage", story.stage().name().toLowerCase(Locale.ROOT));
-    long firstAttemptSlot = firstAttemptSlot(story);
+  private static void putTransaction(ObjectNode json, TransactionStory transaction) {
+    json.put("signature", transaction.signature().toString());
+    json.put("stage", transaction.stage().name().toLowerCase(Locale.ROOT));
+    long firstAttemptSlot = firstAttemptSlot(transaction);
     if (firstAttemptSlot >= 0) {
       json.put("sent", firstAttemptSlot);
     }
-    story
+    transaction
         .seen()
         .ifPresent(
             seen -> {
               json.put("seen", seen.slot());
-              json.put("ms", TimeUnit.NANOSECONDS.toMillis(seen.atNs() - story.acceptedNs()));
+              json.put("ms", TimeUnit.NANOSECONDS.toMillis(seen.atNs() - transaction.acceptedNs()));
               seen.error().ifPresent(error -> json.put("error", error));
             });
-    json.put("reason", story.reason()).put("commitment", story.commitment());
+    json.put("reason", transaction.reason()).put("commitment", transaction.commitment());
   }
 }

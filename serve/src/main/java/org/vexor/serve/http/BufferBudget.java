@@ -62,31 +62,32 @@ final class BufferBudget {
     ///
     /// @return false if this connection is closed, possibly by this call
     boolean charge(long size) {
-      boolean isOverLimit;
+      boolean isOverClientLimit;
       boolean isOpen;
       List<Account> evicted = new ArrayList<>(0);
       synchronized (BufferBudget.this) {
-        isOverLimit = bytes > limits.clientBufferBytes() && remove(this);
+        isOverClientLimit = bytes > limits.clientBufferBytes() && remove(this);
         if (accounts.contains(this)) {
           bytes += size;
           totalBytes += size;
         }
         while (totalBytes > limits.totalBufferBytes()) {
-          evicted.add(Collections.max(accounts, Comparator.comparingLong(each -> each.bytes)));
+          evicted.add(
+              Collections.max(accounts, Comparator.comparingLong(account -> account.bytes)));
           remove(evicted.getLast());
         }
         isOpen = accounts.contains(this);
       }
-      if (isOverLimit) {
+      if (isOverClientLimit) {
         refusals.disconnect(
             channel,
             Refusals.Limit.CLIENT_BUFFER,
             "it reads too slowly, and exceeds the limit of %d unsent bytes per client"
                 .formatted(limits.clientBufferBytes()));
       }
-      for (Account each : evicted) {
+      for (Account account : evicted) {
         refusals.disconnect(
-            each.channel,
+            account.channel,
             Refusals.Limit.TOTAL_BUFFER,
             "it holds the largest share of the limit of %d buffered bytes for all clients"
                 .formatted(limits.totalBufferBytes()));
@@ -97,19 +98,19 @@ final class BufferBudget {
     /// Subtracts `size` bytes that are no longer buffered.
     void release(long size) {
       synchronized (BufferBudget.this) {
-        long released = Math.min(size, bytes);
-        bytes -= released;
-        totalBytes -= released;
+        long releasedBytes = Math.min(size, bytes);
+        bytes -= releasedBytes;
+        totalBytes -= releasedBytes;
       }
     }
 
     /// Charges a message of about `size` bytes to this account, writes it, and releases the bytes
     /// when the write completes. If the connection is closed, `messageFactory` is not called and
     /// the returned future has failed.
-    ChannelFuture write(long size, Supplier<Object> message) {
-      long charged = size + MESSAGE_OVERHEAD_BYTES;
-      return charge(charged)
-          ? channel.writeAndFlush(message.get()).addListener(_ -> release(charged))
+    ChannelFuture write(long size, Supplier<Object> messageFactory) {
+      long chargedBytes = size + MESSAGE_OVERHEAD_BYTES;
+      return charge(chargedBytes)
+          ? channel.writeAndFlush(messageFactory.get()).addListener(_ -> release(chargedBytes))
           : channel.newFailedFuture(new ClosedChannelException());
     }
   }

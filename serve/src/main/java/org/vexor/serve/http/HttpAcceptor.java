@@ -20,13 +20,13 @@ public final class HttpAcceptor {
   /// Further ones are closed without a response.
   private static final int MAX_EXCESS_CONNECTIONS = 64;
 
-  private final EventLoopGroup loop;
+  private final EventLoopGroup eventLoop;
   private final Optional<TcpTlsContext> tls;
   private final int maxConnections;
   private final Runnable onRefused;
   private final Consumer<Channel> onAccepted;
-  private final ChannelGroup accepted;
-  private final ChannelGroup excess;
+  private final ChannelGroup acceptedConnections;
+  private final ChannelGroup excessConnections;
 
   /// Creates an acceptor with no bound port.
   ///
@@ -34,25 +34,25 @@ public final class HttpAcceptor {
   /// @param onRefused called for each connection beyond the limit
   /// @param onAccepted adds the HTTP handlers to a connection's pipeline, after the TLS handler
   public HttpAcceptor(
-      EventLoopGroup loop,
+      EventLoopGroup eventLoop,
       Optional<TcpTlsContext> tls,
       int maxConnections,
       Runnable onRefused,
       Consumer<Channel> onAccepted) {
-    this.loop = loop;
+    this.eventLoop = eventLoop;
     this.tls = tls;
     this.maxConnections = maxConnections;
     this.onRefused = onRefused;
     this.onAccepted = onAccepted;
-    accepted = new DefaultChannelGroup(loop.next());
-    excess = new DefaultChannelGroup(loop.next());
+    acceptedConnections = new DefaultChannelGroup(eventLoop.next());
+    excessConnections = new DefaultChannelGroup(eventLoop.next());
   }
 
   /// Binds an address and waits for the outcome, so the returned future is already complete. All
   /// bound addresses share the connection limit.
   public ChannelFuture bind(InetSocketAddress address) {
     return new ServerBootstrap()
-        .group(loop)
+        .group(eventLoop)
         .channel(NioServerSocketChannel.class)
         .childHandler(
             new ChannelInitializer<>() {
@@ -66,14 +66,14 @@ public final class HttpAcceptor {
   }
 
   private void accept(Channel connection) {
-    if (accepted.size() < maxConnections) {
-      register(accepted, connection);
+    if (acceptedConnections.size() < maxConnections) {
+      register(acceptedConnections, connection);
       onAccepted.accept(connection);
       return;
     }
     onRefused.run();
-    if (excess.size() < MAX_EXCESS_CONNECTIONS) {
-      register(excess, connection);
+    if (excessConnections.size() < MAX_EXCESS_CONNECTIONS) {
+      register(excessConnections, connection);
       connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(maxConnections));
     } else {
       var _ = connection.close();
@@ -87,7 +87,7 @@ public final class HttpAcceptor {
 
   /// Closes all connections, and waits until they are closed.
   void closeConnections() {
-    var _ = accepted.close().awaitUninterruptibly();
-    var _ = excess.close().awaitUninterruptibly();
+    var _ = acceptedConnections.close().awaitUninterruptibly();
+    var _ = excessConnections.close().awaitUninterruptibly();
   }
 }

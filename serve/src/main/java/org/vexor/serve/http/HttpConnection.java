@@ -53,28 +53,29 @@ final class HttpConnection extends SerialHandler {
             request.uri(),
             request.headers(),
             ByteBufUtil.getBytes(request.content()));
-    Optional<HttpAnswer> refusal = site.refusal(call);
-    if (refusal.isPresent()) {
-      send(context, refusal.get(), call);
+    Optional<ServerResponse> rejection = site.applyGuard(call);
+    if (rejection.isPresent()) {
+      send(context, rejection.get(), call);
       return;
     }
     boolean isUpgrade =
         call.header("Upgrade")
             .filter(HttpHeaderValues.WEBSOCKET::contentEqualsIgnoreCase)
             .isPresent();
-    Optional<SocketListener> socket = isUpgrade ? site.socket(call.path()) : Optional.empty();
-    Optional<EventSource> events =
+    Optional<SocketListener> socketListener =
+        isUpgrade ? site.socket(call.path()) : Optional.empty();
+    Optional<EventSource> eventSource =
         call.method().equals("GET") ? site.events(call.path()) : Optional.empty();
-    if (socket.isPresent()) {
+    if (socketListener.isPresent()) {
       upgrade(
           context,
           request.retain(),
-          new SocketConnection(call, socket.get(), account, site.refusals()));
-    } else if (events.isPresent()) {
+          new SocketConnection(call, socketListener.get(), account, site.refusals()));
+    } else if (eventSource.isPresent()) {
       var _ =
           context
               .pipeline()
-              .replace(this, "events", new EventConnection(call, events.get(), account));
+              .replace(this, "events", new EventConnection(call, eventSource.get(), account));
     } else if (account.charge(call.body().length)) {
       boolean canChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
       Thread.ofVirtual().name("http").start(() -> respond(context, call, canChunk));
@@ -82,37 +83,37 @@ final class HttpConnection extends SerialHandler {
   }
 
   private void respond(ChannelHandlerContext context, HttpCall call, boolean canChunk) {
-    HttpAnswer answer;
+    ServerResponse response;
     try {
-      answer = site.responder(call.method(), call.path()).answer(call);
+      response = site.responder(call.method(), call.path()).respond(call);
     } catch (IOException | RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), e);
-      answer = HttpAnswer.INTERNAL_ERROR;
+      response = ServerResponse.INTERNAL_ERROR;
     }
-    if (answer.stream().isPresent()) {
-      stream(context, answer, answer.stream().get(), canChunk);
+    if (response.stream().isPresent()) {
+      sendStreamed(context, response, response.stream().get(), canChunk);
     } else {
-      send(context, answer, call);
+      send(context, response, call);
     }
     account.release(call.body().length);
   }
 
   /// Sends a response with a complete body. The next request is read only after this response is
   /// written, which bounds the buffering for pipelined requests.
-  private void send(ChannelHandlerContext context, HttpAnswer answer, HttpCall call) {
-    byte[] body = call.method().equals("HEAD") ? new byte[0] : answer.body();
+  private void send(ChannelHandlerContext context, ServerResponse response, HttpCall call) {
+    byte[] body = call.method().equals("HEAD") ? new byte[0] : response.body();
     Supplier<Object> messageFactory =
         () -> {
-          var full =
+          var fullResponse =
               new DefaultFullHttpResponse(
                   HttpVersion.HTTP_1_1,
-                  HttpResponseStatus.valueOf(answer.status()),
+                  HttpResponseStatus.valueOf(response.status()),
                   Unpooled.wrappedBuffer(body));
-          answer.headers().forEach(full.headers()::set);
-          if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
-            full.headers().set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
+          response.headers().forEach(fullResponse.headers()::set);
+          if (response.status() != HttpResponseStatus.NO_CONTENT.code()) {
+            fullResponse.headers().set(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
           }
-          return full;
+          return fullResponse;
         };
     var _ = account.write(body.length, messageFactory).addListener(_ -> done(context));
   }
@@ -122,22 +123,23 @@ final class HttpConnection extends SerialHandler {
   /// the client can detect the truncation.
   ///
   /// @param canChunk whether the client supports chunked transfer coding, which HTTP/1.0 lacks
-  private void stream(
-      ChannelHandlerContext context, HttpAnswer answer, InputStream body, boolean canChunk) {
+  private void sendStreamed(
+      ChannelHandlerContext context, ServerResponse response, InputStream body, boolean canChunk) {
     var head =
-        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
-    answer.headers().forEach(head.headers()::set);
+        new DefaultHttpResponse(
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+    response.headers().forEach(head.headers()::set);
     HttpUtil.setTransferEncodingChunked(head, canChunk);
     boolean isComplete = false;
     try (body) {
-      boolean isOpen = write(context, 0, head);
+      boolean isOpen = writeAndWait(context, 0, head);
       while (isOpen && !isComplete) {
         byte[] chunk = new byte[CHUNK_BYTES];
         int length = body.readNBytes(chunk, 0, chunk.length);
         ByteBuf content = Unpooled.wrappedBuffer(chunk, 0, length);
         boolean isLast = length < chunk.length;
         isOpen =
-            write(
+            writeAndWait(
                 context,
                 length,
                 isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content));
@@ -156,7 +158,7 @@ final class HttpConnection extends SerialHandler {
 
   /// Writes a message of `size` bytes and waits for the write to complete. Closes the connection if
   /// the write times out. Returns whether the write succeeded.
-  private boolean write(ChannelHandlerContext context, int size, Object message) {
+  private boolean writeAndWait(ChannelHandlerContext context, int size, Object message) {
     ChannelFuture written = account.write(size, () -> message);
     if (!written.awaitUninterruptibly(limits.writeTimeout().toMillis())) {
       site.refusals()

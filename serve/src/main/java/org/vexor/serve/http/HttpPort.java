@@ -48,33 +48,36 @@ public final class HttpPort implements AutoCloseable {
   ///
   /// @param addresses at least one address to listen on; port 0 selects a free port
   /// @throws IOException if an address cannot be bound; the other addresses are then released
-  public static HttpPort start(HttpSite site, InetSocketAddress... binds) throws IOException {
-    return start(site, Optional.empty(), binds);
+  public static HttpPort start(HttpSite site, InetSocketAddress... addresses) throws IOException {
+    return start(site, Optional.empty(), addresses);
   }
 
   /// Starts a server, which uses TLS if `tls` is present.
   public static HttpPort start(
-      HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
-    return start(site, tls, HttpLimits.DEFAULT, binds);
+      HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... addresses)
+      throws IOException {
+    return start(site, tls, HttpLimits.DEFAULT, addresses);
   }
 
   static HttpPort start(
-      HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits, InetSocketAddress... binds)
+      HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits, InetSocketAddress... addresses)
       throws IOException {
-    var port = new HttpPort(site, tls, limits);
-    for (InetSocketAddress bind : binds) {
-      ChannelFuture bound = port.acceptor.bind(bind);
-      if (!bound.isSuccess()) {
-        port.close();
+    var server = new HttpPort(site, tls, limits);
+    for (InetSocketAddress address : addresses) {
+      ChannelFuture bindResult = server.acceptor.bind(address);
+      if (!bindResult.isSuccess()) {
+        server.close();
         throw new IOException(
             "cannot bind TCP port %s:%d: %s; choose another port"
                 .formatted(
-                    bind.getAddress().getHostAddress(), bind.getPort(), bound.cause().getMessage()),
-            bound.cause());
+                    address.getAddress().getHostAddress(),
+                    address.getPort(),
+                    bindResult.cause().getMessage()),
+            bindResult.cause());
       }
-      port.listeners.add(bound.channel());
+      server.listeners.add(bindResult.channel());
     }
-    return port;
+    return server;
   }
 
   private void accept(Channel connection) {

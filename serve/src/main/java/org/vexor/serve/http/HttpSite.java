@@ -13,7 +13,7 @@ public final class HttpSite {
   private final Map<String, EventSource> events = new HashMap<>();
 
   private final Refusals refusals = new Refusals();
-  private Function<HttpCall, Optional<HttpAnswer>> guard = _ -> Optional.empty();
+  private Function<HttpCall, Optional<ServerResponse>> guard = _ -> Optional.empty();
 
   /// Adds a responder for GET and HEAD.
   public HttpSite get(String path, Responder responder) {
@@ -41,7 +41,7 @@ public final class HttpSite {
 
   /// Sets a filter that runs before routing. The filter returns a response to reject the request,
   /// or empty to let it proceed.
-  public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> filter) {
+  public HttpSite guard(Function<HttpCall, Optional<ServerResponse>> filter) {
     guard = filter;
     return this;
   }
@@ -52,7 +52,7 @@ public final class HttpSite {
   }
 
   /// Applies the filter: returns the response that rejects the request, or empty to route it.
-  Optional<HttpAnswer> refusal(HttpCall call) {
+  Optional<ServerResponse> applyGuard(HttpCall call) {
     return guard.apply(call);
   }
 
@@ -67,11 +67,11 @@ public final class HttpSite {
   /// Returns the responder for a request. If none is registered, returns one that responds with
   /// status 404 for an unknown path, or 405 for an unsupported method.
   Responder responder(String method, String path) {
-    Map<String, Responder> methods = responders.get(path);
-    if (methods == null) {
-      return _ -> HttpAnswer.NOT_FOUND;
+    Map<String, Responder> respondersByMethod = responders.get(path);
+    if (respondersByMethod == null) {
+      return _ -> ServerResponse.NOT_FOUND;
     }
-    return methods.getOrDefault(
-        method.equals("HEAD") ? "GET" : method, _ -> HttpAnswer.METHOD_NOT_ALLOWED);
+    return respondersByMethod.getOrDefault(
+        method.equals("HEAD") ? "GET" : method, _ -> ServerResponse.METHOD_NOT_ALLOWED);
   }
 }

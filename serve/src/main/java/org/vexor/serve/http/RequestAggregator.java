@@ -36,11 +36,11 @@ final class RequestAggregator extends HttpObjectAggregator {
 
   @Override
   protected void finishAggregation(FullHttpMessage request) throws Exception {
-    release();
+    releaseChargedBytes();
     super.finishAggregation(request);
   }
 
-  private void release() {
+  private void releaseChargedBytes() {
     account.release(chargedBytes);
     chargedBytes = 0;
   }
@@ -52,7 +52,7 @@ final class RequestAggregator extends HttpObjectAggregator {
     if (response instanceof HttpResponse head
         && head.status().equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)) {
       ReferenceCountUtil.release(response);
-      return tooLarge();
+      return rejectTooLarge();
     }
     return response;
   }
@@ -62,13 +62,13 @@ final class RequestAggregator extends HttpObjectAggregator {
   /// take.
   @Override
   protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage request) {
-    release();
-    FullHttpResponse response = tooLarge();
+    releaseChargedBytes();
+    FullHttpResponse response = rejectTooLarge();
     response.headers().remove(HttpHeaderNames.CONNECTION);
     var _ = context.writeAndFlush(response);
   }
 
-  private FullHttpResponse tooLarge() {
+  private FullHttpResponse rejectTooLarge() {
     refusals.add(Refusals.Limit.REQUEST_SIZE);
     return HttpLimits.rejection(
         413, "the request body exceeds the limit of " + HttpLimits.MAX_BODY_BYTES + " bytes");

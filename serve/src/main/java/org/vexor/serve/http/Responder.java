@@ -9,5 +9,5 @@ public interface Responder {
   /// Returns the response.
   ///
   /// @throws IOException on a failure, which is logged; the client gets status 500
-  HttpAnswer answer(HttpCall call) throws IOException;
+  ServerResponse respond(HttpCall call) throws IOException;
 }

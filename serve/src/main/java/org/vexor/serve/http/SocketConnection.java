@@ -40,7 +40,7 @@ final class SocketConnection extends SerialHandler {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof HandshakeComplete) {
       client = new ChannelClient(context.channel(), account, TextWebSocketFrame::new);
-      listener.joined(call, client);
+      listener.onConnect(call, client);
     } else if (event instanceof IdleStateEvent idle) {
       idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
       if (idleIntervals < PINGS_PER_TIMEOUT) {
@@ -85,7 +85,7 @@ final class SocketConnection extends SerialHandler {
         .start(
             () -> {
               try {
-                listener.received(sender, text);
+                listener.onMessage(sender, text);
               } finally {
                 done(context);
               }
@@ -95,7 +95,7 @@ final class SocketConnection extends SerialHandler {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (client != null) {
-      listener.left(client);
+      listener.onDisconnect(client);
       client = null;
     }
     context.fireChannelInactive();

@@ -10,12 +10,12 @@ public interface SocketListener {
   /// Called when a client has connected, before its first message.
   ///
   /// @param call the client's upgrade request
-  void joined(HttpCall call, SocketClient client);
+  void onConnect(HttpCall call, SocketClient client);
 
   /// Called for each complete text message, one at a time per client, on a virtual thread. May
   /// block.
-  void received(SocketClient client, String text);
+  void onMessage(SocketClient client, String text);
 
-  /// Called once, when the connection has closed. A call of [#received] may still be running.
-  void left(SocketClient client);
+  /// Called once, when the connection has closed. A call of [#onMessage] may still be running.
+  void onDisconnect(SocketClient client);
 }

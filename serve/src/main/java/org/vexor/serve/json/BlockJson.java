@@ -32,8 +32,8 @@ public final class BlockJson {
     json.put("complete", block.complete());
     json.put("shreds", block.shreds());
     putText(json, "leader", leader);
-    ArrayNode sets = json.putArray("fec_sets");
-    block.fecSets().forEach(fecSet -> sets.add(fecSetJson(fecSet)));
+    ArrayNode fecSets = json.putArray("fec_sets");
+    block.fecSets().forEach(fecSet -> fecSets.add(fecSetJson(fecSet)));
     json.put("chained", block.chained());
     if (block.parentSlot().isPresent()) {
       json.put("parent_slot", block.parentSlot().getAsLong());
@@ -99,14 +99,18 @@ public final class BlockJson {
     putText(json, "last_entry_hash", content.lastEntryHash());
     putText(json, "first_signature", content.firstSignatures().stream().findFirst());
     putText(json, "last_signature", content.lastSignature());
-    ArrayNode first = json.putArray("first_signatures");
-    content.firstSignatures().forEach(signature -> first.add(signature.toString()));
+    ArrayNode firstSignatures = json.putArray("first_signatures");
+    content.firstSignatures().forEach(signature -> firstSignatures.add(signature.toString()));
     json.put("poh", content.poh().name().toLowerCase(Locale.ROOT));
     putText(
-        json, "sha256_of_first_signatures", content.digests().map(d -> hex(d.firstSignatures())));
-    putText(json, "entries_sha256", content.digests().map(d -> hex(d.entries())));
-    putText(json, "live_entries_sha256", content.digests().map(d -> hex(d.liveEntries())));
-    putText(json, "transactions_sha256", content.digests().map(d -> hex(d.transactions())));
+        json,
+        "sha256_of_first_signatures",
+        content.digests().map(digests -> hex(digests.firstSignatures())));
+    putText(json, "entries_sha256", content.digests().map(digests -> hex(digests.entries())));
+    putText(
+        json, "live_entries_sha256", content.digests().map(digests -> hex(digests.liveEntries())));
+    putText(
+        json, "transactions_sha256", content.digests().map(digests -> hex(digests.transactions())));
   }
 
   private static void putText(ObjectNode json, String name, Optional<?> value) {

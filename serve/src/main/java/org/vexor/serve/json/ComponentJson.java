@@ -37,18 +37,19 @@ final class ComponentJson {
     return switch (component) {
       case Entries(int entries, int transactions) ->
           NODES.objectNode().put("entries", entries).put("transactions", transactions);
-      case Header(long slot, Hash id) -> parent(marker("header"), slot, id);
-      case UpdateParent(long slot, Hash id) -> parent(marker("update_parent"), slot, id);
+      case Header(long slot, Hash blockId) -> putParent(marker("header"), slot, blockId);
+      case UpdateParent(long slot, Hash blockId) ->
+          putParent(marker("update_parent"), slot, blockId);
       case Footer footer -> footer(footer);
-      case GenesisCertificate(long slot, Hash id, BlsAggregate votes) ->
+      case GenesisCertificate(long slot, Hash blockId, BlsAggregate votes) ->
           marker("genesis_certificate")
               .put("slot", slot)
-              .put("block_id", id.toString())
+              .put("block_id", blockId.toString())
               .setAll(aggregate(votes));
       case GivenUp() -> marker("given_up");
       case Unknown(int kind, int bytes) -> marker("unknown").put("kind", kind).put("bytes", bytes);
-      case Refused(var why) ->
-          NODES.objectNode().put("refused", why.name().toLowerCase(Locale.ROOT));
+      case Refused(var reason) ->
+          NODES.objectNode().put("refused", reason.name().toLowerCase(Locale.ROOT));
     };
   }
 
@@ -56,8 +57,8 @@ final class ComponentJson {
     return NODES.objectNode().put("marker", name);
   }
 
-  private static ObjectNode parent(ObjectNode json, long slot, Hash id) {
-    return json.put("parent_slot", slot).put("parent_block_id", id.toString());
+  private static ObjectNode putParent(ObjectNode json, long slot, Hash blockId) {
+    return json.put("parent_slot", slot).put("parent_block_id", blockId.toString());
   }
 
   private static ObjectNode footer(Footer footer) {
@@ -66,13 +67,13 @@ final class ComponentJson {
             .put("bank_hash", footer.bankHash().toString())
             .put("time_nanos", footer.producerTimeNs())
             .put("user_agent", footer.agent());
-    set(json, "final", footer.finality(), ComponentJson::finality);
-    set(
+    setOrNull(json, "final", footer.finality(), ComponentJson::finality);
+    setOrNull(
         json,
         "skip_reward",
         footer.skipReward(),
         reward -> aggregate(reward.votes()).put("slot", reward.slot()));
-    set(
+    setOrNull(
         json,
         "notar_reward",
         footer.notarReward(),
@@ -91,7 +92,7 @@ final class ComponentJson {
             .put("block_id", certificate.blockId().toString())
             .put("fast", certificate.isFast());
     json.set("final", aggregate(certificate.finalized()));
-    set(json, "notar", certificate.notarized(), ComponentJson::aggregate);
+    setOrNull(json, "notar", certificate.notarized(), ComponentJson::aggregate);
     return json;
   }
 
@@ -102,7 +103,7 @@ final class ComponentJson {
         .put("bitmap", votes.bitmap().toString());
   }
 
-  private static <T> void set(
+  private static <T> void setOrNull(
       ObjectNode json, String name, Optional<T> value, Function<T, ObjectNode> toJson) {
     json.set(name, value.map(toJson).orElse(null));
   }

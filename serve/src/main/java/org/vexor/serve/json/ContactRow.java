@@ -48,10 +48,10 @@ public record ContactRow(
   /// `filter`, ignoring case.
   public static List<ContactRow> of(
       List<KnownContact> contacts, String filter, Order order, long nowMs) {
-    String needle = filter.toLowerCase(Locale.ROOT);
+    String lowerCaseFilter = filter.toLowerCase(Locale.ROOT);
     return contacts.stream()
         .map(contact -> of(contact, nowMs))
-        .filter(row -> row.text().toLowerCase(Locale.ROOT).contains(needle))
+        .filter(row -> row.searchText().toLowerCase(Locale.ROOT).contains(lowerCaseFilter))
         .sorted(order.comparator().thenComparing(ContactRow::identity))
         .toList();
   }
@@ -76,7 +76,7 @@ public record ContactRow(
         sockets);
   }
 
-  private String text() {
+  private String searchText() {
     return identity + ' ' + version + ' ' + client + ' ' + sockets;
   }
 }

@@ -18,38 +18,39 @@ public final class DiagnosisJson {
   /// each candidate backend.
   public static ObjectNode of(Diagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    AsRoot root = diagnosis.surroundings().root();
+    AsRoot asRoot = diagnosis.surroundings().root();
     json.put("uid", diagnosis.surroundings().privileges().uid());
     json.put("best", diagnosis.isBest());
     diagnosis
         .choice()
         .ifPresentOrElse(
-            open -> json.put("backend", open.backend().label()), () -> json.putNull("backend"));
+            selected -> json.put("backend", selected.backend().label()),
+            () -> json.putNull("backend"));
     ArrayNode findings = json.putArray("findings");
     diagnosis
         .findings()
-        .forEach(finding -> findings.add(FindingJson.of(finding, "interface", root)));
+        .forEach(finding -> findings.add(FindingJson.of(finding, "interface", asRoot)));
     ArrayNode attempts = json.putArray("attempts");
-    diagnosis.prospects().forEach(prospect -> attempts.add(attempt(prospect)));
+    diagnosis.prospects().forEach(candidate -> attempts.add(attemptJson(candidate)));
     return json;
   }
 
   /// Converts findings alone, without the fields about packet backends.
   ///
   /// @param asRoot how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(List<Finding> results, AsRoot root) {
+  public static ObjectNode of(List<Finding> results, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode findings = json.putArray("findings");
-    results.forEach(finding -> findings.add(FindingJson.of(finding, "interface", root)));
+    results.forEach(finding -> findings.add(FindingJson.of(finding, "interface", asRoot)));
     return json;
   }
 
-  private static ObjectNode attempt(Prospect prospect) {
+  private static ObjectNode attemptJson(Prospect candidate) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("backend", prospect.backend().label());
-    switch (prospect) {
-      case Prospect.Open(var _, String how) ->
-          json.put("open", true).put("outcome", how).put("remedy", "");
+    json.put("backend", candidate.backend().label());
+    switch (candidate) {
+      case Prospect.Open(var _, String outcome) ->
+          json.put("open", true).put("outcome", outcome).put("remedy", "");
       case Prospect.Closed(var _, String outcome, String remedy) ->
           json.put("open", false).put("outcome", outcome).put("remedy", remedy);
     }

@@ -16,7 +16,7 @@ public final class FindingJson {
   /// @param subjectField the name of the JSON field that holds the finding's subject, such as
   ///   `interface`
   /// @param asRoot how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(Finding finding, String subjectField, AsRoot root) {
+  public static ObjectNode of(Finding finding, String subjectField, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());
     finding
@@ -26,16 +26,16 @@ public final class FindingJson {
     json.put("fact", finding.fact());
     json.put("meaning", finding.meaning());
     ArrayNode remedies = json.putArray("remedies");
-    finding.remedies().forEach(remedy -> remedies.add(remedyJson(remedy, root)));
+    finding.remedies().forEach(remedy -> remedies.add(remedyJson(remedy, asRoot)));
     return json;
   }
 
-  private static ObjectNode remedyJson(Remedy remedy, AsRoot root) {
+  private static ObjectNode remedyJson(Remedy remedy, AsRoot asRoot) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("kind", remedy.kind().word());
     json.put("text", remedy.text());
     json.put("as_root", remedy.asRoot());
-    json.put("paste", remedy.paste(root));
+    json.put("paste", remedy.paste(asRoot));
     remedy.undo().ifPresentOrElse(undo -> json.put("undo", undo), () -> json.putNull("undo"));
     json.put("disturbs", remedy.disturbs());
     json.put("note", remedy.note());

@@ -73,8 +73,8 @@ public final class StatusJson {
     for (BackendReport.Note note : report.notes()) {
       notes.addObject().put("what", note.what()).put("remedy", note.remedy());
     }
-    ObjectNode kernel = json.putObject("kernel_counters");
-    report.kernelCounters().forEach(kernel::put);
+    ObjectNode kernelCounters = json.putObject("kernel_counters");
+    report.kernelCounters().forEach(kernelCounters::put);
     return json;
   }
 

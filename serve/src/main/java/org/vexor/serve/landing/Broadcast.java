@@ -62,7 +62,7 @@ public final class Broadcast implements AutoCloseable {
   private final PortLoops loops;
   private final LeaderRoutes routes;
   private final QuicSender sender;
-  private final boolean seesBlocks;
+  private final boolean receivesBlocks;
 
   /// The dependencies and settings of a [Broadcast].
   ///
@@ -72,7 +72,7 @@ public final class Broadcast implements AutoCloseable {
   /// @param maxTargets the maximum number of targets per transaction
   /// @param local the local address to send from
   /// @param egress the route to the leaders: direct or through a proxy
-  public record Wiring(
+  public record Dependencies(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
       int maxTargets,
@@ -84,15 +84,15 @@ public final class Broadcast implements AutoCloseable {
     /// leader is known only if the cluster has exactly one voter.
     ///
     /// @return false if the leader is unknown
-    private boolean leader(long slot, byte[] target) {
+    private boolean leader(long slot, byte[] keyBuffer) {
       if (leaders.isPresent()) {
-        return leaders.get().leader(slot, target);
+        return leaders.get().leader(slot, keyBuffer);
       }
       List<Pubkey> voterKeys = link.voters().all();
       if (voterKeys.size() != 1) {
         return false;
       }
-      voterKeys.getFirst().copyTo(target, 0);
+      voterKeys.getFirst().copyTo(keyBuffer, 0);
       return true;
     }
 
@@ -104,7 +104,7 @@ public final class Broadcast implements AutoCloseable {
   /// Forwards complete blocks to the sender, and discards those that arrive before the sender is
   /// constructed.
   private static final class DeferredListener implements ClusterFeed.CompleteBlocks {
-    private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
+    private volatile ClusterFeed.CompleteBlocks listener = (slot, signatures) -> {};
 
     @Override
     public void complete(long slot, List<Signature> signatures) {
@@ -112,25 +112,25 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  private Broadcast(Wiring wiring) {
-    link = wiring.link();
-    leaders = wiring.leaders();
-    maxTargets = wiring.maxTargets();
-    seesBlocks = link.receivesBlocks() && wiring.knowsLeaders();
+  private Broadcast(Dependencies dependencies) {
+    link = dependencies.link();
+    leaders = dependencies.leaders();
+    maxTargets = dependencies.maxTargets();
+    receivesBlocks = link.receivesBlocks() && dependencies.knowsLeaders();
     history =
         new TransactionHistory(
             TransactionHistory.DEFAULT_STORIES,
             System::nanoTime,
             this::newestSlot,
             slot -> Optional.empty(),
-            wiring.listener());
+            dependencies.listener());
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-    routes = wiring.egress().leaders(loops, wiring.local(), 1, wiring.identity());
+    routes = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
     SenderOptions options = SenderOptions.DEFAULT;
     sender =
         QuicSender.start(
             routes.paths(),
-            seesBlocks ? options : options.withResendEvery(Duration.ZERO),
+            receivesBlocks ? options : options.withResendEvery(Duration.ZERO),
             this::targets,
             history,
             routes.paths().timer(),
@@ -143,16 +143,17 @@ public final class Broadcast implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
-  public static Broadcast join(Wiring wiring, Duration timeout) {
-    var blocks = new DeferredListener();
+  public static Broadcast join(Dependencies dependencies, Duration timeout) {
+    var blockListener = new DeferredListener();
     try {
-      wiring.link().start(wiring::leader, blocks);
-      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
-      var broadcast = new Broadcast(wiring);
-      blocks.listener = broadcast::onBlockComplete;
+      dependencies.link().start(dependencies::leader, blockListener);
+      awaitVoters(
+          dependencies.link(), dependencies.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
+      var broadcast = new Broadcast(dependencies);
+      blockListener.listener = broadcast::onBlockComplete;
       return broadcast;
     } catch (RuntimeException e) {
-      wiring.link().close();
+      dependencies.link().close();
       throw e;
     }
   }
@@ -162,20 +163,20 @@ public final class Broadcast implements AutoCloseable {
   /// consensus, the nodes with a TPU port are counted instead.
   private static void awaitVoters(ClusterLink link, long minimumNs, Duration timeout) {
     long startNs = System.nanoTime();
-    long changedNs = startNs;
+    long lastChangeNs = startNs;
     int previousCount = 0;
     boolean hasVoters = false;
     while (System.nanoTime() - startNs < timeout.toNanos()
         && (previousCount == 0
             || System.nanoTime() - startNs < minimumNs
-            || System.nanoTime() - changedNs
+            || System.nanoTime() - lastChangeNs
                 < (hasVoters ? QUIET_PERIOD_NS : QUIET_PERIOD_WITHOUT_VOTES_NS))) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
       hasVoters = !link.voters().all().isEmpty();
       int count = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
       if (count != previousCount) {
         previousCount = count;
-        changedNs = System.nanoTime();
+        lastChangeNs = System.nanoTime();
       }
     }
   }
@@ -198,41 +199,41 @@ public final class Broadcast implements AutoCloseable {
   /// if the TPU address of any of them is known. Otherwise they are the voters or, if there are no
   /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
   public List<TpuTarget> targets() {
-    List<TpuTarget> leaderTargets = reachable(nextLeaders());
+    List<TpuTarget> leaderTargets = resolveTargets(nextLeaders());
     if (!leaderTargets.isEmpty()) {
       return leaderTargets;
     }
     if (!link.voters().all().isEmpty()) {
-      return reachable(link.voters().all());
+      return resolveTargets(link.voters().all());
     }
     // With more than `maxTargets` nodes, a sample would rarely contain the leader.
     List<Pubkey> tpuNodeKeys = link.tpuNodes();
-    return tpuNodeKeys.size() <= maxTargets ? reachable(tpuNodeKeys) : List.of();
+    return tpuNodeKeys.size() <= maxTargets ? resolveTargets(tpuNodeKeys) : List.of();
   }
 
   /// The number of other nodes that advertise a TPU port.
-  public int tpuNodes() {
+  public int tpuNodeCount() {
     return link.tpuNodes().size();
   }
 
   private List<Pubkey> nextLeaders() {
-    long newest = newestSlot();
+    long newestKnownSlot = newestSlot();
     List<Pubkey> leaderKeys = new ArrayList<>();
-    if (leaders.isEmpty() || newest < 0) {
+    if (leaders.isEmpty() || newestKnownSlot < 0) {
       return leaderKeys;
     }
-    byte[] key = new byte[Pubkey.LENGTH];
-    long last = newest + SLOTS_AHEAD;
-    for (long slot = Math.max(0, newest - SLOTS_BACK); slot <= last; slot++) {
-      if (leaders.get().leader(slot, key) && !leaderKeys.contains(Pubkey.of(key))) {
-        leaderKeys.add(Pubkey.of(key));
+    byte[] leaderKey = new byte[Pubkey.LENGTH];
+    long lastSlot = newestKnownSlot + SLOTS_AHEAD;
+    for (long slot = Math.max(0, newestKnownSlot - SLOTS_BACK); slot <= lastSlot; slot++) {
+      if (leaders.get().leader(slot, leaderKey) && !leaderKeys.contains(Pubkey.of(leaderKey))) {
+        leaderKeys.add(Pubkey.of(leaderKey));
       }
     }
     return leaderKeys;
   }
 
   /// Returns the first `maxTargets` of `nodes` whose TPU address is known.
-  private List<TpuTarget> reachable(List<Pubkey> nodes) {
+  private List<TpuTarget> resolveTargets(List<Pubkey> nodes) {
     List<TpuTarget> targets = new ArrayList<>();
     for (Pubkey node : nodes) {
       if (targets.size() == maxTargets) {
@@ -247,7 +248,7 @@ public final class Broadcast implements AutoCloseable {
   }
 
   /// The number of voters, whether or not their TPU address is known.
-  public int voters() {
+  public int voterCount() {
     return link.voters().all().size();
   }
 
@@ -262,8 +263,8 @@ public final class Broadcast implements AutoCloseable {
 
   /// Whether this sender receives blocks, and so can detect that a transaction has landed in one.
   /// If so, transactions are retried until they land; otherwise each is sent once to each target.
-  public boolean seesBlocks() {
-    return seesBlocks;
+  public boolean receivesBlocks() {
+    return receivesBlocks;
   }
 
   /// Whether a complete block has arrived; always true if the link has no TVU address.

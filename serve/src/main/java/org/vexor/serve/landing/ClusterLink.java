@@ -34,11 +34,11 @@ import org.vexor.tpu.vote.VoteGossip;
 public final class ClusterLink implements ClusterFeed {
   /// The number of votes that gossip keeps per identity, each under its own index (Agave's
   /// `MAX_VOTES`).
-  private static final int GOSSIP_VOTES = 12;
+  private static final int MAX_GOSSIP_VOTES = 12;
 
   private final JoinPlan plan;
-  private final Optional<Endpoint> tvu;
-  private final PrintWriter messages;
+  private final Optional<Endpoint> tvuAddress;
+  private final PrintWriter output;
   private final GossipContacts contacts;
   private final GossipVoters voters = new GossipVoters();
   private final NodeFeed feed = new NodeFeed();
@@ -52,52 +52,52 @@ public final class ClusterLink implements ClusterFeed {
   /// @param tvuAddress the local address on which to receive shreds; empty to join gossip without
   ///   advertising a TVU port
   /// @param output the writer to which this node's identity, addresses and errors are printed
-  public ClusterLink(JoinPlan plan, Optional<Endpoint> tvu, PrintWriter messages) {
+  public ClusterLink(JoinPlan plan, Optional<Endpoint> tvuAddress, PrintWriter output) {
     this.plan = plan;
-    this.tvu = tvu;
-    this.messages = messages;
+    this.tvuAddress = tvuAddress;
+    this.output = output;
     contacts =
         new GossipContacts(
-            () -> membership.map(joined -> joined.node().contacts()).orElse(List.of()),
+            () -> membership.map(gossip -> gossip.node().contacts()).orElse(List.of()),
             this::mayContact);
   }
 
   private boolean mayContact(Endpoint address) {
-    return membership.filter(joined -> joined.mayContact(address)).isPresent();
+    return membership.filter(gossip -> gossip.mayContact(address)).isPresent();
   }
 
   /// Opens the ports and joins gossip.
   @Override
   public void start(SlotKeys leaders, CompleteBlocks blocks) {
-    if (tvu.isEmpty()) {
+    if (tvuAddress.isEmpty()) {
       membership =
           Optional.of(
               Membership.join(
-                  plan, Map.of(), Map::of, NodeLog.to(messages), () -> {}, voters::onVote));
+                  plan, Map.of(), Map::of, NodeLog.to(output), () -> {}, voters::onVote));
       return;
     }
     feed.start(leaders, blocks);
-    VexorNode started = startNode(tvu.get(), leaders);
-    node = Optional.of(started);
-    membership = started.context().membership();
+    VexorNode startedNode = startNode(tvuAddress.get(), leaders);
+    node = Optional.of(startedNode);
+    membership = startedNode.context().membership();
     var _ =
-        started
+        startedNode
             .termination()
             .exceptionally(
                 failure -> {
-                  messages.println("no longer receiving blocks: " + failure.getMessage());
+                  output.println("no longer receiving blocks: " + failure.getMessage());
                   return null;
                 });
-    messages.println("gossip joined as " + plan.identity().publicKey());
-    messages.println("  shred version " + plan.shredVersion());
+    output.println("gossip joined as " + plan.identity().publicKey());
+    output.println("  shred version " + plan.shredVersion());
     membership
         .orElseThrow()
         .sockets()
-        .forEach((key, address) -> messages.println("  %-13s %s".formatted(key.text(), address)));
-    messages.flush();
+        .forEach((key, address) -> output.println("  %-13s %s".formatted(key.text(), address)));
+    output.flush();
   }
 
-  private VexorNode startNode(Endpoint bind, SlotKeys leaders) {
+  private VexorNode startNode(Endpoint bindAddress, SlotKeys leaders) {
     var voteSubscriber =
         new Service() {
           @Override
@@ -112,7 +112,7 @@ public final class ClusterLink implements ClusterFeed {
             .service(feed)
             .service(voteSubscriber),
         plan,
-        bind);
+        bindAddress);
   }
 
   @Override
@@ -122,7 +122,7 @@ public final class ClusterLink implements ClusterFeed {
 
   @Override
   public boolean receivesBlocks() {
-    return tvu.isPresent();
+    return tvuAddress.isPresent();
   }
 
   /// The shred version of the cluster.
@@ -134,7 +134,7 @@ public final class ClusterLink implements ClusterFeed {
   /// that this node is not allowed to contact are omitted.
   public Map<Pubkey, InetSocketAddress> sockets(SocketKey key) {
     Map<Pubkey, InetSocketAddress> sockets = new HashMap<>();
-    membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
+    membership.map(gossip -> gossip.node().contacts()).orElse(List.of()).stream()
         .map(KnownContact::info)
         .forEach(
             node ->
@@ -152,7 +152,7 @@ public final class ClusterLink implements ClusterFeed {
   /// The other nodes that advertise a TPU QUIC port, whether or not they vote. The leaders are
   /// among them.
   public List<Pubkey> tpuNodes() {
-    return membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
+    return membership.map(gossip -> gossip.node().contacts()).orElse(List.of()).stream()
         .map(KnownContact::info)
         .filter(info -> !info.owner().equals(plan.identity().publicKey()))
         .filter(info -> info.socket(SocketKey.TPU_QUIC).isPresent())
@@ -162,8 +162,9 @@ public final class ClusterLink implements ClusterFeed {
 
   /// Whether a complete block has arrived; always true without a TVU address.
   public boolean hasReceivedBlock() {
-    return tvu.isEmpty()
-        || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
+    return tvuAddress.isEmpty()
+        || node.filter(runningNode -> runningNode.context().receiver().finishedBlocks() > 0)
+            .isPresent();
   }
 
   @Override
@@ -172,7 +173,7 @@ public final class ClusterLink implements ClusterFeed {
   }
 
   /// Whether `leaders` is not empty and gossip has contact info for all of them.
-  public boolean knows(List<PlannedLeader> leaders) {
+  public boolean hasContactInfoFor(List<PlannedLeader> leaders) {
     return !leaders.isEmpty()
         && leaders.stream()
             .allMatch(leader -> contacts.contact(leader.contact().identity()).isPresent());
@@ -189,7 +190,7 @@ public final class ClusterLink implements ClusterFeed {
                     wallclockMs ->
                         List.of(
                             new CrdsData.Vote(
-                                (int) (slot % GOSSIP_VOTES),
+                                (int) (slot % MAX_GOSSIP_VOTES),
                                 plan.identity().publicKey(),
                                 Octets.of(transaction),
                                 wallclockMs)));

@@ -17,7 +17,7 @@ public final class GossipVoters {
   /// The maximum number of tracked voters, well above the number of validators of any cluster.
   private static final int MAX_VOTERS = 16_384;
 
-  private final Map<Pubkey, Long> lastSlots = new ConcurrentHashMap<>();
+  private final Map<Pubkey, Long> lastVotedSlots = new ConcurrentHashMap<>();
   private final TransactionView view = new TransactionView();
   private volatile long highestSlot = -1;
 
@@ -26,19 +26,19 @@ public final class GossipVoters {
   public void onVote(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
-        || !(VoteTransactions.read(view) instanceof VoteReading.Vote read)
-        || read.vote().tower().lockouts().isEmpty()
-        || (lastSlots.size() >= MAX_VOTERS && !lastSlots.containsKey(vote.owner()))) {
+        || !(VoteTransactions.read(view) instanceof VoteReading.Vote parsed)
+        || parsed.vote().tower().lockouts().isEmpty()
+        || (lastVotedSlots.size() >= MAX_VOTERS && !lastVotedSlots.containsKey(vote.owner()))) {
       return;
     }
-    long slot = read.vote().tower().lockouts().getLast().slot();
-    long last = lastSlots.merge(vote.owner(), slot, Math::max);
-    highestSlot = Math.max(highestSlot, last);
+    long slot = parsed.vote().tower().lockouts().getLast().slot();
+    long lastVotedSlot = lastVotedSlots.merge(vote.owner(), slot, Math::max);
+    highestSlot = Math.max(highestSlot, lastVotedSlot);
   }
 
   /// All voters, ordered by their last voted slot, highest first.
   public List<Pubkey> all() {
-    return Map.copyOf(lastSlots).entrySet().stream()
+    return Map.copyOf(lastVotedSlots).entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .map(Map.Entry::getKey)
         .toList();

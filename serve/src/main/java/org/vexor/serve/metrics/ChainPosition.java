@@ -20,16 +20,16 @@ public record ChainPosition(NodeContext node) {
   /// The number of slots by which the newest received shred is behind the slot that the RPC node
   /// last reported; empty without an RPC node or before the first shred.
   Optional<Long> slotLag() {
-    long newest = node.receiver().newestSlot();
+    long newestSlot = node.receiver().newestSlot();
     return node.epochs()
-        .filter(_ -> newest >= 0)
-        .map(rpc -> Math.max(0, rpc.known().slot() - newest));
+        .filter(_ -> newestSlot >= 0)
+        .map(epochSource -> Math.max(0, epochSource.known().slot() - newestSlot));
   }
 
   void write(Exposition out) {
-    long newest = node.receiver().newestSlot();
-    if (newest >= 0) {
-      out.gauge("vexor_newest_slot", "Highest slot of a verified shred", newest);
+    long newestSlot = node.receiver().newestSlot();
+    if (newestSlot >= 0) {
+      out.gauge("vexor_newest_slot", "Highest slot of a verified shred", newestSlot);
     }
     slotLag().ifPresent(lag -> out.gauge("vexor_slot_lag_slots", "Slots behind the RPC node", lag));
     finalityLag()
@@ -43,10 +43,10 @@ public record ChainPosition(NodeContext node) {
 
   /// A one-line summary of the node's progress and readiness, for the log.
   public String summary() {
-    long newest = node.receiver().newestSlot();
+    long newestSlot = node.receiver().newestSlot();
     return "summary: newest slot %s, finalized %s, %d blocks complete, %d slots abandoned, %s"
         .formatted(
-            newest < 0 ? "none" : newest,
+            newestSlot < 0 ? "none" : newestSlot,
             finalizedSlot().map(Object::toString).orElse("none"),
             node.receiver().finishedBlocks(),
             node.receiver().abandonedSlots(),

@@ -57,14 +57,15 @@ public final class ComponentMetrics {
           LABELLED_KINDS.contains(kind)
               ? Map.of(kind, row.component().substring(kind.length()).strip())
               : Map.of();
-      List<Metric> declared = MetricCatalog.ofComponent(kind);
+      List<Metric> declarations = MetricCatalog.ofComponent(kind);
       row.figures()
           .forEach(
               (field, value) -> {
-                Metric metric = MetricCatalog.find(declared, identifier(field));
+                Metric metric = MetricCatalog.find(declarations, toIdentifier(field));
                 families
                     .computeIfAbsent(
-                        metric.componentName(kind), _ -> new Family(metric, new LinkedHashMap<>()))
+                        metric.componentMetricName(kind),
+                        _ -> new Family(metric, new LinkedHashMap<>()))
                     .samples()
                     .putIfAbsent(labels, metric.inBaseUnit(value));
               });
@@ -89,10 +90,10 @@ public final class ComponentMetrics {
     return LABELLED_KINDS.stream()
         .filter(kind -> row.component().startsWith(kind + " "))
         .findFirst()
-        .orElseGet(() -> identifier(row.component()));
+        .orElseGet(() -> toIdentifier(row.component()));
   }
 
-  private static String identifier(String text) {
+  private static String toIdentifier(String text) {
     return SEPARATORS.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("_");
   }
 }

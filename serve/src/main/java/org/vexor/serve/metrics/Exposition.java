@@ -53,14 +53,14 @@ final class Exposition {
   }
 
   /// Writes the buckets, the sum and the count of a histogram, with times in seconds.
-  Exposition buckets(String name, LatencyCounts times, Map<String, String> labels) {
+  Exposition buckets(String name, LatencyCounts latencies, Map<String, String> labels) {
     for (int i = 0; i < LatencyCounts.BOUNDS_NS.size(); i++) {
       double bound = LatencyCounts.BOUNDS_NS.get(i) / NS_PER_SECOND;
-      bucket(name, Double.toString(bound), times.upTo().get(i), labels);
+      bucket(name, Double.toString(bound), latencies.upTo().get(i), labels);
     }
-    bucket(name, "+Inf", times.count(), labels);
-    sample(name + "_sum", times.sumNs() / NS_PER_SECOND, labels);
-    return sample(name + "_count", times.count(), labels);
+    bucket(name, "+Inf", latencies.count(), labels);
+    sample(name + "_sum", latencies.sumNs() / NS_PER_SECOND, labels);
+    return sample(name + "_count", latencies.count(), labels);
   }
 
   private void bucket(String name, String bound, long count, Map<String, String> labels) {

@@ -9,34 +9,37 @@ import org.vexor.runtime.finality.FinalityFigures;
 final class FinalityMetrics implements MetricsSource {
   private static final double NS_PER_SECOND = 1e9;
 
-  private final FinalityFigures figures;
+  private final FinalityFigures stats;
 
-  FinalityMetrics(FinalityFigures figures) {
-    this.figures = figures;
+  FinalityMetrics(FinalityFigures stats) {
+    this.stats = stats;
   }
 
   @Override
   public void write(Exposition out) {
-    String slot = "vexor_final_slot";
-    out.gauge(slot, "Last finalized slot");
-    figures.last().ifPresent(last -> out.sample(slot, last.block().slot(), Map.of()));
-    String blocks = "vexor_final_blocks_total";
-    out.counter(blocks, "Finalized blocks by kind of finality");
-    for (How how : How.values()) {
+    String slotMetric = "vexor_final_slot";
+    out.gauge(slotMetric, "Last finalized slot");
+    stats.last().ifPresent(last -> out.sample(slotMetric, last.block().slot(), Map.of()));
+    String blocksMetric = "vexor_final_blocks_total";
+    out.counter(blocksMetric, "Finalized blocks by kind of finality");
+    for (How kind : How.values()) {
       out.sample(
-          blocks, figures.count(how), Map.of("finality", how.name().toLowerCase(Locale.ROOT)));
+          blocksMetric,
+          stats.count(kind),
+          Map.of("finality", kind.name().toLowerCase(Locale.ROOT)));
     }
-    String refused = "vexor_final_certificates_refused_total";
-    out.counter(refused, "Certificates that failed verification")
-        .sample(refused, figures.refusals(), Map.of());
-    String gaps = "vexor_final_gaps_total";
-    out.counter(gaps, "Gaps reported in the finalized chain")
-        .sample(gaps, figures.gaps(), Map.of());
-    String gapSlots = "vexor_final_gap_slots_total";
-    out.counter(gapSlots, "Slots in gaps of the finalized chain")
-        .sample(gapSlots, figures.gapSlots(), Map.of());
-    String median = "vexor_finality_seconds";
-    out.gauge(median, "Median time from block completion to finalization, over recent blocks");
-    figures.medianNs().ifPresent(ns -> out.sample(median, ns / NS_PER_SECOND, Map.of()));
+    String refusedMetric = "vexor_final_certificates_refused_total";
+    out.counter(refusedMetric, "Certificates that failed verification")
+        .sample(refusedMetric, stats.refusals(), Map.of());
+    String gapsMetric = "vexor_final_gaps_total";
+    out.counter(gapsMetric, "Gaps reported in the finalized chain")
+        .sample(gapsMetric, stats.gaps(), Map.of());
+    String gapSlotsMetric = "vexor_final_gap_slots_total";
+    out.counter(gapSlotsMetric, "Slots in gaps of the finalized chain")
+        .sample(gapSlotsMetric, stats.gapSlots(), Map.of());
+    String medianMetric = "vexor_finality_seconds";
+    out.gauge(
+        medianMetric, "Median time from block completion to finalization, over recent blocks");
+    stats.medianNs().ifPresent(ns -> out.sample(medianMetric, ns / NS_PER_SECOND, Map.of()));
   }
 }

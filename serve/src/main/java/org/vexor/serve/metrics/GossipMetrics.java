@@ -13,10 +13,13 @@ final class GossipMetrics implements MetricsSource {
 
   @Override
   public void write(Exposition out) {
-    String peers = "vexor_gossip_peers";
-    out.gauge(peers, "Known gossip peers").sample(peers, node.contacts().size(), Map.of());
-    String events = "vexor_gossip_events_total";
-    out.counter(events, "Gossip counters by name");
-    node.counters().all().forEach((name, count) -> out.sample(events, count, Map.of("name", name)));
+    String peersMetric = "vexor_gossip_peers";
+    out.gauge(peersMetric, "Known gossip peers")
+        .sample(peersMetric, node.contacts().size(), Map.of());
+    String eventsMetric = "vexor_gossip_events_total";
+    out.counter(eventsMetric, "Gossip counters by name");
+    node.counters()
+        .all()
+        .forEach((name, count) -> out.sample(eventsMetric, count, Map.of("name", name)));
   }
 }

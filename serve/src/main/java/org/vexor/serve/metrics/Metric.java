@@ -8,7 +8,7 @@ import java.util.Arrays;
 ///   name ends in that unit. An upper-case last word, such as `REASON`, is a placeholder for any
 ///   text.
 /// @param help the description for the Prometheus `HELP` line
-public record Metric(String figure, Type type, String help) {
+public record Metric(String fieldName, Type type, String help) {
 
   /// The Prometheus type: a counter only grows, and a gauge can also decrease.
   public enum Type {
@@ -35,21 +35,23 @@ public record Metric(String figure, Type type, String help) {
     }
   }
 
-  static Metric counter(String figure, String help) {
-    return new Metric(figure, Type.COUNTER, help);
+  static Metric counter(String fieldName, String help) {
+    return new Metric(fieldName, Type.COUNTER, help);
   }
 
-  static Metric gauge(String figure, String help) {
-    return new Metric(figure, Type.GAUGE, help);
+  static Metric gauge(String fieldName, String help) {
+    return new Metric(fieldName, Type.GAUGE, help);
   }
 
   /// Whether this declaration applies to a field name, exactly or through its placeholder.
   boolean matches(String name) {
-    int end = figure.length();
-    while (end > 0 && Character.isUpperCase(figure.charAt(end - 1))) {
+    int end = fieldName.length();
+    while (end > 0 && Character.isUpperCase(fieldName.charAt(end - 1))) {
       end--;
     }
-    return end == figure.length() ? name.equals(figure) : name.regionMatches(0, figure, 0, end);
+    return end == fieldName.length()
+        ? name.equals(fieldName)
+        : name.regionMatches(0, fieldName, 0, end);
   }
 
   /// A copy for a concrete field name that [#matches] this declaration.
@@ -59,23 +61,23 @@ public record Metric(String figure, Type type, String help) {
 
   /// Returns the Prometheus name of this value when it is part of the status of `component`. The
   /// name ends in the base unit.
-  public String componentName(String component) {
+  public String componentMetricName(String component) {
     Unit unit = unit();
     return "vexor_component_"
         + component
         + "_"
-        + figure.substring(0, figure.length() - unit.suffix.length())
+        + fieldName.substring(0, fieldName.length() - unit.suffix.length())
         + unit.baseSuffix;
   }
 
   /// Returns the Prometheus name of this value when it is one of the counters of `command`, which
   /// is `proxy` or `tunnel`. A counter gains the suffix `_total`, and a gauge loses the suffix
   /// `_now`.
-  public String commandName(String command) {
+  public String commandMetricName(String command) {
     return "vexor_"
         + command
         + "_"
-        + (type == Type.COUNTER ? figure + "_total" : figure.replaceFirst("_now$", ""));
+        + (type == Type.COUNTER ? fieldName + "_total" : fieldName.replaceFirst("_now$", ""));
   }
 
   /// Converts a value to its Prometheus base unit, such as milliseconds to seconds.
@@ -85,7 +87,7 @@ public record Metric(String figure, Type type, String help) {
 
   private Unit unit() {
     return Arrays.stream(Unit.values())
-        .filter(unit -> figure.endsWith(unit.suffix))
+        .filter(unit -> fieldName.endsWith(unit.suffix))
         .findFirst()
         .orElseThrow();
   }

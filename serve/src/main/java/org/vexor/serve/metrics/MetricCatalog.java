@@ -315,13 +315,15 @@ public final class MetricCatalog {
   /// Returns the first declaration that matches `fieldName`. For an undeclared field it returns a
   /// new one with [#UNDECLARED] as help text, so that the value is still exported: a gauge if the
   /// name ends in `_now`, and otherwise a counter.
-  static Metric find(List<Metric> declared, String figure) {
-    return declared.stream()
-        .filter(metric -> metric.matches(figure))
+  static Metric find(List<Metric> declarations, String fieldName) {
+    return declarations.stream()
+        .filter(metric -> metric.matches(fieldName))
         .findFirst()
-        .map(metric -> metric.withName(figure))
+        .map(metric -> metric.withName(fieldName))
         .orElseGet(
             () ->
-                figure.endsWith("_now") ? gauge(figure, UNDECLARED) : counter(figure, UNDECLARED));
+                fieldName.endsWith("_now")
+                    ? gauge(fieldName, UNDECLARED)
+                    : counter(fieldName, UNDECLARED));
   }
 }

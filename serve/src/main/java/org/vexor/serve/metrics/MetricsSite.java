@@ -2,8 +2,8 @@ package org.vexor.serve.metrics;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 
 /// The monitoring routes: `/metrics` for Prometheus, `/livez` for liveness and `/readyz` for
 /// readiness. While the program is not ready, `/readyz` responds with status 503 and the reason.
@@ -21,16 +21,16 @@ public final class MetricsSite {
     return site.get(
             "/metrics",
             _ ->
-                HttpAnswer.of(
+                ServerResponse.of(
                     "text/plain; version=0.0.4",
                     metrics.get() + RefusalMetrics.ofHttp(site.refusals())))
-        .get("/livez", _ -> HttpAnswer.of(TEXT, "ok\n"))
+        .get("/livez", _ -> ServerResponse.of(TEXT, "ok\n"))
         .get(
             "/readyz",
             _ ->
                 notReadyReason
                     .get()
-                    .map(reason -> HttpAnswer.of(TEXT, reason + "\n").withStatus(503))
-                    .orElseGet(() -> HttpAnswer.of(TEXT, "ok\n")));
+                    .map(reason -> ServerResponse.of(TEXT, reason + "\n").withStatus(503))
+                    .orElseGet(() -> ServerResponse.of(TEXT, "ok\n")));
   }
 }

@@ -23,7 +23,7 @@ public final class NodeMetrics implements Supplier<String> {
 
   private final Supplier<EngineStatus> engine;
   private final TvuReceiver receiver;
-  private final List<MetricsSource> sources = new CopyOnWriteArrayList<>();
+  private final List<MetricsSource> metricsSources = new CopyOnWriteArrayList<>();
 
   /// Creates a supplier with the metrics of the packet engine and the TVU. The `add` methods add
   /// others.
@@ -37,27 +37,27 @@ public final class NodeMetrics implements Supplier<String> {
 
   /// Adds the gossip metrics.
   public void add(GossipNode gossip) {
-    sources.add(new GossipMetrics(gossip));
+    metricsSources.add(new GossipMetrics(gossip));
   }
 
   /// Adds the metrics of sent transactions.
   public void add(TransactionHistory transactions) {
-    sources.add(new TransactionMetrics(transactions));
+    metricsSources.add(new TransactionMetrics(transactions));
   }
 
   /// Adds the counts of the requests that the JSON-RPC proxy has refused.
-  public void add(Refusals rpc) {
-    sources.add(out -> RefusalMetrics.writeRpc(out, rpc));
+  public void add(Refusals rpcRefusals) {
+    metricsSources.add(out -> RefusalMetrics.writeRpc(out, rpcRefusals));
   }
 
   /// Adds the node's position in the chain.
   public void add(ChainPosition chain) {
-    sources.add(chain::write);
+    metricsSources.add(chain::write);
   }
 
   /// Adds the finality metrics.
   public void add(FinalityFigures finality) {
-    sources.add(new FinalityMetrics(finality));
+    metricsSources.add(new FinalityMetrics(finality));
   }
 
   /// Returns the current metrics in the Prometheus text format. Thread-safe.
@@ -70,7 +70,7 @@ public final class NodeMetrics implements Supplier<String> {
     if (!receiver.standings().isEmpty()) {
       writeSourceStats(out, receiver.standings());
     }
-    sources.forEach(source -> source.write(out));
+    metricsSources.forEach(source -> source.write(out));
     return out.text();
   }
 
@@ -101,19 +101,21 @@ public final class NodeMetrics implements Supplier<String> {
         "vexor_sent_bytes",
         "Payload bytes sent from the TVU port",
         status.totals().sentBytes());
-    String dropped = "vexor_dropped_packets_total";
-    out.counter(dropped, "Packets dropped before the shred filter, by reason");
+    String droppedMetric = "vexor_dropped_packets_total";
+    out.counter(droppedMetric, "Packets dropped before the shred filter, by reason");
     status
         .drops()
         .forEach(
-            (reason, lost) ->
+            (reason, count) ->
                 out.sample(
-                    dropped, lost, Map.of("reason", reason.name().toLowerCase(Locale.ROOT))));
-    String kernel = "vexor_kernel_counter_total";
-    out.counter(kernel, "Kernel counters of the packet backend");
+                    droppedMetric,
+                    count,
+                    Map.of("reason", reason.name().toLowerCase(Locale.ROOT))));
+    String kernelMetric = "vexor_kernel_counter_total";
+    out.counter(kernelMetric, "Kernel counters of the packet backend");
     report
         .kernelCounters()
-        .forEach((name, value) -> out.sample(kernel, value, Map.of("name", name)));
+        .forEach((name, value) -> out.sample(kernelMetric, value, Map.of("name", name)));
   }
 
   private void writeTvu(Exposition out, IntakeCounters counters) {
@@ -126,30 +128,33 @@ public final class NodeMetrics implements Supplier<String> {
         "vexor_tvu_surplus",
         "Shreds that arrived after their slot was complete",
         counters.surplus());
-    String dropped = "vexor_tvu_dropped_total";
+    String droppedMetric = "vexor_tvu_dropped_total";
     out.counter(
-        dropped, "Packets dropped by the shred filter or signature verification, by reason");
-    counters.drops().forEach((name, value) -> out.sample(dropped, value, Map.of("reason", name)));
+        droppedMetric, "Packets dropped by the shred filter or signature verification, by reason");
+    counters
+        .drops()
+        .forEach((name, value) -> out.sample(droppedMetric, value, Map.of("reason", name)));
     writeCounter(out, "vexor_tvu_blocks_complete", "Blocks completed", receiver.finishedBlocks());
     writeCounter(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
   }
 
   private static void writeSourceStats(Exposition out, List<Standing> sourceStats) {
-    counterBySource(out, "shreds", "Distinct shreds by source", sourceStats, Standing::shreds);
-    counterBySource(
+    writeCounterBySource(out, "shreds", "Distinct shreds by source", sourceStats, Standing::shreds);
+    writeCounterBySource(
         out, "first", "Shreds that this source delivered first", sourceStats, Standing::first);
-    counterBySource(
+    writeCounterBySource(
         out, "lost", "Packets dropped because the queue was full", sourceStats, Standing::lost);
-    String ahead = "vexor_source_ahead_seconds";
-    out.gauge(ahead, "Median lead over the next source");
+    String leadMetric = "vexor_source_ahead_seconds";
+    out.gauge(leadMetric, "Median lead over the next source");
     for (Standing source : sourceStats) {
       source
           .medianLeadNs()
-          .ifPresent(ns -> out.sample(ahead, ns / NS_PER_SECOND, Map.of("source", source.name())));
+          .ifPresent(
+              ns -> out.sample(leadMetric, ns / NS_PER_SECOND, Map.of("source", source.name())));
     }
   }
 
-  private static void counterBySource(
+  private static void writeCounterBySource(
       Exposition out,
       String suffix,
       String help,
@@ -164,7 +169,7 @@ public final class NodeMetrics implements Supplier<String> {
 
   /// Writes a counter without labels, and appends `_total` to its name.
   private static void writeCounter(Exposition out, String name, String help, long value) {
-    String total = name + "_total";
-    out.counter(total, help).sample(total, value, Map.of());
+    String metricName = name + "_total";
+    out.counter(metricName, help).sample(metricName, value, Map.of());
   }
 }

@@ -26,24 +26,24 @@ public final class ProcessMetrics implements MetricsSource {
   @Override
   public void write(Exposition out) {
     ProcessHandle.Info info = ProcessHandle.current().info();
-    String cpu = "process_cpu_seconds_total";
-    out.counter(cpu, "User and system CPU time");
+    String cpuMetric = "process_cpu_seconds_total";
+    out.counter(cpuMetric, "User and system CPU time");
     info.totalCpuDuration()
-        .ifPresent(cpuTime -> out.sample(cpu, cpuTime.toMillis() / 1e3, Map.of()));
-    String start = "process_start_time_seconds";
-    out.gauge(start, "Process start time as Unix time");
+        .ifPresent(cpuTime -> out.sample(cpuMetric, cpuTime.toMillis() / 1e3, Map.of()));
+    String startMetric = "process_start_time_seconds";
+    out.gauge(startMetric, "Process start time as Unix time");
     info.startInstant()
-        .ifPresent(startTime -> out.sample(start, startTime.getEpochSecond(), Map.of()));
-    String resident = "process_resident_memory_bytes";
-    out.gauge(resident, "Resident memory, heap and native");
-    residentBytes().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
+        .ifPresent(startTime -> out.sample(startMetric, startTime.getEpochSecond(), Map.of()));
+    String residentMetric = "process_resident_memory_bytes";
+    out.gauge(residentMetric, "Resident memory, heap and native");
+    residentBytes().ifPresent(bytes -> out.sample(residentMetric, bytes, Map.of()));
     String descriptorsMetric = "process_open_fds";
     out.gauge(descriptorsMetric, "Open file descriptors");
     openDescriptorCount().ifPresent(count -> out.sample(descriptorsMetric, count, Map.of()));
-    String heap = "jvm_memory_used_bytes";
+    String heapMetric = "jvm_memory_used_bytes";
     Runtime jvm = Runtime.getRuntime();
-    out.gauge(heap, "JVM memory in use, including garbage")
-        .sample(heap, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
+    out.gauge(heapMetric, "JVM memory in use, including garbage")
+        .sample(heapMetric, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
     out.gauge("jvm_memory_max_bytes", "Heap limit")
         .sample("jvm_memory_max_bytes", jvm.maxMemory(), Map.of("area", "heap"));
     out.gauge(
@@ -59,10 +59,10 @@ public final class ProcessMetrics implements MetricsSource {
     out.counter(countMetric, "Garbage collections or pauses, by collector");
     collectors.forEach(
         gc -> out.sample(countMetric, gc.getCollectionCount(), Map.of("gc", gc.getName())));
-    String time = "jvm_gc_collection_seconds_total";
-    out.counter(time, "Time spent in garbage collections or pauses, by collector");
+    String timeMetric = "jvm_gc_collection_seconds_total";
+    out.counter(timeMetric, "Time spent in garbage collections or pauses, by collector");
     collectors.forEach(
-        gc -> out.sample(time, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
+        gc -> out.sample(timeMetric, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
   }
 
   /// The resident set size in bytes; empty on systems other than Linux.

@@ -25,7 +25,7 @@ public final class ProxyMetrics implements Supplier<String> {
         .forEach(
             (field, value) -> {
               Metric metric = MetricCatalog.find(MetricCatalog.ofCommand(command), field);
-              String name = metric.commandName(command);
+              String name = metric.commandMetricName(command);
               (metric.type() == Metric.Type.COUNTER
                       ? out.counter(name, metric.help())
                       : out.gauge(name, metric.help()))

@@ -30,50 +30,55 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
   @Override
   public void write(Exposition out) {
     HistoryCounts counts = history.counts();
-    String steps = "vexor_transaction_steps_total";
-    out.counter(steps, "Transaction events by stage, such as accepted, sent or seen in a block");
+    String stepsMetric = "vexor_transaction_steps_total";
+    out.counter(
+        stepsMetric, "Transaction events by stage, such as accepted, sent or seen in a block");
     for (Step step : Step.values()) {
-      out.sample(steps, counts.of(step), Map.of("step", step.name().toLowerCase(Locale.ROOT)));
+      out.sample(
+          stepsMetric, counts.of(step), Map.of("step", step.name().toLowerCase(Locale.ROOT)));
     }
-    gauge(out, "vexor_transactions_open", "Pending transactions", counts.open());
-    gauge(out, "vexor_transactions_kept", "Transactions in the status history", counts.kept());
-    String evicted = "vexor_transactions_forgotten_total";
-    out.counter(evicted, "Transactions evicted from the status history")
-        .sample(evicted, counts.forgotten(), Map.of());
+    writeGauge(out, "vexor_transactions_open", "Pending transactions", counts.open());
+    writeGauge(out, "vexor_transactions_kept", "Transactions in the status history", counts.kept());
+    String evictedMetric = "vexor_transactions_forgotten_total";
+    out.counter(evictedMetric, "Transactions evicted from the status history")
+        .sample(evictedMetric, counts.forgotten(), Map.of());
     writeLeaderMetrics(out, history.leaders());
   }
 
-  private static void gauge(Exposition out, String name, String help, long value) {
+  private static void writeGauge(Exposition out, String name, String help, long value) {
     out.gauge(name, help).sample(name, value, Map.of());
   }
 
   private static void writeLeaderMetrics(Exposition out, List<LeaderStatistics> leaders) {
     String name = "vexor_leader_transactions_total";
     out.counter(name, "Transactions by leader: sent, acknowledged and landed");
-    for (LeaderStatistics each : leaders) {
-      sample(out, name, each, "sent", each.sent());
-      sample(out, name, each, "acknowledged", each.acknowledged());
-      sample(out, name, each, "landed", each.landed());
+    for (LeaderStatistics leader : leaders) {
+      writeStageCount(out, name, leader, "sent", leader.sent());
+      writeStageCount(out, name, leader, "acknowledged", leader.acknowledged());
+      writeStageCount(out, name, leader, "landed", leader.landed());
     }
-    String rate = "vexor_leader_landing_ratio";
-    out.gauge(rate, "Ratio of landed to sent transactions, by leader");
-    leaders.forEach(each -> out.sample(rate, each.landingRate(), label(each)));
-    String acknowledged = "vexor_leader_acknowledge_seconds";
-    out.histogram(acknowledged, "Time from queueing to the leader's acknowledgement");
-    leaders.forEach(each -> out.buckets(acknowledged, each.acknowledgeTimes(), label(each)));
-    String landed = "vexor_leader_landing_seconds";
-    out.histogram(landed, "Time from acceptance to inclusion in the leader's block");
-    leaders.forEach(each -> out.buckets(landed, each.landTimes(), label(each)));
+    String ratioMetric = "vexor_leader_landing_ratio";
+    out.gauge(ratioMetric, "Ratio of landed to sent transactions, by leader");
+    leaders.forEach(leader -> out.sample(ratioMetric, leader.landingRate(), leaderLabel(leader)));
+    String acknowledgeTimeMetric = "vexor_leader_acknowledge_seconds";
+    out.histogram(acknowledgeTimeMetric, "Time from queueing to the leader's acknowledgement");
+    leaders.forEach(
+        leader ->
+            out.buckets(acknowledgeTimeMetric, leader.acknowledgeTimes(), leaderLabel(leader)));
+    String landingTimeMetric = "vexor_leader_landing_seconds";
+    out.histogram(landingTimeMetric, "Time from acceptance to inclusion in the leader's block");
+    leaders.forEach(
+        leader -> out.buckets(landingTimeMetric, leader.landTimes(), leaderLabel(leader)));
   }
 
-  private static void sample(
+  private static void writeStageCount(
       Exposition out, String name, LeaderStatistics leader, String stage, long value) {
-    var labels = new LinkedHashMap<>(label(leader));
+    var labels = new LinkedHashMap<>(leaderLabel(leader));
     labels.put("what", stage);
     out.sample(name, value, labels);
   }
 
-  private static Map<String, String> label(LeaderStatistics leader) {
+  private static Map<String, String> leaderLabel(LeaderStatistics leader) {
     return Map.of("leader", leader.leader().toString());
   }
 }

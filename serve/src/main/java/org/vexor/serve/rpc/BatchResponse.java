@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The response to one JSON-RPC request, which is a single call or a batch, as a stream of JSON.
 /// Reading the stream executes the calls, and yields their responses in request order. Later calls
-/// are started early, up to [#MAX_AHEAD] calls at a time, so that their round trips to the upstream
-/// RPC node overlap. Not thread-safe.
+/// are started early, up to [#MAX_CALLS_IN_PROGRESS] calls at a time, so that their round trips to
+/// the upstream RPC node overlap. Not thread-safe.
 final class BatchResponse extends InputStream {
   private static final System.Logger LOG = System.getLogger(BatchResponse.class.getName());
-  private static final int MAX_AHEAD = 16;
+  private static final int MAX_CALLS_IN_PROGRESS = 16;
 
   private final List<Call> calls;
   private final boolean isArray;
 
   /// The calls that were started early, by their index in the request. An element is null if its
   /// call has not been started early, or if the reader has already reached its response.
-  private final List<@Nullable CompletableFuture<RpcAnswer>> started;
+  private final List<@Nullable CompletableFuture<RpcOutcome>> startedCalls;
 
-  private InputStream current = InputStream.nullInputStream();
+  private InputStream currentPart = InputStream.nullInputStream();
   private int nextIndex;
   private boolean isEnded;
   private int rateLimitedCount;
@@ -39,7 +39,7 @@ final class BatchResponse extends InputStream {
   ///
   /// @param isConcurrent whether the call may start before the earlier calls have finished
   /// @param body executes the call
-  record Call(JsonNode id, boolean isConcurrent, Supplier<RpcAnswer> body) {}
+  record Call(JsonNode id, boolean isConcurrent, Supplier<RpcOutcome> body) {}
 
   /// Creates the response without executing any call.
   ///
@@ -47,7 +47,7 @@ final class BatchResponse extends InputStream {
   BatchResponse(List<Call> calls, boolean isArray) {
     this.calls = calls;
     this.isArray = isArray;
-    started = new ArrayList<>(Collections.nCopies(calls.size(), null));
+    startedCalls = new ArrayList<>(Collections.nCopies(calls.size(), null));
   }
 
   /// The `Retry-After` value in seconds if a rate limit refused every call; otherwise empty. Valid
@@ -60,8 +60,8 @@ final class BatchResponse extends InputStream {
 
   @Override
   public int read() throws IOException {
-    byte[] one = new byte[1];
-    return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
+    byte[] singleByte = new byte[1];
+    return readNBytes(singleByte, 0, 1) == 0 ? -1 : singleByte[0] & 0xff;
   }
 
   @Override
@@ -69,11 +69,11 @@ final class BatchResponse extends InputStream {
     if (length == 0) {
       return 0;
     }
-    int read = current.read(target, offset, length);
+    int read = currentPart.read(target, offset, length);
     while (read < 0 && !isEnded) {
-      current.close();
-      current = nextPart();
-      read = current.read(target, offset, length);
+      currentPart.close();
+      currentPart = nextPart();
+      read = currentPart.read(target, offset, length);
     }
     return read;
   }
@@ -83,37 +83,37 @@ final class BatchResponse extends InputStream {
   private InputStream nextPart() {
     if (nextIndex == calls.size()) {
       isEnded = true;
-      return stream(isArray ? "]" : "");
+      return streamOf(isArray ? "]" : "");
     }
     int index = nextIndex++;
-    for (int i = index + 1; i < Math.min(calls.size(), index + MAX_AHEAD); i++) {
-      if (started.get(i) == null && calls.get(i).isConcurrent()) {
-        started.set(
+    for (int i = index + 1; i < Math.min(calls.size(), index + MAX_CALLS_IN_PROGRESS); i++) {
+      if (startedCalls.get(i) == null && calls.get(i).isConcurrent()) {
+        startedCalls.set(
             i, CompletableFuture.supplyAsync(calls.get(i).body(), Thread::startVirtualThread));
       }
     }
     Call call = calls.get(index);
-    CompletableFuture<RpcAnswer> startedCall = started.set(index, null);
-    RpcAnswer answer;
+    CompletableFuture<RpcOutcome> startedCall = startedCalls.set(index, null);
+    RpcOutcome outcome;
     try {
-      answer =
+      outcome =
           startedCall == null ? call.body().get() : startedCall.join(); // every call has a timeout
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
-      answer = RpcAnswer.refused(RpcAnswer.INTERNAL, "Internal error");
+      outcome = RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, "Internal error");
     }
-    if (answer.retryAfter().isPresent()) {
+    if (outcome.retryAfter().isPresent()) {
       rateLimitedCount++;
-      retryAfterSeconds = answer.retryAfter().getAsLong();
+      retryAfterSeconds = outcome.retryAfter().getAsLong();
     }
     return new SequenceInputStream(
-        stream(!isArray ? "" : index == 0 ? "[" : ","),
-        answer instanceof RpcAnswer.Streamed(InputStream body)
+        streamOf(!isArray ? "" : index == 0 ? "[" : ","),
+        outcome instanceof RpcOutcome.Streamed(InputStream body)
             ? body
-            : stream(answer.response(call.id()).toString()));
+            : streamOf(outcome.response(call.id()).toString()));
   }
 
-  private static InputStream stream(String text) {
+  private static InputStream streamOf(String text) {
     return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -121,14 +121,14 @@ final class BatchResponse extends InputStream {
   @Override
   public void close() {
     isEnded = true;
-    discard(current);
+    discard(currentPart);
     for (int i = nextIndex; i < calls.size(); i++) {
-      CompletableFuture<RpcAnswer> startedCall = started.set(i, null);
+      CompletableFuture<RpcOutcome> startedCall = startedCalls.set(i, null);
       if (startedCall != null) {
         var _ =
             startedCall.thenAccept(
-                answer -> {
-                  if (answer instanceof RpcAnswer.Streamed(InputStream body)) {
+                outcome -> {
+                  if (outcome instanceof RpcOutcome.Streamed(InputStream body)) {
                     discard(body);
                   }
                 });

@@ -33,10 +33,10 @@ final class NodeJson {
   }
 
   private static void put(ObjectNode json, String name, Optional<InetSocketAddress> address) {
-    json.put(name, address.map(NodeJson::text).orElse(null));
+    json.put(name, address.map(NodeJson::hostAndPort).orElse(null));
   }
 
-  private static String text(InetSocketAddress address) {
+  private static String hostAndPort(InetSocketAddress address) {
     String host = address.getAddress().getHostAddress();
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }

@@ -29,7 +29,7 @@ final class PubSub implements SocketListener, Subscribers {
 
   /// The maximum number of signatures whose status one call of [#pollSignatures] fetches. If there
   /// are more subscriptions, successive polls take them in round-robin order.
-  private static final int MAX_POLLED = 8 * RpcMethods.MAX_SIGNATURES;
+  private static final int MAX_SIGNATURES_PER_POLL = 8 * RpcMethods.MAX_SIGNATURES;
 
   private final RpcSource source;
   private final RpcMethods methods;
@@ -47,7 +47,8 @@ final class PubSub implements SocketListener, Subscribers {
 
   /// The signature subscriptions by subscription ID, with the next one to poll first. Guarded by
   /// the map's own monitor.
-  private final SequencedMap<Long, SignatureSubscription> signatures = new LinkedHashMap<>();
+  private final SequencedMap<Long, SignatureSubscription> signatureSubscriptions =
+      new LinkedHashMap<>();
 
   private record SignatureSubscription(
       long id, PubSubClient client, Signature signature, Commitment commitment) {}
@@ -60,12 +61,12 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   @Override
-  public void joined(HttpCall call, SocketClient socket) {
+  public void onConnect(HttpCall call, SocketClient socket) {
     clients.put(socket, new PubSubClient(socket, refusals));
   }
 
   @Override
-  public void left(SocketClient socket) {
+  public void onDisconnect(SocketClient socket) {
     PubSubClient client = clients.remove(socket);
     if (client != null) {
       client.close();
@@ -73,30 +74,30 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   @Override
-  public void received(SocketClient socket, String text) {
+  public void onMessage(SocketClient socket, String text) {
     PubSubClient client = clients.get(socket);
     if (client != null) {
       client.respond(
-          dispatcher.answer(
+          dispatcher.executeToString(
               text.getBytes(StandardCharsets.UTF_8),
               (method, params) -> call(client, method, params)));
     }
   }
 
-  private RpcAnswer call(PubSubClient client, String method, RpcParams params)
+  private RpcOutcome call(PubSubClient client, String method, RpcParams params)
       throws RpcParams.Invalid, IOException {
     if (method.endsWith("Unsubscribe")) {
       return client.remove(params.number(0).orElse(-1))
-          ? RpcAnswer.of(true)
-          : RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, "Invalid subscription id.");
+          ? RpcOutcome.of(true)
+          : RpcOutcome.error(RpcOutcome.INVALID_PARAMS, "Invalid subscription id.");
     }
     if (!method.endsWith("Subscribe")) {
       return methods.call(method, params);
     }
     if (subscriptionCount.get() >= MAX_SUBSCRIPTIONS || client.isFull()) {
       refusals.add(Refusals.Limit.SUBSCRIPTIONS);
-      return RpcAnswer.refused(
-          RpcAnswer.INTERNAL,
+      return RpcOutcome.error(
+          RpcOutcome.INTERNAL_ERROR,
           "too many subscriptions: the limit is %d per client and %d in total"
               .formatted(PubSubClient.MAX_SUBSCRIPTIONS, MAX_SUBSCRIPTIONS));
     }
@@ -116,7 +117,7 @@ final class PubSub implements SocketListener, Subscribers {
   /// the call.
   ///
   /// @param cancel releases the subscription's resources when it ends
-  private RpcAnswer register(PubSubClient client, long id, Runnable cancel) {
+  private RpcOutcome register(PubSubClient client, long id, Runnable cancel) {
     subscriptionCount.incrementAndGet();
     client.add(
         id,
@@ -124,12 +125,12 @@ final class PubSub implements SocketListener, Subscribers {
           subscriptionCount.decrementAndGet();
           cancel.run();
         });
-    return RpcAnswer.of(id);
+    return RpcOutcome.of(id);
   }
 
   /// Handles `signatureSubscribe`. It makes no upstream request, because [#pollSignatures] later
   /// fetches the statuses of many subscriptions together.
-  private RpcAnswer subscribeSignature(PubSubClient client, long id, RpcParams params)
+  private RpcOutcome subscribeSignature(PubSubClient client, long id, RpcParams params)
       throws RpcParams.Invalid, IOException {
     var subscription =
         new SignatureSubscription(
@@ -137,20 +138,20 @@ final class PubSub implements SocketListener, Subscribers {
             client,
             RpcMethods.signature(params.text(0, "signature")),
             params.commitment(1, Commitment.FINALIZED));
-    synchronized (signatures) {
-      signatures.put(id, subscription);
+    synchronized (signatureSubscriptions) {
+      signatureSubscriptions.put(id, subscription);
     }
     if (params.options(1).path("enableReceivedNotification").asBoolean()) {
       awaitingReceipt.put(id, subscription);
     }
-    RpcAnswer answer =
+    RpcOutcome answer =
         register(
             client,
             id,
             () -> {
               awaitingReceipt.remove(id);
-              synchronized (signatures) {
-                signatures.remove(id);
+              synchronized (signatureSubscriptions) {
+                signatureSubscriptions.remove(id);
               }
             });
     source
@@ -161,7 +162,7 @@ final class PubSub implements SocketListener, Subscribers {
 
   /// Relays a subscription to the upstream RPC node through the [RpcSource], and registers the
   /// subscription if that succeeds.
-  private RpcAnswer relay(PubSubClient client, long id, String method, RpcParams params)
+  private RpcOutcome relay(PubSubClient client, long id, String method, RpcParams params)
       throws IOException {
     client.throttle();
     // Record a refusal in advance, because `subscribe` may throw. It is cleared on success.
@@ -170,9 +171,10 @@ final class PubSub implements SocketListener, Subscribers {
         source.subscribe(
             method,
             params.list(),
-            (name, result) -> client.send(id, notification(name, id, result)));
+            (notificationMethod, result) ->
+                client.send(id, notification(notificationMethod, id, result)));
     if (cancel.isEmpty()) {
-      return RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
+      return RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
     }
     client.setRefused(false);
     return register(client, id, cancel.get());
@@ -194,32 +196,34 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   @Override
-  public void onReceived(long slot, List<Signature> block) {
+  public void onReceived(long slot, List<Signature> blockSignatures) {
     if (awaitingReceipt.isEmpty()) {
       return;
     }
-    Set<Signature> received = new HashSet<>(block);
-    for (SignatureSubscription each : List.copyOf(awaitingReceipt.values())) {
-      if (received.contains(each.signature()) && awaitingReceipt.remove(each.id(), each)) {
-        send(each, withContext(slot).put("value", "receivedSignature"));
+    Set<Signature> received = new HashSet<>(blockSignatures);
+    for (SignatureSubscription subscription : List.copyOf(awaitingReceipt.values())) {
+      if (received.contains(subscription.signature())
+          && awaitingReceipt.remove(subscription.id(), subscription)) {
+        send(subscription, withContext(slot).put("value", "receivedSignature"));
       }
     }
   }
 
   @Override
   public void pollSignatures() throws IOException {
-    List<SignatureSubscription> due;
-    synchronized (signatures) {
-      due = signatures.values().stream().limit(MAX_POLLED).toList();
-      due.forEach(each -> signatures.putLast(each.id(), each));
+    List<SignatureSubscription> toPoll;
+    synchronized (signatureSubscriptions) {
+      toPoll = signatureSubscriptions.values().stream().limit(MAX_SIGNATURES_PER_POLL).toList();
+      toPoll.forEach(
+          subscription -> signatureSubscriptions.putLast(subscription.id(), subscription));
     }
-    for (int from = 0; from < due.size(); from += RpcMethods.MAX_SIGNATURES) {
+    for (int from = 0; from < toPoll.size(); from += RpcMethods.MAX_SIGNATURES) {
       List<SignatureSubscription> batch =
-          due.subList(from, Math.min(due.size(), from + RpcMethods.MAX_SIGNATURES));
+          toPoll.subList(from, Math.min(toPoll.size(), from + RpcMethods.MAX_SIGNATURES));
       List<Optional<TransactionStatus>> statuses =
           source
               .statuses(batch.stream().map(SignatureSubscription::signature).toList(), false)
-              .each();
+              .statuses();
       for (int i = 0; i < batch.size(); i++) {
         SignatureSubscription subscription = batch.get(i);
         statuses.get(i).ifPresent(status -> onStatus(subscription, status));

@@ -16,7 +16,7 @@ import org.vexor.serve.http.SocketClient;
 final class PubSubClient {
   static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  private static final long THROTTLE_NS = 1_000_000_000L;
+  private static final long THROTTLE_DELAY_NS = 1_000_000_000L;
 
   private final SocketClient socket;
 
@@ -28,7 +28,7 @@ final class PubSubClient {
 
   /// The IDs of new subscriptions that have not been sent to the client yet. The notifications of
   /// these subscriptions wait in `heldNotifications`.
-  private final Set<Long> unannounced = new HashSet<>();
+  private final Set<Long> unsentIds = new HashSet<>();
 
   private final List<String> heldNotifications = new ArrayList<>();
   private long heldBytes;
@@ -80,13 +80,13 @@ final class PubSubClient {
 
   /// Holds back the notifications of a new subscription until [#respond] has sent its ID.
   synchronized void holdNotifications(long id) {
-    unannounced.add(id);
+    unsentIds.add(id);
   }
 
   /// Sends a notification of the subscription `id`, or holds it if that ID has not been sent yet.
   /// Disconnects the client if the held notifications exceed the buffer limit.
   synchronized void send(long id, String notification) {
-    if (!unannounced.contains(id)) {
+    if (!unsentIds.contains(id)) {
       socket.send(notification);
     } else if (heldBytes <= HttpLimits.DEFAULT.clientBufferBytes()) {
       heldNotifications.add(notification);
@@ -103,7 +103,7 @@ final class PubSubClient {
     heldNotifications.forEach(socket::send);
     heldNotifications.clear();
     heldBytes = 0;
-    unannounced.clear();
+    unsentIds.clear();
   }
 
   /// Records whether the client's latest attempt to subscribe at the upstream RPC node was refused;
@@ -116,7 +116,7 @@ final class PubSubClient {
   /// the request rate of client SDKs, which retry a refused subscription immediately.
   void throttle() {
     if (wasRefused) {
-      LockSupport.parkNanos(THROTTLE_NS);
+      LockSupport.parkNanos(THROTTLE_DELAY_NS);
     }
   }
 }

@@ -39,7 +39,7 @@ final class RpcDispatcher {
   /// The maximum size of a response over WebSocket, where responses cannot be streamed.
   private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
-  private static final int MAX_DEPTH = 32;
+  private static final int MAX_JSON_DEPTH = 32;
 
   /// The methods that build responses of several megabytes in memory. At most [#MAX_LARGE_CALLS]
   /// calls of these methods run at a time, and a further call waits up to
@@ -53,7 +53,7 @@ final class RpcDispatcher {
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+                      StreamReadConstraints.builder().maxNestingDepth(MAX_JSON_DEPTH).build())
                   .build())
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
@@ -69,7 +69,7 @@ final class RpcDispatcher {
     ///
     /// @throws RpcParams.Invalid if the parameters are invalid
     /// @throws IOException if the upstream node fails
-    RpcAnswer call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
+    RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
   }
 
   /// The response to a request.
@@ -87,7 +87,7 @@ final class RpcDispatcher {
 
   /// Executes a request and returns the whole response as one WebSocket message; empty if the
   /// request needs no response.
-  Optional<String> answer(byte[] request, Methods methods) {
+  Optional<String> executeToString(byte[] request, Methods methods) {
     Reply reply = reply(request, methods);
     var text = new ByteArrayOutputStream();
     text.writeBytes(reply.start());
@@ -96,23 +96,24 @@ final class RpcDispatcher {
         text.writeBytes(
             rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
       } catch (IOException e) {
-        return error(request, "the upstream response is incomplete: " + e.getMessage());
+        return failAllCalls(request, "the upstream response is incomplete: " + e.getMessage());
       }
       if (text.size() > MAX_MESSAGE_BYTES) {
         refusals.add(Refusals.Limit.MESSAGE_SIZE);
-        return error(
+        return failAllCalls(
             request,
             "the response exceeds the WebSocket limit of %d bytes; use HTTP"
                 .formatted(MAX_MESSAGE_BYTES));
       }
     }
-    return Optional.of(text.toString(StandardCharsets.UTF_8)).filter(all -> !all.isEmpty());
+    return Optional.of(text.toString(StandardCharsets.UTF_8))
+        .filter(response -> !response.isEmpty());
   }
 
   /// Returns a response in which every call of the request fails with an internal error that has
   /// this message.
-  private Optional<String> error(byte[] request, String message) {
-    return answer(request, (_, _) -> RpcAnswer.refused(RpcAnswer.INTERNAL, message));
+  private Optional<String> failAllCalls(byte[] request, String message) {
+    return executeToString(request, (_, _) -> RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, message));
   }
 
   /// Executes a request or batch and returns its response, which may be streamed.
@@ -122,21 +123,21 @@ final class RpcDispatcher {
       root = mapper.readTree(request);
     } catch (StreamConstraintsException e) {
       refusals.add(Refusals.Limit.JSON_DEPTH);
-      return failure(
-          RpcAnswer.PARSE_ERROR,
-          "Parse error: a value is too long, or nested deeper than the limit of " + MAX_DEPTH);
+      return errorReply(
+          RpcOutcome.PARSE_ERROR,
+          "Parse error: a value is too long, or nested deeper than the limit of " + MAX_JSON_DEPTH);
     } catch (IOException e) {
-      return failure(RpcAnswer.PARSE_ERROR, "Parse error");
+      return errorReply(RpcOutcome.PARSE_ERROR, "Parse error");
     }
     if (root.isArray() && (root.isEmpty() || root.size() > MAX_BATCH_SIZE)) {
       refusals.add(Refusals.Limit.BATCH_SIZE);
-      return failure(
-          RpcAnswer.INVALID_REQUEST,
+      return errorReply(
+          RpcOutcome.INVALID_REQUEST,
           "a batch must have 1 to " + MAX_BATCH_SIZE + " requests, got " + root.size());
     }
     List<BatchResponse.Call> batch = new ArrayList<>();
-    for (JsonNode each : root.isArray() ? root : List.of(root)) {
-      parse(each, methods).ifPresent(batch::add);
+    for (JsonNode callNode : root.isArray() ? root : List.of(root)) {
+      parse(callNode, methods).ifPresent(batch::add);
     }
     if (batch.isEmpty()) {
       return new Reply(new byte[0], Optional.empty(), OptionalLong.empty());
@@ -154,13 +155,14 @@ final class RpcDispatcher {
       return reply(
           request,
           (_, _) ->
-              RpcAnswer.refused(
-                  RpcAnswer.INTERNAL, "the upstream response is incomplete: " + e.getMessage()));
+              RpcOutcome.error(
+                  RpcOutcome.INTERNAL_ERROR,
+                  "the upstream response is incomplete: " + e.getMessage()));
     }
   }
 
-  private static Reply failure(int code, String message) {
-    String text = RpcAnswer.refused(code, message).response(NullNode.instance).toString();
+  private static Reply errorReply(int code, String message) {
+    String text = RpcOutcome.error(code, message).response(NullNode.instance).toString();
     return new Reply(text.getBytes(StandardCharsets.UTF_8), Optional.empty(), OptionalLong.empty());
   }
 
@@ -174,14 +176,15 @@ final class RpcDispatcher {
           new BatchResponse.Call(
               hasId ? id : NullNode.instance,
               false,
-              () -> RpcAnswer.refused(RpcAnswer.INVALID_REQUEST, "Invalid request")));
+              () -> RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request")));
     }
     String method = call.path("method").textValue();
     boolean isConcurrent = !hasSideEffects(method) && !LARGE_METHODS.contains(method);
     var params = new RpcParams(call.path("params"), id);
     return hasId
         ? Optional.of(
-            new BatchResponse.Call(id, isConcurrent, () -> admit(method, params, methods)))
+            new BatchResponse.Call(
+                id, isConcurrent, () -> callWithinLimits(method, params, methods)))
         : Optional.empty();
   }
 
@@ -195,7 +198,7 @@ final class RpcDispatcher {
 
   /// Runs a call, or refuses it if its concurrency limit is reached. A streamed response keeps its
   /// permit until the stream is closed.
-  private RpcAnswer admit(String method, RpcParams params, Methods methods) {
+  private RpcOutcome callWithinLimits(String method, RpcParams params, Methods methods) {
     if (hasSideEffects(method)) {
       return call(method, params, methods);
     }
@@ -203,21 +206,21 @@ final class RpcDispatcher {
     Semaphore permits = isLarge ? largeCallPermits : callPermits;
     if (!acquire(permits, isLarge ? LARGE_CALL_WAIT_SECONDS : 0)) {
       refusals.add(Refusals.Limit.CONCURRENT_CALLS);
-      return RpcAnswer.refused(
-          RpcAnswer.TOO_MANY_REQUESTS,
+      return RpcOutcome.error(
+          RpcOutcome.TOO_MANY_REQUESTS,
           "the limit of %d concurrent calls is reached; retry later"
               .formatted(isLarge ? MAX_LARGE_CALLS : MAX_CONCURRENT_CALLS));
     }
     boolean keepsPermit = false;
     try {
-      RpcAnswer outcome = call(method, params, methods);
-      if (isLarge && outcome instanceof RpcAnswer.Result) {
+      RpcOutcome outcome = call(method, params, methods);
+      if (isLarge && outcome instanceof RpcOutcome.Result) {
         byte[] text = outcome.response(params.id()).toString().getBytes(StandardCharsets.UTF_8);
-        outcome = new RpcAnswer.Streamed(new ByteArrayInputStream(text));
+        outcome = new RpcOutcome.Streamed(new ByteArrayInputStream(text));
       }
-      if (outcome instanceof RpcAnswer.Streamed(InputStream body)) {
+      if (outcome instanceof RpcOutcome.Streamed(InputStream body)) {
         keepsPermit = true;
-        return new RpcAnswer.Streamed(new PermitStream(body, permits));
+        return new RpcOutcome.Streamed(new PermitStream(body, permits));
       }
       return outcome;
     } finally {
@@ -255,15 +258,15 @@ final class RpcDispatcher {
     }
   }
 
-  private static RpcAnswer call(String method, RpcParams params, Methods methods) {
+  private static RpcOutcome call(String method, RpcParams params, Methods methods) {
     try {
       return methods.call(method, params);
     } catch (RpcParams.Invalid e) {
-      return e.answer();
+      return e.outcome();
     } catch (RpcException e) {
-      return RpcAnswer.upstreamError(e);
+      return RpcOutcome.upstreamError(e);
     } catch (IOException e) {
-      return RpcAnswer.refused(RpcAnswer.INTERNAL, String.valueOf(e.getMessage()));
+      return RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, String.valueOf(e.getMessage()));
     }
   }
 }

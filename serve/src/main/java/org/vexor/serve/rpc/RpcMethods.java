@@ -33,25 +33,25 @@ final class RpcMethods implements RpcDispatcher.Methods {
   private static final Commitment DEFAULT_COMMITMENT = Commitment.FINALIZED;
 
   private final RpcSource source;
-  private final TransactionIntake intake;
+  private final SendTransactionMethod sendTransaction;
   private final String version;
 
   RpcMethods(RpcSource source, String version) {
     this.source = source;
     this.version = version;
-    intake = new TransactionIntake(source);
+    sendTransaction = new SendTransactionMethod(source);
   }
 
   @Override
-  public RpcAnswer call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
+  public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
     return switch (method) {
-      case "sendTransaction" -> intake.send(params);
+      case "sendTransaction" -> sendTransaction.send(params);
       case "getSignatureStatuses" -> signatureStatuses(params);
       case "getLatestBlockhash" -> latestBlockhash(params);
       case "isBlockhashValid" -> isBlockhashValid(params);
-      case "getSlot" -> number("the slot", source.slot(commitment(params, 0)));
+      case "getSlot" -> numberOrError("the slot", source.slot(commitment(params, 0)));
       case "getBlockHeight" ->
-          number("the block height", source.blockHeight(commitment(params, 0)));
+          numberOrError("the block height", source.blockHeight(commitment(params, 0)));
       case "getSlotLeader" -> slotLeader(params);
       case "getSlotLeaders" -> slotLeaders(params);
       case "getLeaderSchedule" -> leaderSchedule(params);
@@ -60,49 +60,51 @@ final class RpcMethods implements RpcDispatcher.Methods {
       case "getEpochSchedule" -> epochSchedule();
       case "getGenesisHash" ->
           source
-              .genesis()
-              .map(hash -> RpcAnswer.of(hash.toString()))
-              .orElseGet(() -> RpcAnswer.unknown("the genesis hash"));
+              .genesisHash()
+              .map(hash -> RpcOutcome.of(hash.toString()))
+              .orElseGet(() -> RpcOutcome.notKnownYet("the genesis hash"));
       case "getIdentity" ->
-          new RpcAnswer.Result(object().put("identity", source.identity().toString()));
-      case "getVersion" -> new RpcAnswer.Result(version(params));
+          new RpcOutcome.Result(newObject().put("identity", source.identity().toString()));
+      case "getVersion" -> new RpcOutcome.Result(version(params));
       case "getHealth" ->
           source
               .unhealthyReason()
-              .map(why -> RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "Node is unhealthy: " + why))
-              .orElseGet(() -> RpcAnswer.of("ok"));
+              .map(
+                  reason ->
+                      RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "Node is unhealthy: " + reason))
+              .orElseGet(() -> RpcOutcome.of("ok"));
       default -> forwardOrRefuse(method, params);
     };
   }
 
   /// Forwards a call to the source, or returns "method not found" if the source cannot serve it.
-  private RpcAnswer forwardOrRefuse(String method, RpcParams params) throws IOException {
+  private RpcOutcome forwardOrRefuse(String method, RpcParams params) throws IOException {
     if (method.endsWith("Subscribe") || method.endsWith("Unsubscribe")) {
-      return RpcAnswer.refused(
-          RpcAnswer.METHOD_NOT_FOUND,
+      return RpcOutcome.error(
+          RpcOutcome.METHOD_NOT_FOUND,
           "Method not found: subscriptions require a WebSocket connection");
     }
-    Optional<RpcAnswer> answer = forward(method, params);
-    if (answer.isPresent()) {
-      return answer.get();
+    Optional<RpcOutcome> response = forward(method, params);
+    if (response.isPresent()) {
+      return response.get();
     }
     return switch (method) {
       case "simulateTransaction", "getBalance", "getAccountInfo", "getTokenAccountBalance" ->
-          RpcAnswer.refused(
-              RpcAnswer.METHOD_NOT_FOUND,
+          RpcOutcome.error(
+              RpcOutcome.METHOD_NOT_FOUND,
               method + ": this node has no account state; use a full RPC node");
-      default -> RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
+      default -> RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
     };
   }
 
-  private Optional<RpcAnswer> forward(String method, RpcParams params) throws IOException {
+  private Optional<RpcOutcome> forward(String method, RpcParams params) throws IOException {
     return source
         .forward(method, params.list(), params.id())
         .map(
             response ->
                 switch (response) {
-                  case RpcResponse.Result(JsonNode value) -> new RpcAnswer.Result(value);
-                  case RpcResponse.Streamed(InputStream body) -> new RpcAnswer.Streamed(body);
+                  case RpcResponse.Result(JsonNode value) -> new RpcOutcome.Result(value);
+                  case RpcResponse.Streamed(InputStream body) -> new RpcOutcome.Streamed(body);
                 });
   }
 
@@ -114,7 +116,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return commitment;
   }
 
-  private RpcAnswer signatureStatuses(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome signatureStatuses(RpcParams params) throws RpcParams.Invalid, IOException {
     if (!params.at(0).isArray() || params.at(0).size() > MAX_SIGNATURES) {
       throw new RpcParams.Invalid(
           "Invalid params: need an array of at most " + MAX_SIGNATURES + " signatures");
@@ -127,7 +129,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     boolean searchesHistory = params.options(1).path("searchTransactionHistory").asBoolean();
     ArrayNode statuses = JsonNodeFactory.instance.arrayNode();
     RpcSource.Statuses reported = source.statuses(signatures, searchesHistory);
-    for (Optional<TransactionStatus> transactionStatus : reported.each()) {
+    for (Optional<TransactionStatus> transactionStatus : reported.statuses()) {
       transactionStatus.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
     }
     return withContext(reported.slot(), statuses);
@@ -143,91 +145,91 @@ final class RpcMethods implements RpcDispatcher.Methods {
   }
 
   private static ObjectNode status(TransactionStatus transactionStatus) {
-    ObjectNode status = object().put("slot", transactionStatus.slot());
+    ObjectNode status = newObject().put("slot", transactionStatus.slot());
     if (transactionStatus.commitment() == Commitment.FINALIZED) {
       status.putNull("confirmations");
     } else {
       status.put("confirmations", transactionStatus.confirmations());
     }
     ErrorJson.put(status, transactionStatus.error());
-    ObjectNode outcome = status.putObject("status");
+    ObjectNode resultJson = status.putObject("status");
     if (transactionStatus.error().isPresent()) {
-      outcome.set("Err", status.get("err"));
+      resultJson.set("Err", status.get("err"));
     } else {
-      outcome.putNull("Ok");
+      resultJson.putNull("Ok");
     }
     return status.put("confirmationStatus", transactionStatus.commitment().text());
   }
 
-  private RpcAnswer latestBlockhash(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome latestBlockhash(RpcParams params) throws RpcParams.Invalid, IOException {
     Optional<LatestBlockhash> latest = source.latestBlockhash(commitment(params, 0));
     if (latest.isEmpty()) {
-      return RpcAnswer.unknown("a blockhash");
+      return RpcOutcome.notKnownYet("a blockhash");
     }
     return withContext(
         latest.get().slot(),
-        object()
+        newObject()
             .put("blockhash", latest.get().blockhash().toString())
             .put("lastValidBlockHeight", latest.get().lastValidBlockHeight()));
   }
 
-  private RpcAnswer isBlockhashValid(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome isBlockhashValid(RpcParams params) throws RpcParams.Invalid, IOException {
     Hash blockhash;
     try {
       blockhash = Hash.fromBase58(params.text(0, "blockhash"));
     } catch (IllegalArgumentException e) {
       throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
     }
-    Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
-    if (upstream.isPresent()) {
+    Optional<RpcOutcome> upstreamResponse = forward("isBlockhashValid", params);
+    if (upstreamResponse.isPresent()) {
       // Prefer the upstream response, which has the context slot for which the result is valid.
-      return upstream.get();
+      return upstreamResponse.get();
     }
     params.checkMinContextSlot(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);
     return valid.isEmpty()
-        ? RpcAnswer.unknown("whether this blockhash is valid")
+        ? RpcOutcome.notKnownYet("whether this blockhash is valid")
         : withContext(JsonNodeFactory.instance.booleanNode(valid.get()));
   }
 
-  private RpcAnswer slotLeader(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome slotLeader(RpcParams params) throws RpcParams.Invalid, IOException {
     OptionalLong slot = source.slot(commitment(params, 0));
     if (slot.isEmpty()) {
-      return RpcAnswer.unknown("the slot");
+      return RpcOutcome.notKnownYet("the slot");
     }
     var leaders = source.leaders(slot.getAsLong(), 1);
     return leaders.isEmpty()
-        ? RpcAnswer.unknown("the leader of slot " + slot.getAsLong())
-        : RpcAnswer.of(leaders.getFirst().toString());
+        ? RpcOutcome.notKnownYet("the leader of slot " + slot.getAsLong())
+        : RpcOutcome.of(leaders.getFirst().toString());
   }
 
-  private RpcAnswer slotLeaders(RpcParams params) throws RpcParams.Invalid, IOException {
-    OptionalLong first = params.number(0);
+  private RpcOutcome slotLeaders(RpcParams params) throws RpcParams.Invalid, IOException {
+    OptionalLong firstSlot = params.number(0);
     OptionalLong count = params.number(1);
-    if (first.isEmpty()
-        || first.getAsLong() < 0
+    if (firstSlot.isEmpty()
+        || firstSlot.getAsLong() < 0
         || count.isEmpty()
         || count.getAsLong() < 1
         || count.getAsLong() > MAX_LEADERS) {
       throw new RpcParams.Invalid(
           "Invalid params: need a start slot and a limit of 1 to " + MAX_LEADERS);
     }
-    List<Pubkey> scheduled = source.leaders(first.getAsLong(), (int) count.getAsLong());
+    List<Pubkey> scheduled = source.leaders(firstSlot.getAsLong(), (int) count.getAsLong());
     if (scheduled.size() < count.getAsLong()) {
       throw new RpcParams.Invalid(
           "Invalid slot range: leader schedule for epoch "
-              + source.epochs().epoch(first.getAsLong() + scheduled.size())
+              + source.epochs().epoch(firstSlot.getAsLong() + scheduled.size())
               + " is unavailable");
     }
     ArrayNode leaders = JsonNodeFactory.instance.arrayNode();
     scheduled.forEach(leader -> leaders.add(leader.toString()));
-    return new RpcAnswer.Result(leaders);
+    return new RpcOutcome.Result(leaders);
   }
 
   /// Implements `getLeaderSchedule`. The result has the slot indexes of each leader in the epoch of
   /// the requested slot, or is JSON `null` if that schedule is unknown. A request may omit the
   /// slot, which selects the current epoch, and pass the options first.
-  private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
     // Keying by vote account needs account state, which only a full RPC node has.
     if (options.path("keyByVoteAccount").asBoolean()) {
@@ -244,7 +246,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     List<Pubkey> leaders =
         source.leaders(epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch)));
     if (leaders.isEmpty()) {
-      return new RpcAnswer.Result(NullNode.instance);
+      return new RpcOutcome.Result(NullNode.instance);
     }
     Map<Pubkey, ArrayNode> indexes = new LinkedHashMap<>();
     for (int i = 0; i < leaders.size(); i++) {
@@ -254,9 +256,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
             .add(i);
       }
     }
-    ObjectNode schedule = object();
+    ObjectNode schedule = newObject();
     indexes.forEach((leader, slots) -> schedule.set(leader.toString(), slots));
-    return new RpcAnswer.Result(schedule);
+    return new RpcOutcome.Result(schedule);
   }
 
   private static Pubkey pubkey(String text) throws RpcParams.Invalid {
@@ -267,23 +269,23 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
   }
 
-  private RpcAnswer clusterNodes() throws IOException {
+  private RpcOutcome clusterNodes() throws IOException {
     ArrayNode nodes = JsonNodeFactory.instance.arrayNode();
     source.nodes().forEach(node -> nodes.add(NodeJson.of(node)));
-    return new RpcAnswer.Result(nodes);
+    return new RpcOutcome.Result(nodes);
   }
 
-  private RpcAnswer epochInfo(RpcParams params) throws RpcParams.Invalid, IOException {
+  private RpcOutcome epochInfo(RpcParams params) throws RpcParams.Invalid, IOException {
     Commitment commitment = commitment(params, 0);
     OptionalLong slot = source.slot(commitment);
     OptionalLong height = source.blockHeight(commitment);
     if (slot.isEmpty() || height.isEmpty()) {
-      return RpcAnswer.unknown("the slot");
+      return RpcOutcome.notKnownYet("the slot");
     }
     Epochs epochs = source.epochs();
     long epoch = epochs.epoch(slot.getAsLong());
-    return new RpcAnswer.Result(
-        object()
+    return new RpcOutcome.Result(
+        newObject()
             .put("absoluteSlot", slot.getAsLong())
             .put("blockHeight", height.getAsLong())
             .put("epoch", epoch)
@@ -292,10 +294,10 @@ final class RpcMethods implements RpcDispatcher.Methods {
             .putNull("transactionCount"));
   }
 
-  private RpcAnswer epochSchedule() throws IOException {
+  private RpcOutcome epochSchedule() throws IOException {
     Epochs epochs = source.epochs();
-    return new RpcAnswer.Result(
-        object()
+    return new RpcOutcome.Result(
+        newObject()
             .put("slotsPerEpoch", epochs.slotsPerEpoch())
             .put("leaderScheduleSlotOffset", epochs.slotsPerEpoch())
             .put("warmup", epochs.warmUp())
@@ -307,11 +309,11 @@ final class RpcMethods implements RpcDispatcher.Methods {
   /// SDKs use the version to decide which features they may use. Otherwise it returns this
   /// program's version.
   private JsonNode version(RpcParams params) {
-    ObjectNode localVersion = object().put("solana-core", version).put("feature-set", 0);
+    ObjectNode localVersion = newObject().put("solana-core", version).put("feature-set", 0);
     try {
       return source
           .call("getVersion", params.list())
-          .filter(answer -> answer.has("solana-core"))
+          .filter(response -> response.has("solana-core"))
           .orElse(localVersion);
     } catch (IOException e) {
       return localVersion;
@@ -323,22 +325,24 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return source.unhealthyReason().isEmpty();
   }
 
-  private static RpcAnswer number(String what, OptionalLong value) {
-    return value.isPresent() ? RpcAnswer.of(value.getAsLong()) : RpcAnswer.unknown(what);
+  private static RpcOutcome numberOrError(String description, OptionalLong value) {
+    return value.isPresent()
+        ? RpcOutcome.of(value.getAsLong())
+        : RpcOutcome.notKnownYet(description);
   }
 
-  private RpcAnswer withContext(JsonNode value) throws IOException {
+  private RpcOutcome withContext(JsonNode value) throws IOException {
     return withContext(source.slot(Commitment.PROCESSED).orElse(0), value);
   }
 
-  private RpcAnswer withContext(long slot, JsonNode value) {
-    ObjectNode result = object();
+  private RpcOutcome withContext(long slot, JsonNode value) {
+    ObjectNode result = newObject();
     result.putObject("context").put("slot", slot).put("apiVersion", version);
     result.set("value", value);
-    return new RpcAnswer.Result(result);
+    return new RpcOutcome.Result(result);
   }
 
-  private static ObjectNode object() {
+  private static ObjectNode newObject() {
     return JsonNodeFactory.instance.objectNode();
   }
 }

@@ -16,21 +16,21 @@ record RpcParams(JsonNode list, JsonNode id) {
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final transient RpcAnswer answer;
+    private final transient RpcOutcome outcome;
 
     Invalid(String message) {
       super(message);
-      answer = RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, message);
+      outcome = RpcOutcome.error(RpcOutcome.INVALID_PARAMS, message);
     }
 
     /// Creates an exception that is reported as the given error instead of "invalid params".
-    Invalid(RpcAnswer.Refused refused) {
-      super(refused.message());
-      answer = refused;
+    Invalid(RpcOutcome.Failure error) {
+      super(error.message());
+      outcome = error;
     }
 
-    RpcAnswer answer() {
-      return answer;
+    RpcOutcome outcome() {
+      return outcome;
     }
   }
 
@@ -69,15 +69,15 @@ record RpcParams(JsonNode list, JsonNode id) {
   /// @throws Invalid if the source's slot at `commitment` is below `minContextSlot`
   void checkMinContextSlot(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
-    JsonNode minimum = at(index).path("minContextSlot");
-    if (!minimum.isIntegralNumber()) {
+    JsonNode minContextSlot = at(index).path("minContextSlot");
+    if (!minContextSlot.isIntegralNumber()) {
       return;
     }
-    long slot = source.slot(commitment, minimum.longValue()).orElse(0);
-    if (slot < minimum.longValue()) {
+    long slot = source.slot(commitment, minContextSlot.longValue()).orElse(0);
+    if (slot < minContextSlot.longValue()) {
       throw new Invalid(
-          new RpcAnswer.Refused(
-              RpcAnswer.MIN_CONTEXT_SLOT,
+          new RpcOutcome.Failure(
+              RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED,
               "Minimum context slot has not been reached",
               Optional.of(JsonNodeFactory.instance.objectNode().put("contextSlot", slot))));
     }

@@ -6,11 +6,11 @@ import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.ServerResponse;
 
 /// Serves JSON-RPC over HTTP and WebSocket. It listens on the configured port and, unless that is
 /// 0, also on the next higher port, where client SDKs expect the WebSocket.
@@ -22,7 +22,7 @@ public final class RpcServer implements AutoCloseable {
   private final RpcMethods methods;
   private final HttpPort port;
 
-  private RpcServer(RpcSource source, InetSocketAddress bind, String version, HttpSite site)
+  private RpcServer(RpcSource source, InetSocketAddress bindAddress, String version, HttpSite site)
       throws IOException {
     methods = new RpcMethods(source, version);
     refusals = site.refusals();
@@ -30,26 +30,28 @@ public final class RpcServer implements AutoCloseable {
     var pubSub = new PubSub(source, methods, dispatcher, refusals);
     site.on("POST", "/", this::handlePost)
         .on("OPTIONS", "/", RpcServer::corsPreflight)
-        .get("/health", _ -> withCors(HttpAnswer.of("text/plain", health())))
+        .get("/health", _ -> withCors(ServerResponse.of("text/plain", health())))
         .socket("/", pubSub);
     port =
         HttpPort.start(
             site,
-            Stream.of(bind, new InetSocketAddress(bind.getAddress(), bind.getPort() + 1))
-                .limit(bind.getPort() == 0 ? 1 : 2)
+            Stream.of(
+                    bindAddress,
+                    new InetSocketAddress(bindAddress.getAddress(), bindAddress.getPort() + 1))
+                .limit(bindAddress.getPort() == 0 ? 1 : 2)
                 .toArray(InetSocketAddress[]::new));
     source.attach(pubSub);
   }
 
   /// Starts the server.
   ///
-  /// @param bind the address to listen on. There is no authentication, so anyone who can reach it
-  ///   can send transactions. Port 0 selects a single free port.
+  /// @param bindAddress the address to listen on. There is no authentication, so anyone who can
+  ///   reach it can send transactions. Port 0 selects a single free port.
   /// @param version this program's version, for `getVersion`
   /// @throws IOException if an address cannot be bound
-  public static RpcServer start(RpcSource source, InetSocketAddress bind, String version)
+  public static RpcServer start(RpcSource source, InetSocketAddress bindAddress, String version)
       throws IOException {
-    return start(source, bind, version, new HttpSite());
+    return start(source, bindAddress, version, new HttpSite());
   }
 
   /// Starts the server with additional HTTP routes. See [#start(RpcSource, InetSocketAddress,
@@ -59,43 +61,46 @@ public final class RpcServer implements AutoCloseable {
   ///   and WebSocket on `/`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
-      RpcSource source, InetSocketAddress bind, String version, HttpSite site) throws IOException {
+      RpcSource source, InetSocketAddress bindAddress, String version, HttpSite site)
+      throws IOException {
     try {
-      return new RpcServer(source, bind, version, site);
+      return new RpcServer(source, bindAddress, version, site);
     } catch (IOException e) {
       throw new IOException("JSON-RPC " + e.getMessage(), e);
     }
   }
 
-  private HttpAnswer handlePost(HttpCall call) {
+  private ServerResponse handlePost(HttpCall call) {
     RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
       return withCors(
-          HttpAnswer.streamed(
+          ServerResponse.streamed(
               "application/json", new SequenceInputStream(start, reply.rest().get())));
     }
-    HttpAnswer answer = withCors(HttpAnswer.of("application/json", reply.start()));
+    ServerResponse response = withCors(ServerResponse.of("application/json", reply.start()));
     return reply.retryAfter().isEmpty()
-        ? answer
-        : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
+        ? response
+        : response
+            .withStatus(429)
+            .withHeader("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
   }
 
   /// Adds CORS headers that allow any origin, as Agave does (rpc/src/rpc_service.rs). That is safe
   /// because a transaction is authorized by its signatures, not by its origin.
-  private static HttpAnswer withCors(HttpAnswer answer) {
-    return answer
-        .with("Access-Control-Allow-Origin", "*")
-        .with("Access-Control-Expose-Headers", "Retry-After");
+  private static ServerResponse withCors(ServerResponse response) {
+    return response
+        .withHeader("Access-Control-Allow-Origin", "*")
+        .withHeader("Access-Control-Expose-Headers", "Retry-After");
   }
 
-  private static HttpAnswer corsPreflight(HttpCall call) {
-    return withCors(HttpAnswer.empty(204))
-        .with("Access-Control-Allow-Methods", "POST, GET, OPTIONS")
-        .with(
+  private static ServerResponse corsPreflight(HttpCall call) {
+    return withCors(ServerResponse.empty(204))
+        .withHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS")
+        .withHeader(
             "Access-Control-Allow-Headers",
             call.header("Access-Control-Request-Headers").orElse("content-type"))
-        .with("Access-Control-Max-Age", CORS_MAX_AGE_SECONDS);
+        .withHeader("Access-Control-Max-Age", CORS_MAX_AGE_SECONDS);
   }
 
   private String health() {

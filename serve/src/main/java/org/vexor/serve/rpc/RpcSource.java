@@ -38,13 +38,13 @@ public interface RpcSource {
   Optional<Boolean> isBlockhashValid(Hash blockhash) throws IOException;
 
   /// Submits a transaction for sending. The caller has already sanitized the transaction.
-  Submitted submit(Signature signature, byte[] transaction) throws IOException;
+  SubmitResult submit(Signature signature, byte[] transaction) throws IOException;
 
   /// Submits a transaction with the retry limit from the client's `maxRetries` option. The default
   /// implementation ignores the limit.
   ///
   /// @param retries the maximum number of retries; empty to retry until the transaction expires
-  default Submitted submit(Signature signature, byte[] transaction, OptionalInt retries)
+  default SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries)
       throws IOException {
     return submit(signature, transaction);
   }
@@ -55,9 +55,9 @@ public interface RpcSource {
   /// The statuses of several transactions.
   ///
   /// @param slot the processed slot of the node that reported the statuses
-  /// @param each one status per signature, in the order of the request; empty for an unknown
+  /// @param statuses one status per signature, in the order of the request; empty for an unknown
   ///   transaction
-  record Statuses(long slot, List<Optional<TransactionStatus>> each) {}
+  record Statuses(long slot, List<Optional<TransactionStatus>> statuses) {}
 
   /// Returns the current statuses of the transactions. Pass at most 256 signatures.
   ///
@@ -109,7 +109,7 @@ public interface RpcSource {
   Pubkey identity();
 
   /// The cluster's genesis hash.
-  Optional<Hash> genesis() throws IOException;
+  Optional<Hash> genesisHash() throws IOException;
 
   /// The cluster's epoch schedule.
   Epochs epochs() throws IOException;

@@ -45,27 +45,28 @@ public final class TransactionErrorText {
   ///
   /// @param error the `err` member of a transaction status or of a simulation result
   public static String of(JsonNode error) {
-    JsonNode instruction = error.path("InstructionError");
-    if (instruction.isArray()) {
+    JsonNode instructionError = error.path("InstructionError");
+    if (instructionError.isArray()) {
       return "Error processing Instruction %d: %s"
-          .formatted(instruction.path(0).asLong(), ofInstruction(instruction.path(1)));
+          .formatted(
+              instructionError.path(0).asLong(), instructionMessage(instructionError.path(1)));
     }
-    JsonNode rent = error.path("InsufficientFundsForRent");
-    if (rent.isObject()) {
+    JsonNode rentError = error.path("InsufficientFundsForRent");
+    if (rentError.isObject()) {
       return "Transaction results in an account (%d) with insufficient funds for rent"
-          .formatted(rent.path("account_index").asLong());
+          .formatted(rentError.path("account_index").asLong());
     }
-    return TRANSACTION_MESSAGES.getOrDefault(error.asText(), text(error));
+    return TRANSACTION_MESSAGES.getOrDefault(error.asText(), rawText(error));
   }
 
-  private static String ofInstruction(JsonNode error) {
-    JsonNode custom = error.path("Custom");
-    return custom.isIntegralNumber()
-        ? "custom program error: 0x" + Long.toHexString(custom.longValue())
-        : INSTRUCTION_MESSAGES.getOrDefault(error.asText(), text(error));
+  private static String instructionMessage(JsonNode error) {
+    JsonNode customCode = error.path("Custom");
+    return customCode.isIntegralNumber()
+        ? "custom program error: 0x" + Long.toHexString(customCode.longValue())
+        : INSTRUCTION_MESSAGES.getOrDefault(error.asText(), rawText(error));
   }
 
-  private static String text(JsonNode error) {
+  private static String rawText(JsonNode error) {
     return error.isTextual() ? error.textValue() : error.toString();
   }
 }

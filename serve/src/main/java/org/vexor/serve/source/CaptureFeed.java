@@ -49,16 +49,19 @@ final class CaptureFeed implements Feed, DatagramSink {
                         .formatted(
                             file,
                             datagramCount,
-                            capture.endsShort().map(how -> "; truncated: " + how).orElse("")));
+                            capture
+                                .endsShort()
+                                .map(detail -> "; truncated: " + detail)
+                                .orElse("")));
             case Capture.NotRecognised unrecognised ->
-                failed("not a shred capture: " + unrecognised.message());
+                failureCondition("not a shred capture: " + unrecognised.message());
           };
     } catch (IOException e) {
-      condition = failed(String.valueOf(e.getMessage()));
+      condition = failureCondition(String.valueOf(e.getMessage()));
     }
   }
 
-  private Condition failed(String reason) {
+  private Condition failureCondition(String reason) {
     return new Condition(
         State.OFF, file + ": " + reason, "use a file that 'vexor shreds' can read");
   }

@@ -58,7 +58,7 @@ final class MulticastMembership {
     try {
       rejoin();
     } catch (PortException e) {
-      if (e.getCause() instanceof KernelException refused && refused.call().equals("bind")) {
+      if (e.getCause() instanceof KernelException cause && cause.call().equals("bind")) {
         throw e;
       }
       onJoinFailure(e);
@@ -84,31 +84,34 @@ final class MulticastMembership {
   }
 
   private void rejoin() {
-    Optional<PacketPort> old = port;
+    Optional<PacketPort> previousPort = port;
     port = Optional.empty();
     try {
       // A port that is bound to the group address joins the group on the interface of the route to
       // the group. A named interface may have no such route, so in that case bind the wildcard
       // address and join explicitly.
-      Endpoint bind = interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
-      port = Optional.of(engine.open(PortOptions.bind(bind).withReuseAddress(), this::onDatagram));
+      Endpoint bindAddress =
+          interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
+      port =
+          Optional.of(
+              engine.open(PortOptions.bind(bindAddress).withReuseAddress(), this::onDatagram));
       if (interfaceName.isPresent()) {
-        interfaceIndex = index(interfaceName.get());
+        interfaceIndex = findInterfaceIndex(interfaceName.get());
         boolean _ = port.get().join(group, interfaceIndex);
       }
       // Drain the datagrams that have just reached the old socket.
       int _ = engine.doWork();
       reportJoined();
     } finally {
-      old.ifPresent(PacketPort::close);
+      previousPort.ifPresent(PacketPort::close);
     }
   }
 
-  private static int index(String name) {
+  private static int findInterfaceIndex(String name) {
     try {
-      NetworkInterface found = NetworkInterface.getByName(name);
-      return found != null
-          ? found.getIndex()
+      NetworkInterface networkInterface = NetworkInterface.getByName(name);
+      return networkInterface != null
+          ? networkInterface.getIndex()
           : indexFromNetlink(name)
               .orElseThrow(() -> new PortException("interface " + name + " does not exist"));
     } catch (SocketException e) {
@@ -151,11 +154,12 @@ final class MulticastMembership {
   /// address, and also receives unicast and the traffic of groups that other sockets joined. Such
   /// datagrams are dropped, unless their destination address is unknown.
   private void onDatagram(PacketPort from, Datagram datagram) {
-    boolean isTargetUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
-    boolean isGroup = datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();
+    boolean isDestinationUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
+    boolean isForGroup =
+        datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();
     if (interfaceName.isEmpty()
-        || isTargetUnknown
-        || (isGroup && datagram.interfaceIndex() == interfaceIndex)) {
+        || isDestinationUnknown
+        || (isForGroup && datagram.interfaceIndex() == interfaceIndex)) {
       idleChecks = 0;
       handler.onDatagram(from, datagram);
     }

@@ -22,7 +22,7 @@ final class ShredstreamFeed implements Feed {
   private final SourceAddress.Shredstream address;
   private final Ed25519Signer signer;
   private final Optional<Endpoint> publicAddress;
-  private final UdpFeed port;
+  private final UdpFeed udpFeed;
   private final Thread thread;
   private volatile Condition condition;
 
@@ -30,11 +30,11 @@ final class ShredstreamFeed implements Feed {
   ///
   /// @param udpFeed the feed that receives the shreds; it is closed with this feed
   ShredstreamFeed(
-      SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
+      SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed udpFeed) {
     this.address = address;
     signer = new Ed25519Signer(subscription.key());
     publicAddress = subscription.publicAddress();
-    this.port = port;
+    this.udpFeed = udpFeed;
     condition = new Condition(State.DEGRADED, "not authenticated yet", "");
     System.getLogger(ShredstreamFeed.class.getName())
         .log(
@@ -48,7 +48,7 @@ final class ShredstreamFeed implements Feed {
     try {
       while (true) {
         try (var session = new ShredstreamSession(address.server(), signer)) {
-          keepAlive(session);
+          sendHeartbeats(session);
         } catch (IOException e) {
           condition =
               new Condition(
@@ -66,10 +66,12 @@ final class ShredstreamFeed implements Feed {
   /// Sends heartbeats, three per validity period that the engine returns, but with an interval
   /// between [#MIN_HEARTBEAT_INTERVAL] and [#MAX_HEARTBEAT_INTERVAL]. Returns when no shred has
   /// arrived for [#IDLE_TIMEOUT].
-  private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
+  private void sendHeartbeats(ShredstreamSession session) throws IOException, InterruptedException {
     Endpoint destination =
-        publicAddress.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
-    long received = port.received();
+        publicAddress
+            .orElse(Endpoint.of(session.localAddress()))
+            .withPort(udpFeed.boundAddress().port());
+    long lastReceivedCount = udpFeed.receivedCount();
     long lastShredNs = System.nanoTime();
     while (System.nanoTime() - lastShredNs < IDLE_TIMEOUT.toNanos()) {
       Duration interval = session.heartbeat(destination, address.regions()).dividedBy(3);
@@ -78,8 +80,8 @@ final class ShredstreamFeed implements Feed {
           interval.compareTo(MIN_HEARTBEAT_INTERVAL) < 0
               ? MIN_HEARTBEAT_INTERVAL
               : interval.compareTo(MAX_HEARTBEAT_INTERVAL) > 0 ? MAX_HEARTBEAT_INTERVAL : interval);
-      if (port.received() != received) {
-        received = port.received();
+      if (udpFeed.receivedCount() != lastReceivedCount) {
+        lastReceivedCount = udpFeed.receivedCount();
         lastShredNs = System.nanoTime();
       }
     }
@@ -98,6 +100,6 @@ final class ShredstreamFeed implements Feed {
   @Override
   public void close() {
     thread.interrupt();
-    port.close();
+    udpFeed.close();
   }
 }

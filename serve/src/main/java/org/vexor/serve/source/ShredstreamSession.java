@@ -32,7 +32,7 @@ final class ShredstreamSession implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The access token is renewed this long before it expires.
-  private static final long RENEWAL_SECONDS = 60;
+  private static final long RENEWAL_MARGIN_SECONDS = 60;
 
   private final Target server;
   private final GrpcClient client;
@@ -74,13 +74,15 @@ final class ShredstreamSession implements AutoCloseable {
         .setIp(destination.address().getHostAddress())
         .setPort(destination.port());
     try {
-      if (Instant.now().getEpochSecond() + RENEWAL_SECONDS > token.getExpiresAtUtc().getSeconds()) {
+      if (Instant.now().getEpochSecond() + RENEWAL_MARGIN_SECONDS
+          > token.getExpiresAtUtc().getSeconds()) {
         authenticate();
       }
       var stub =
           ShredstreamGrpc.newBlockingStub(client.channel())
               .withDeadlineAfter(TIMEOUT)
-              .withInterceptors(GrpcClient.header("authorization", "Bearer " + token.getValue()));
+              .withInterceptors(
+                  GrpcClient.headerInterceptor("authorization", "Bearer " + token.getValue()));
       return Duration.ofMillis(stub.sendHeartbeat(request.build()).getTtlMs());
     } catch (StatusRuntimeException e) {
       throw new IOException(GrpcClient.describe(e.getStatus()), e);
@@ -88,20 +90,24 @@ final class ShredstreamSession implements AutoCloseable {
   }
 
   private void authenticate() {
-    var service = AuthServiceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
-    var key = ByteString.copyFrom(signer.publicKey().bytes());
+    var authService = AuthServiceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
+    var publicKey = ByteString.copyFrom(signer.publicKey().bytes());
     var request =
-        AuthProto.ChallengeRequest.newBuilder().setRole(SHREDSTREAM_SUBSCRIBER).setPubkey(key);
+        AuthProto.ChallengeRequest.newBuilder()
+            .setRole(SHREDSTREAM_SUBSCRIBER)
+            .setPubkey(publicKey);
     String challenge =
-        signer.publicKey() + "-" + service.generateAuthChallenge(request.build()).getChallenge();
+        signer.publicKey()
+            + "-"
+            + authService.generateAuthChallenge(request.build()).getChallenge();
     var signature =
         ByteString.copyFrom(signer.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes());
-    var proof =
+    var tokensRequest =
         AuthProto.TokensRequest.newBuilder()
             .setChallenge(challenge)
-            .setClientPubkey(key)
+            .setClientPubkey(publicKey)
             .setSignedChallenge(signature);
-    token = service.generateAuthTokens(proof.build()).getAccessToken();
+    token = authService.generateAuthTokens(tokensRequest.build()).getAccessToken();
   }
 
   @Override

@@ -10,7 +10,7 @@ import org.vexor.packet.Endpoint;
 /// The address of an additional source of shreds, parsed from a value of the option `--source`.
 public sealed interface SourceAddress {
   /// The prefix of a source whose shreds must not be passed to other nodes.
-  String PRIVATE = "private+";
+  String PRIVATE_PREFIX = "private+";
 
   /// A local UDP port or a multicast group.
   ///
@@ -34,18 +34,19 @@ public sealed interface SourceAddress {
   /// A capture file.
   record CaptureFile(Path file) implements SourceAddress {}
 
-  /// Parses a source, ignoring the [#PRIVATE] prefix.
+  /// Parses a source, ignoring the [#PRIVATE_PREFIX] prefix.
   ///
   /// @throws IllegalArgumentException if it is malformed
   static SourceAddress parse(String text) {
-    String address = text.startsWith(PRIVATE) ? text.substring(PRIVATE.length()) : text;
+    String address =
+        text.startsWith(PRIVATE_PREFIX) ? text.substring(PRIVATE_PREFIX.length()) : text;
     int colon = address.indexOf(':');
     String scheme = colon < 0 ? "" : address.substring(0, colon);
     String rest = address.substring(colon + 1);
     return switch (scheme) {
-      case "udp" -> udp(text, authority(text, rest));
+      case "udp" -> parseUdp(text, stripLeadingSlashes(text, rest));
       case "file" -> parseFile(text, rest);
-      case "shredstream" -> shredstream(text, authority(text, rest));
+      case "shredstream" -> parseShredstream(text, stripLeadingSlashes(text, rest));
       default ->
           throw new IllegalArgumentException(
               ("'%s' is not a valid source; use udp://ADDR:PORT, file:PATH or"
@@ -54,13 +55,13 @@ public sealed interface SourceAddress {
     };
   }
 
-  /// Whether `text` has the [#PRIVATE] prefix, so that the source's shreds must not be passed to
-  /// other nodes.
+  /// Whether `text` has the [#PRIVATE_PREFIX] prefix, so that the source's shreds must not be
+  /// passed to other nodes.
   static boolean isPrivate(String text) {
-    return text.startsWith(PRIVATE);
+    return text.startsWith(PRIVATE_PREFIX);
   }
 
-  private static SourceAddress udp(String text, String rest) {
+  private static SourceAddress parseUdp(String text, String rest) {
     String[] parts = rest.split("\\?", 2);
     Endpoint endpoint = Endpoint.parse(parts[0]);
     if (parts.length == 1) {
@@ -73,20 +74,20 @@ public sealed interface SourceAddress {
     return new Udp(endpoint, Optional.of(parts[1].substring("interface=".length())));
   }
 
-  private static String authority(String text, String rest) {
+  private static String stripLeadingSlashes(String text, String rest) {
     if (!rest.startsWith("//")) {
       throw new IllegalArgumentException("'%s' has no // before the address".formatted(text));
     }
     return rest.substring(2);
   }
 
-  private static SourceAddress shredstream(String text, String rest) {
+  private static SourceAddress parseShredstream(String text, String rest) {
     int slash = rest.indexOf('/');
     String server = slash < 0 ? rest : rest.substring(0, slash);
     int colon = server.lastIndexOf(':');
     List<String> regions =
         Arrays.stream(rest.substring(slash + 1).split(",", -1))
-            .filter(each -> !each.isEmpty())
+            .filter(region -> !region.isEmpty())
             .toList();
     if (slash < 0
         || colon < 1

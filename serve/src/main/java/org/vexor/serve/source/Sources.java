@@ -30,8 +30,8 @@ public final class Sources implements Service {
 
   private final List<String> urls;
   private final List<ShredSource> sources = new ArrayList<>();
-  private Supplier<List<Standing>> statistics = List::of;
-  private final IdleMode idle;
+  private Supplier<List<Standing>> statsSupplier = List::of;
+  private final IdleMode idleMode;
   private final Optional<String> defaultInterface;
   private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
@@ -53,12 +53,12 @@ public final class Sources implements Service {
   /// @param subscription the settings for `shredstream://` sources
   public Sources(
       List<String> urls,
-      IdleMode idle,
+      IdleMode idleMode,
       Optional<String> defaultInterface,
       Subscription subscription) {
     this.subscription = subscription;
     this.urls = List.copyOf(urls);
-    this.idle = idle;
+    this.idleMode = idleMode;
     this.defaultInterface = defaultInterface;
   }
 
@@ -101,7 +101,7 @@ public final class Sources implements Service {
         throw new ConfigException("--source " + urls.get(i) + ": " + e.getMessage(), e);
       }
     }
-    statistics = node.receiver()::standings;
+    statsSupplier = node.receiver()::standings;
   }
 
   private UdpFeed startUdpFeed(NodeContext node, SourceAddress.Udp address, ShredSource source) {
@@ -114,7 +114,8 @@ public final class Sources implements Service {
               engine, address, source, node.receiver()::wakeup, node.environment()::nanoTime);
       node.supervisor()
           .add(
-              new Worker(feed, idle.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
+              new Worker(
+                  feed, idleMode.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
       return feed;
     } catch (PortException e) {
       engine.close();
@@ -125,21 +126,22 @@ public final class Sources implements Service {
   /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
-    List<Standing> sourceStats = statistics.get();
+    List<Standing> sourceStats = statsSupplier.get();
     // The built-in sources, turbine and repair, come first and have no feed.
     int builtInCount = sourceStats.size() - feeds.size();
-    List<ComponentStatus> rows = new ArrayList<>();
+    List<ComponentStatus> statuses = new ArrayList<>();
     for (int i = 0; i < sourceStats.size(); i++) {
-      rows.add(
-          row(
+      statuses.add(
+          toStatus(
               sourceStats.get(i),
               i < builtInCount ? Condition.ready("") : feeds.get(i - builtInCount).condition(),
               i < builtInCount ? 0 : feeds.get(i - builtInCount).droppedByKernel()));
     }
-    return rows;
+    return statuses;
   }
 
-  private static ComponentStatus row(Standing stats, Condition condition, long droppedByKernel) {
+  private static ComponentStatus toStatus(
+      Standing stats, Condition condition, long droppedByKernel) {
     Map<String, Number> metrics = new LinkedHashMap<>();
     metrics.put("shreds", stats.shreds());
     metrics.put("first", stats.first());

@@ -14,7 +14,7 @@ import org.vexor.turbine.source.ShredSource;
 /// runs as an [Agent], so its owner must call [#doWork] repeatedly.
 final class UdpFeed implements Feed, Agent {
   private final PacketEngine engine;
-  private final Endpoint bound;
+  private final Endpoint boundAddress;
   private final LongSupplier clockNs;
   private final ShredSource source;
   private final Runnable wakeup;
@@ -39,13 +39,18 @@ final class UdpFeed implements Feed, Agent {
     this.wakeup = wakeup;
     this.clockNs = clockNs;
     if (address.endpoint().isMulticast()) {
-      bound = address.endpoint();
+      boundAddress = address.endpoint();
       membership =
           Optional.of(
               new MulticastMembership(
-                  engine, bound, address.interfaceName(), this::onDatagram, clockNs.getAsLong()));
+                  engine,
+                  boundAddress,
+                  address.interfaceName(),
+                  this::onDatagram,
+                  clockNs.getAsLong()));
     } else {
-      bound = engine.open(PortOptions.bind(address.endpoint()), this::onDatagram).localEndpoint();
+      boundAddress =
+          engine.open(PortOptions.bind(address.endpoint()), this::onDatagram).localEndpoint();
       membership = Optional.empty();
     }
   }
@@ -83,12 +88,12 @@ final class UdpFeed implements Feed, Agent {
   }
 
   /// The bound local address, or the address of the multicast group.
-  Endpoint bound() {
-    return bound;
+  Endpoint boundAddress() {
+    return boundAddress;
   }
 
   /// The number of datagrams received.
-  long received() {
+  long receivedCount() {
     return engine.counters().received();
   }
 
@@ -96,7 +101,7 @@ final class UdpFeed implements Feed, Agent {
   public Condition condition() {
     return membership
         .map(MulticastMembership::condition)
-        .orElseGet(() -> Condition.ready("at " + bound));
+        .orElseGet(() -> Condition.ready("at " + boundAddress));
   }
 
   /// Does nothing: [#onClose] closes the engine.

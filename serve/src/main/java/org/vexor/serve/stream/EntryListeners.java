@@ -8,49 +8,49 @@ import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
 /// An [EntryListener] that passes each event to several listeners, in list order.
-record EntryListeners(List<EntryListener> all) implements EntryListener {
+record EntryListeners(List<EntryListener> listeners) implements EntryListener {
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    all.forEach(each -> each.entries(slot, firstIndex, lastIndex, bytes, length));
+    listeners.forEach(listener -> listener.entries(slot, firstIndex, lastIndex, bytes, length));
   }
 
   @Override
   public void voided(long slot, int beforeIndex) {
-    all.forEach(each -> each.voided(slot, beforeIndex));
+    listeners.forEach(listener -> listener.voided(slot, beforeIndex));
   }
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
-    all.forEach(each -> each.finished(slot, blockId));
+    listeners.forEach(listener -> listener.finished(slot, blockId));
   }
 
   @Override
   public void abandoned(long slot) {
-    all.forEach(each -> each.abandoned(slot));
+    listeners.forEach(listener -> listener.abandoned(slot));
   }
 
   @Override
   public void finalized(long slot, Hash blockId) {
-    all.forEach(each -> each.finalized(slot, blockId));
+    listeners.forEach(listener -> listener.finalized(slot, blockId));
   }
 
   @Override
   public void replaced(long slot, Hash blockId) {
-    all.forEach(each -> each.replaced(slot, blockId));
+    listeners.forEach(listener -> listener.replaced(slot, blockId));
   }
 
   @Override
   public void gap(ChainEntry.Gap gap) {
-    all.forEach(each -> each.gap(gap));
+    listeners.forEach(listener -> listener.gap(gap));
   }
 
   @Override
   public void started(long slot, long parentSlot) {
-    all.forEach(each -> each.started(slot, parentSlot));
+    listeners.forEach(listener -> listener.started(slot, parentSlot));
   }
 
   @Override
   public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
-    all.forEach(each -> each.marker(slot, firstIndex, lastIndex, component));
+    listeners.forEach(listener -> listener.marker(slot, firstIndex, lastIndex, component));
   }
 }

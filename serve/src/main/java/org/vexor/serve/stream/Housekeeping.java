@@ -31,7 +31,7 @@ final class Housekeeping implements AutoCloseable {
   ///
   /// @param description a verb phrase that completes the error message "cannot …", such as "reload
   ///   the tokens"
-  void every(Duration period, String description, Task task) {
+  void runPeriodically(Duration period, String description, Task task) {
     var _ =
         executor.scheduleWithFixedDelay(
             () -> run(description, task),
@@ -40,7 +40,7 @@ final class Housekeeping implements AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  void once(String description, Task task) {
+  void runOnce(String description, Task task) {
     executor.execute(() -> run(description, task));
   }
 

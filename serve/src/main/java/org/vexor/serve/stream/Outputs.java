@@ -24,7 +24,7 @@ import org.vexor.serve.stream.history.StoredBlocks;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsFeed;
 import org.vexor.serve.stream.sse.SseFeed;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
@@ -48,7 +48,7 @@ final class Outputs implements ComponentSource {
   record Inputs(
       Optional<StoreContent> ledger,
       Optional<ClusterRpc> rpc,
-      KnownTables tables,
+      LookupTableResolver tables,
       FinalitySource finality,
       LongSupplier clusterSlot) {}
 
@@ -72,10 +72,10 @@ final class Outputs implements ComponentSource {
   final List<ServerServiceDefinition> services;
 
   private final History history;
-  private final StreamingCalls calls;
+  private final StreamingCalls streamingCalls;
   private final Optional<ShredstreamFeed> shredstream;
   private final Optional<GeyserService> geyser;
-  private final EntryStream entries;
+  private final EntryStream entryStream;
   private final AtomicInteger degradedSecondsLeft = new AtomicInteger();
   private long lastDropCount;
 
@@ -95,7 +95,7 @@ final class Outputs implements ComponentSource {
             inputs.clusterSlot(),
             config.buffers().logBytes(),
             threads.stream());
-    calls =
+    streamingCalls =
         new StreamingCalls(
             threads.stream(),
             access,
@@ -108,18 +108,22 @@ final class Outputs implements ComponentSource {
     geyser =
         config
             .grpc()
-            .map(port -> new GeyserService(history, inputs.finality(), inputs.rpc(), port.meta()));
+            .map(
+                grpcConfig ->
+                    new GeyserService(history, inputs.finality(), inputs.rpc(), grpcConfig.meta()));
     sse = config.sse().map(_ -> new SseFeed(history, access, threads.stream(), threads.sse()));
     nats =
         config
             .nats()
-            .map(output -> new NatsFeed(output, broker.orElseThrow(), history, threads.stream()));
+            .map(
+                natsConfig ->
+                    new NatsFeed(natsConfig, broker.orElseThrow(), history, threads.stream()));
     services =
         Stream.concat(
-                geyser.map(service -> service.bind(calls)).stream(),
-                shredstream.map(service -> service.bind(calls)).stream())
+                geyser.map(service -> service.bind(streamingCalls)).stream(),
+                shredstream.map(service -> service.bind(streamingCalls)).stream())
             .toList();
-    entries =
+    entryStream =
         new EntryStream(
             new EntryListeners(List.of(history.live(), inputs.tables())),
             threads.stream(),
@@ -128,7 +132,7 @@ final class Outputs implements ComponentSource {
 
   /// The sink for verified shreds, called on the verifying thread.
   ShredSink sink() {
-    return entries;
+    return entryStream;
   }
 
   /// The listener for finished, abandoned and replaced blocks, called on the verifying thread.
@@ -137,31 +141,31 @@ final class Outputs implements ComponentSource {
       @Override
       public void finished(BlockSummary block) {
         if (block.content().poh() == PohResult.INVALID) {
-          history.live().invalid(block.slot());
+          history.live().markInvalid(block.slot());
         }
-        entries.finished(block);
+        entryStream.finished(block);
       }
 
       @Override
       public void abandoned(BlockSummary partial, AbandonReason reason) {
-        entries.abandoned(partial, reason);
+        entryStream.abandoned(partial, reason);
       }
 
       @Override
       public void replaced(BlockRef replacement) {
-        entries.replaced(replacement);
+        entryStream.replaced(replacement);
       }
     };
   }
 
   /// Passes the next entry of the finalized chain (a block or a gap) to the outputs.
   void finalized(ChainEntry entry) {
-    entries.follow(entry);
+    entryStream.follow(entry);
   }
 
   /// Whether the stream thread is falling behind.
   boolean isCongested() {
-    return entries.isCongested();
+    return entryStream.isCongested();
   }
 
   /// Subscribes the outputs to a node's shreds, blocks and finalized chain.
@@ -188,12 +192,12 @@ final class Outputs implements ComponentSource {
   /// Sends pings, ends stalled calls and updates the status. Call it once a second on the stream
   /// thread.
   void everySecond() {
-    calls.everySecond();
-    sse.ifPresent(SseFeed::everySecond);
-    long drops = entries.dropped();
+    streamingCalls.everySecond();
+    sse.ifPresent(SseFeed::updateMetrics);
+    long dropCount = entryStream.dropped();
     degradedSecondsLeft.set(
-        drops == lastDropCount ? Math.max(0, degradedSecondsLeft.get() - 1) : DEGRADED_SECONDS);
-    lastDropCount = drops;
+        dropCount == lastDropCount ? Math.max(0, degradedSecondsLeft.get() - 1) : DEGRADED_SECONDS);
+    lastDropCount = dropCount;
   }
 
   /// The status of each output component. The overall status, named `streams`, comes first.
@@ -210,18 +214,18 @@ final class Outputs implements ComponentSource {
     Map<String, Number> metrics = new LinkedHashMap<>();
     access.report(metrics);
     int subscribers =
-        shredstream.map(ShredstreamFeed::subscribers).orElse(0)
-            + geyser.map(GeyserService::subscribers).orElse(0)
-            + sse.map(SseFeed::subscribers).orElse(0);
+        shredstream.map(ShredstreamFeed::subscriberCount).orElse(0)
+            + geyser.map(GeyserService::subscriberCount).orElse(0)
+            + sse.map(SseFeed::subscriberCount).orElse(0);
     // Overwrites the subscriber count from `AccessControl`, which also includes calls that have not
     // sent a request yet.
     metrics.put("subscribers", subscribers);
-    metrics.put("dropped", entries.dropped());
+    metrics.put("dropped", entryStream.dropped());
     metrics.put("gaps", history.gaps().count());
     metrics.put("unknown_formats", history.live().unknownFormats());
     metrics.put("refused_connections", refusedConnections);
     metrics.put("ledger_reads", history.stored().map(StoredBlocks::reads).orElse(0L));
-    calls.report(metrics);
+    streamingCalls.report(metrics);
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
@@ -229,27 +233,27 @@ final class Outputs implements ComponentSource {
                 () ->
                     fileFailure.map(
                         reason -> new Problem(reason, "fix the file; the node retries")));
-    List<ComponentStatus> rows = new ArrayList<>();
-    rows.add(
+    List<ComponentStatus> statuses = new ArrayList<>();
+    statuses.add(
         new ComponentStatus(
             "streams",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
             problem.map(Problem::reason).orElse(""),
             "%d subscribers, %,d shreds dropped, %,d gaps"
-                .formatted(subscribers, entries.dropped(), history.gaps().count()),
+                .formatted(subscribers, entryStream.dropped(), history.gaps().count()),
             problem.map(Problem::action).orElse(""),
             metrics));
-    rows.addAll(access.status());
-    nats.ifPresent(feed -> rows.addAll(feed.status()));
-    rows.addAll(history.tables().status());
-    return rows;
+    statuses.addAll(access.status());
+    nats.ifPresent(feed -> statuses.addAll(feed.status()));
+    statuses.addAll(history.tables().status());
+    return statuses;
   }
 
   /// Why the streams are degraded, and what the operator should do about it.
   private record Problem(String reason, String action) {}
 
   private Optional<Problem> problem() {
-    String overload = "lower --stream-max-subscribers or give the node more CPU";
+    String overloadAdvice = "lower --stream-max-subscribers or give the node more CPU";
     return history
         .gaps()
         .recent()
@@ -260,19 +264,19 @@ final class Outputs implements ComponentSource {
                     switch (gap.reason()) {
                       case UNREADABLE -> "upgrade Vexor if other slots follow";
                       case NOT_STORED -> "check the ledger row and --ledger-size";
-                      default -> "use --ledger, " + overload;
+                      default -> "use --ledger, " + overloadAdvice;
                     }))
         .or(
             () ->
-                Optional.of(new Problem("the stream thread cannot keep up", overload))
+                Optional.of(new Problem("the stream thread cannot keep up", overloadAdvice))
                     .filter(_ -> degradedSecondsLeft.get() > 0));
   }
 
   /// Delivers the entries that have already arrived, and ends all gRPC calls. Call it on the stream
   /// thread.
   void shutdown() {
-    entries.close();
-    calls.shutdown();
-    calls.close();
+    entryStream.close();
+    streamingCalls.shutdown();
+    streamingCalls.close();
   }
 }

@@ -31,8 +31,8 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   }
 
   /// Returns the gRPC service definition, whose calls this feed handles.
-  ServerServiceDefinition bind(StreamingCalls streaming) {
-    return streaming.bind(
+  ServerServiceDefinition bind(StreamingCalls streamingCalls) {
+    return streamingCalls.bind(
         ShredstreamProxyGrpc.bindService(new ShredstreamProxyGrpc.AsyncService() {}),
         ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
         (outbox, _) -> new Call(outbox));
@@ -110,7 +110,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
     call.outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));
   }
 
-  int subscribers() {
+  int subscriberCount() {
     return calls.size();
   }
 }

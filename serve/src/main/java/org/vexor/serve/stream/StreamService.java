@@ -15,7 +15,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 
 /// Streams a node's entries and finality over gRPC, server-sent events and NATS.
@@ -75,7 +75,7 @@ public final class StreamService implements Service {
     return new Outputs.Inputs(
         node.ledger().map(Ledger::content),
         rpc,
-        new KnownTables(
+        new LookupTableResolver(
             rpc.map(client -> client::addressTablesAt),
             lookupTableBytes,
             node.environment()::nanoTime),

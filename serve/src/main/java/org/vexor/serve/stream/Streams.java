@@ -21,7 +21,7 @@ import org.vexor.serve.stream.grpc.GrpcServer;
 import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.nats.NatsSession;
 import org.vexor.serve.stream.sse.SseServer;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TableFile;
 
 /// Runs the [Outputs]: creates their threads, binds their gRPC and server-sent events ports, and
@@ -34,7 +34,7 @@ final class Streams implements ComponentSource, AutoCloseable {
   private static final Duration RELOAD_PERIOD = Duration.ofSeconds(2);
 
   private static final Duration CHECKPOINT_PERIOD = Duration.ofSeconds(5);
-  private static final Duration SAVE_PERIOD = Duration.ofMinutes(2);
+  private static final Duration TABLE_SAVE_PERIOD = Duration.ofMinutes(2);
   private static final String SAVE_TABLES = "save the lookup tables";
   private static final String SAVE_CHECKPOINT = "save the NATS checkpoint";
 
@@ -47,16 +47,17 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// The stream thread, which assembles and delivers all events. It is an event loop without
   /// channels, chosen for its lock-free task queue, because the thread that verifies shreds submits
   /// to it.
-  private final EventLoopGroup streamThread = loops("vexor-streams", 1);
+  private final EventLoopGroup streamThread = newEventLoopGroup("vexor-streams", 1);
 
   private final ExecutorService replayExecutor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("vexor-replay").daemon().factory());
   private final EventLoopGroup grpcLoops =
-      loops("vexor-grpc", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
-  private final EventLoopGroup sseLoop = loops("vexor-sse", 1);
+      newEventLoopGroup(
+          "vexor-grpc", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
+  private final EventLoopGroup sseLoop = newEventLoopGroup("vexor-sse", 1);
   private final Housekeeping housekeeping = new Housekeeping();
-  private final KnownTables tables;
+  private final LookupTableResolver tables;
   private final Consumer<Throwable> onFailure;
   private final Optional<TableFile> tableFile;
   private Optional<GrpcServer> grpc = Optional.empty();
@@ -90,17 +91,17 @@ final class Streams implements ComponentSource, AutoCloseable {
                   : Optional.empty());
       bind(config, outputs);
     } catch (IOException | RuntimeException e) {
-      release();
+      releaseResources();
       throw e;
     }
     tables.start();
     outputs.nats.ifPresent(
         feed -> {
-          housekeeping.once(SAVE_CHECKPOINT, feed::saveCheckpoint);
-          housekeeping.every(CHECKPOINT_PERIOD, SAVE_CHECKPOINT, feed::saveCheckpoint);
+          housekeeping.runOnce(SAVE_CHECKPOINT, feed::saveCheckpoint);
+          housekeeping.runPeriodically(CHECKPOINT_PERIOD, SAVE_CHECKPOINT, feed::saveCheckpoint);
           feed.start(onFailure);
         });
-    housekeeping.every(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
+    housekeeping.runPeriodically(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
     var _ =
         streamThread.scheduleWithFixedDelay(
             () -> runReportingFailure(outputs::tick), 0, Feed.TICK_MS, TimeUnit.MILLISECONDS);
@@ -109,7 +110,7 @@ final class Streams implements ComponentSource, AutoCloseable {
             () -> runReportingFailure(outputs::everySecond), 1, 1, TimeUnit.SECONDS);
   }
 
-  private static EventLoopGroup loops(String name, int threads) {
+  private static EventLoopGroup newEventLoopGroup(String name, int threads) {
     return new MultiThreadIoEventLoopGroup(
         threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
   }
@@ -121,22 +122,29 @@ final class Streams implements ComponentSource, AutoCloseable {
       LOG.log(
           Level.WARNING, "cannot read the saved lookup tables, so they are fetched again: " + e);
     }
-    housekeeping.every(SAVE_PERIOD, SAVE_TABLES, file::save);
+    housekeeping.runPeriodically(TABLE_SAVE_PERIOD, SAVE_TABLES, file::save);
   }
 
-  private void bind(StreamConfig config, Outputs feeds) throws IOException {
-    int connections =
+  private void bind(StreamConfig config, Outputs streamOutputs) throws IOException {
+    int maxConnections =
         Math.clamp((long) config.limits().subscribers() + SPARE_CONNECTIONS, 0, Integer.MAX_VALUE);
     if (config.grpc().isPresent()) {
       var server =
-          new GrpcServer(config.grpc().get(), grpcLoops, feeds.access, connections, feeds.services);
+          new GrpcServer(
+              config.grpc().get(),
+              grpcLoops,
+              streamOutputs.access,
+              maxConnections,
+              streamOutputs.services);
       grpc = Optional.of(server);
-      housekeeping.every(RELOAD_PERIOD, "reload the certificate", server::reloadCertificate);
+      housekeeping.runPeriodically(
+          RELOAD_PERIOD, "reload the certificate", server::reloadCertificate);
     }
     if (config.sse().isPresent()) {
       sse =
           Optional.of(
-              new SseServer(config.sse().get(), sseLoop, feeds.sse.orElseThrow(), connections));
+              new SseServer(
+                  config.sse().get(), sseLoop, streamOutputs.sse.orElseThrow(), maxConnections));
     }
   }
 
@@ -195,16 +203,16 @@ final class Streams implements ComponentSource, AutoCloseable {
         streamThread
             .submit(() -> runReportingFailure(outputs::shutdown))
             .awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    tableFile.ifPresent(file -> housekeeping.once(SAVE_TABLES, file::save));
+    tableFile.ifPresent(file -> housekeeping.runOnce(SAVE_TABLES, file::save));
     outputs.nats.ifPresent(
         feed -> {
           feed.close();
-          housekeeping.once(SAVE_CHECKPOINT, feed::saveCheckpoint);
+          housekeeping.runOnce(SAVE_CHECKPOINT, feed::saveCheckpoint);
         });
-    release();
+    releaseResources();
   }
 
-  private void release() {
+  private void releaseResources() {
     grpc.ifPresent(GrpcServer::close);
     replayExecutor.shutdownNow();
     for (EventLoopGroup group : List.of(grpcLoops, sseLoop, streamThread)) {

@@ -38,11 +38,11 @@ final class AggregatorTest {
   private final URI address;
 
   AggregatorTest() throws Exception {
-    port = start(0);
+    port = startAggregator(0);
     address = URI.create("http://127.0.0.1:" + port.address().getPort());
   }
 
-  private HttpPort start(int bindPort) throws Exception {
+  private HttpPort startAggregator(int bindPort) throws Exception {
     return HttpPort.start(
         new Aggregator(
                 Optional.of(new TokenAuthenticator(REPORT_TOKEN, READ_TOKEN)),
@@ -59,35 +59,37 @@ final class AggregatorTest {
     overview.close();
   }
 
-  private Uplink report(String name, String token, Optional<HttpProxy> proxy) {
+  private Uplink startUplink(String name, String token, Optional<HttpProxy> proxy) {
     var feed =
         new PageFeed("test", "1.2.3", new Components())
             .add("greeting", 1, () -> TextNode.valueOf("by " + name));
-    var program =
+    var sources =
         new MonitoringSources(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
     return Uplink.start(
         new Uplink.Destination(address, name, Optional.of(token), proxy),
-        program,
+        sources,
         (_, line) -> logLines.add(line));
   }
 
-  private Uplink report(String name) {
-    return report(name, REPORT_TOKEN, Optional.empty());
+  private Uplink startUplink(String name) {
+    return startUplink(name, REPORT_TOKEN, Optional.empty());
   }
 
   private <T> HttpResponse<T> get(
-      String path, String credentials, HttpResponse.BodyHandler<T> bodyHandler) throws Exception {
+      String path, String authorization, HttpResponse.BodyHandler<T> bodyHandler) throws Exception {
     return http.send(
-        HttpRequest.newBuilder(address.resolve(path)).header("Authorization", credentials).build(),
+        HttpRequest.newBuilder(address.resolve(path))
+            .header("Authorization", authorization)
+            .build(),
         bodyHandler);
   }
 
   /// Returns the first line of the event stream at `path` that satisfies `filter`, or an empty
   /// string if the stream ends first.
-  private String awaitEvent(String path, Predicate<String> matches) throws Exception {
+  private String awaitEvent(String path, Predicate<String> filter) throws Exception {
     try (Stream<String> events = get(path, "Bearer " + READ_TOKEN, BodyHandlers.ofLines()).body()) {
-      return events.filter(matches).findFirst().orElse("");
+      return events.filter(filter).findFirst().orElse("");
     }
   }
 
@@ -101,16 +103,16 @@ final class AggregatorTest {
   }
 
   @Test
-  void showsAllNodesAndEachOfThem() throws Exception {
-    try (var _ = report("one");
-        var _ = report("other");
-        var _ = report("third")) {
-      String rows =
+  void servesTheOverviewNodePagesAndMergedMetrics() throws Exception {
+    try (var _ = startUplink("one");
+        var _ = startUplink("other");
+        var _ = startUplink("third")) {
+      String overviewEvent =
           awaitEvent(
               "/events",
               line ->
                   Stream.of("one", "other", "third").allMatch(nodeName -> line.contains(nodeName)));
-      assertTrue(rows.contains("\"live\":true"), rows);
+      assertTrue(overviewEvent.contains("\"live\":true"), overviewEvent);
       assertEquals(
           "data: \"by other\"", awaitEvent("/events?node=other", line -> line.contains("\"by ")));
       String metrics = "";
@@ -130,15 +132,15 @@ final class AggregatorTest {
 
   @Test
   void requiresTheRightToken() throws Exception {
-    try (var _ = report("one", READ_TOKEN, Optional.empty())) {
+    try (var _ = startUplink("one", READ_TOKEN, Optional.empty())) {
       awaitLogLine("--report-token");
     }
     String basicCredentials =
         Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
     for (String path : new String[] {"/", "/metrics", "/events", "/nodes"}) {
-      HttpResponse<String> refused = get(path, "Bearer guess", BodyHandlers.ofString());
-      assertEquals(401, refused.statusCode(), path);
-      assertTrue(refused.headers().firstValue("WWW-Authenticate").isPresent());
+      HttpResponse<String> response = get(path, "Bearer guess", BodyHandlers.ofString());
+      assertEquals(401, response.statusCode(), path);
+      assertTrue(response.headers().firstValue("WWW-Authenticate").isPresent());
     }
     assertEquals(200, get("/", "Basic " + basicCredentials, BodyHandlers.ofString()).statusCode());
     assertEquals(
@@ -149,9 +151,9 @@ final class AggregatorTest {
 
   @Test
   void aDuplicateNameDoesNotEvictTheFirstNode() throws Exception {
-    try (var _ = report("one")) {
+    try (var _ = startUplink("one")) {
       awaitLogLine("reporting to");
-      try (var _ = report("one")) {
+      try (var _ = startUplink("one")) {
         awaitLogLine("another node reports as one; set a unique --report-as NAME");
       }
       assertTrue(logLines.isEmpty(), logLines.toString());
@@ -160,11 +162,11 @@ final class AggregatorTest {
 
   @Test
   void reconnectsWhenTheAggregatorRestarts() throws Exception {
-    try (var _ = report("one")) {
+    try (var _ = startUplink("one")) {
       awaitLogLine("reporting to");
       port.close();
       awaitLogLine("retrying");
-      HttpPort restarted = start(port.address().getPort());
+      HttpPort restarted = startAggregator(port.address().getPort());
       try {
         awaitLogLine("reporting to");
       } finally {
@@ -174,15 +176,15 @@ final class AggregatorTest {
   }
 
   @Test
-  void goesThroughAnHttpProxy() throws Exception {
+  void connectsThroughAnHttpProxy() throws Exception {
     try (var proxy = new ConnectProxy();
         var _ =
-            report(
+            startUplink(
                 "one",
                 REPORT_TOKEN,
                 Optional.of(HttpProxy.parse("127.0.0.1:" + proxy.address().getPort())))) {
       awaitLogLine("reporting to");
-      assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
+      assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.requestLine());
     }
   }
 }

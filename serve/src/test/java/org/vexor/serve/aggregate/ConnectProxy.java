@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /// An HTTP CONNECT proxy (RFC 9110 §9.3.6) for one connection.
 final class ConnectProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-  private final CompletableFuture<String> request = new CompletableFuture<>();
+  private final CompletableFuture<String> requestLine = new CompletableFuture<>();
 
   ConnectProxy() throws IOException {
     Thread.ofVirtual().start(this::serve);
@@ -24,8 +24,8 @@ final class ConnectProxy implements AutoCloseable {
   }
 
   /// Waits for the client's request, and returns its request line.
-  String request() throws Exception {
-    return request.get(60, TimeUnit.SECONDS);
+  String requestLine() throws Exception {
+    return requestLine.get(60, TimeUnit.SECONDS);
   }
 
   private void serve() {
@@ -34,7 +34,7 @@ final class ConnectProxy implements AutoCloseable {
       while (head.indexOf("\r\n\r\n") < 0) {
         head.append((char) client.getInputStream().read());
       }
-      request.complete(head.substring(0, head.indexOf("\r\n")));
+      requestLine.complete(head.substring(0, head.indexOf("\r\n")));
       String[] target = head.toString().split(" ", 3)[1].split(":", 2);
       try (var server = new Socket(target[0], Integer.parseInt(target[1]))) {
         client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
@@ -42,7 +42,7 @@ final class ConnectProxy implements AutoCloseable {
         relay(client, server);
       }
     } catch (IOException e) {
-      request.completeExceptionally(e);
+      requestLine.completeExceptionally(e);
     }
   }
 

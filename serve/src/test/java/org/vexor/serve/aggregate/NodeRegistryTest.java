@@ -16,13 +16,14 @@ final class NodeRegistryTest {
   private long nowNs;
 
   @Test
-  void aSilentNodeIsFlaggedAndRememberedAcrossRestarts(@TempDir Path directory) throws Exception {
-    var lines = new ArrayList<String>();
+  void reportsAnIdleNodeAsDownAndRemembersItAcrossRestarts(@TempDir Path directory)
+      throws Exception {
+    var logLines = new ArrayList<String>();
     Optional<Path> file = Optional.of(directory.resolve("nodes"));
-    var registry = new NodeRegistry(file, (_, line) -> lines.add(line), () -> nowNs);
+    var registry = new NodeRegistry(file, (_, line) -> logLines.add(line), () -> nowNs);
     registry
         .register("a")
-        .connected(
+        .onConnect(
             new SocketClient() {
               @Override
               public void send(String text) {}
@@ -37,7 +38,7 @@ final class NodeRegistryTest {
     assertEquals(State.READY, registry.status().getFirst().state());
     nowNs = TimeUnit.SECONDS.toNanos(13);
     registry.tick();
-    assertEquals(List.of("node a connected", "node a stopped reporting"), lines);
+    assertEquals(List.of("node a connected", "node a stopped reporting"), logLines);
     assertEquals(
         "not reporting: a",
         new NodeRegistry(file, (_, _) -> {}, () -> 0).status().getFirst().why());

@@ -12,10 +12,10 @@ import org.vexor.serve.dashboard.PartsJson;
 final class NodeRowTest {
   @Test
   void showsVersionBackendAndAlerts() throws Exception {
-    var json = new JsonMapper();
+    var mapper = new JsonMapper();
     var row = new NodeRow();
-    row.update("about", json.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
-    row.update("traffic", json.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
+    row.update("about", mapper.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
+    row.update("traffic", mapper.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
     row.update(
         "parts",
         PartsJson.of(

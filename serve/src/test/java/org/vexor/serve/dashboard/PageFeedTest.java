@@ -22,10 +22,10 @@ import org.vexor.serve.http.SocketClient;
 final class PageFeedTest {
   private final Components components = new Components();
   private final AtomicInteger value = new AtomicInteger(1);
-  private final AtomicInteger polls = new AtomicInteger();
+  private final AtomicInteger pollCount = new AtomicInteger();
   private final PageFeed feed = new PageFeed("test", "1.2.3", components);
 
-  private static final class Reader implements SocketClient {
+  private static final class RecordingClient implements SocketClient {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @Override
@@ -52,20 +52,20 @@ final class PageFeedTest {
   }
 
   @Test
-  void broadcastsChangesAndPollsOnlyWithReaders() throws Exception {
+  void broadcastsChangesAndPollsOnlyWithSubscribers() throws Exception {
     feed.add(
         "value",
         1,
         () -> {
-          polls.incrementAndGet();
+          pollCount.incrementAndGet();
           return IntNode.valueOf(value.get());
         });
-    assertEquals(0, polls.get());
-    var first = new Reader();
-    feed.join(first);
+    assertEquals(0, pollCount.get());
+    var first = new RecordingClient();
+    feed.subscribe(first);
     assertEquals("event: value\ndata: 1\n\n", first.next("value"));
-    var second = new Reader();
-    feed.join(second);
+    var second = new RecordingClient();
+    feed.subscribe(second);
     assertEquals("event: value\ndata: 1\n\n", second.next("value"));
     value.set(2);
     assertEquals("event: value\ndata: 2\n\n", first.next("value"));
@@ -75,7 +75,7 @@ final class PageFeedTest {
   }
 
   @Test
-  void aTopicThatFailsDoesNotSilenceTheOthers() throws Exception {
+  void publishesOtherTopicsWhenOneThrows() throws Exception {
     feed.add(
         "broken",
         1,
@@ -83,9 +83,9 @@ final class PageFeedTest {
           throw new IllegalStateException("simulated failure");
         });
     feed.add("value", 1, () -> IntNode.valueOf(value.get()));
-    var reader = new Reader();
-    feed.join(reader);
-    assertEquals("event: value\ndata: 1\n\n", reader.next("value"));
+    var client = new RecordingClient();
+    feed.subscribe(client);
+    assertEquals("event: value\ndata: 1\n\n", client.next("value"));
   }
 
   @Test

@@ -30,28 +30,28 @@ final class HttpLimitsTest {
   /// response.
   private static final String REQUEST_SUFFIX = " HTTP/1.1\r\nConnection: close\r\n\r\n";
 
-  private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SocketClient> connected = new LinkedBlockingQueue<>();
   private final BlockingQueue<SocketClient> disconnected = new LinkedBlockingQueue<>();
   private final CountDownLatch bodyClosed = new CountDownLatch(1);
-  private final AtomicLong bodyBytes = new AtomicLong();
+  private final AtomicLong bodyReadCount = new AtomicLong();
   private final List<AutoCloseable> closeables = new ArrayList<>();
   private final HttpSite site =
       new HttpSite()
-          .get("/", _ -> HttpAnswer.of("text/plain", "ok"))
-          .get("/long", call -> HttpAnswer.streamed("text/plain", body(call.query())))
+          .get("/", _ -> ServerResponse.of("text/plain", "ok"))
+          .get("/long", call -> ServerResponse.streamed("text/plain", body(call.query())))
           .socket(
               "/",
               new SocketListener() {
                 @Override
-                public void joined(HttpCall call, SocketClient client) {
-                  clients.add(client);
+                public void onConnect(HttpCall call, SocketClient client) {
+                  connected.add(client);
                 }
 
                 @Override
-                public void received(SocketClient client, String text) {}
+                public void onMessage(SocketClient client, String text) {}
 
                 @Override
-                public void left(SocketClient client) {
+                public void onDisconnect(SocketClient client) {
                   disconnected.add(client);
                 }
               });
@@ -63,7 +63,7 @@ final class HttpLimitsTest {
     return new InputStream() {
       @Override
       public int read() throws IOException {
-        boolean isAtEnd = bodyBytes.incrementAndGet() > MIB && !kind.equals("endless");
+        boolean isAtEnd = bodyReadCount.incrementAndGet() > MIB && !kind.equals("endless");
         if (isAtEnd && kind.equals("broken")) {
           throw new IOException("simulated failure");
         }
@@ -91,8 +91,8 @@ final class HttpLimitsTest {
 
   /// Returns limits that allow two connections, with `timeout` as both the write timeout and the
   /// idle timeout.
-  private static HttpLimits limits(long clientBytes, long totalBytes, Duration timeouts) {
-    return new HttpLimits(2, clientBytes, totalBytes, timeouts, timeouts);
+  private static HttpLimits limits(long clientBytes, long totalBytes, Duration timeout) {
+    return new HttpLimits(2, clientBytes, totalBytes, timeout, timeout);
   }
 
   @AfterEach
@@ -116,7 +116,7 @@ final class HttpLimitsTest {
   }
 
   /// Opens a WebSocket on a raw socket, so that the client reads only when the test does.
-  private Socket webSocket() throws IOException {
+  private Socket openWebSocket() throws IOException {
     Socket socket =
         connect(
             """
@@ -147,7 +147,7 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void admitsSingleSignOnRequests() throws IOException {
+  void acceptsLongUrlsAndCookies() throws IOException {
     start(HttpLimits.DEFAULT);
     String token = "a".repeat(30_000);
     String response =
@@ -157,17 +157,20 @@ final class HttpLimitsTest {
   }
 
   @Test
-  void namesAndCountsTheLimitsOfARequest() throws IOException {
+  void rejectsAndCountsOversizedRequests() throws IOException {
     start(HttpLimits.DEFAULT);
-    String tooLong = "a".repeat(HttpLimits.MAX_HEADER_BYTES + 1);
-    String tooLarge = "POST / HTTP/1.1\r\nContent-Length: 1048577\r\n";
-    assertTrue(readUntil(connect("GET /" + tooLong), "65536 bytes").startsWith("HTTP/1.1 414 "));
+    String oversizedText = "a".repeat(HttpLimits.MAX_HEADER_BYTES + 1);
+    String oversizedPostHead = "POST / HTTP/1.1\r\nContent-Length: 1048577\r\n";
     assertTrue(
-        readUntil(connect("GET / HTTP/1.1\r\nCookie: " + tooLong), "65536 bytes")
+        readUntil(connect("GET /" + oversizedText), "65536 bytes").startsWith("HTTP/1.1 414 "));
+    assertTrue(
+        readUntil(connect("GET / HTTP/1.1\r\nCookie: " + oversizedText), "65536 bytes")
             .startsWith("HTTP/1.1 431 "));
-    assertTrue(readUntil(connect(tooLarge + "\r\n"), "1048576 bytes").startsWith("HTTP/1.1 413 "));
     assertTrue(
-        readUntil(connect(tooLarge + "Expect: 100-continue\r\n\r\n"), "1048576 bytes")
+        readUntil(connect(oversizedPostHead + "\r\n"), "1048576 bytes")
+            .startsWith("HTTP/1.1 413 "));
+    assertTrue(
+        readUntil(connect(oversizedPostHead + "Expect: 100-continue\r\n\r\n"), "1048576 bytes")
             .startsWith("HTTP/1.1 413 "));
     assertEquals(1, site.refusals().count(Refusals.Limit.URL_LENGTH));
     assertEquals(1, site.refusals().count(Refusals.Limit.HEADER_SIZE));
@@ -177,29 +180,29 @@ final class HttpLimitsTest {
   @Test
   void respondsWith503BeyondTheConnectionLimit() throws IOException {
     start(limits(MIB, MIB, Duration.ofMinutes(1)));
-    webSocket();
-    webSocket();
+    openWebSocket();
+    openWebSocket();
     String response = exchange("GET /" + REQUEST_SUFFIX);
     assertTrue(response.matches("(?s)HTTP/1.1 503 .*limit of 2 connections.*"), response);
     assertEquals(1, site.refusals().count(Refusals.Limit.CONNECTIONS));
   }
 
   @Test
-  void streamsABodyLargerThanTheBudgetAlsoToHttp10() throws IOException {
+  void streamsABodyLargerThanTheBufferLimitsOverHttp11AndHttp10() throws IOException {
     start(limits(MIB / 8, MIB / 8, Duration.ofMinutes(1)));
     assertTrue(exchange("GET /long?whole" + REQUEST_SUFFIX).endsWith("x\r\n0\r\n\r\n"));
-    bodyBytes.set(0);
+    bodyReadCount.set(0);
     assertTrue(exchange("GET /long?whole HTTP/1.0\r\n\r\n").endsWith("\r\n\r\n" + "x".repeat(MIB)));
   }
 
   @Test
-  void aBrokenBodyLacksItsLastChunk() throws IOException {
+  void omitsTheLastChunkWhenTheBodyStreamFails() throws IOException {
     start(HttpLimits.DEFAULT);
     assertTrue(exchange("GET /long?broken" + REQUEST_SUFFIX).endsWith("x\r\n"));
   }
 
   @Test
-  void aClientThatStopsReadingStopsAndReleasesTheSource() throws Exception {
+  void closesTheBodyStreamAfterAWriteTimeout() throws Exception {
     start(new HttpLimits(2, MIB, MIB, Duration.ofMillis(500), Duration.ofMinutes(1)));
     connect("GET /long?endless" + REQUEST_SUFFIX);
     assertTrue(bodyClosed.await(1, TimeUnit.MINUTES));
@@ -209,8 +212,8 @@ final class HttpLimitsTest {
   @Test
   void closesAClientThatExceedsItsBuffer() throws Exception {
     start(limits(MIB, 100 * MIB, Duration.ofMinutes(1)));
-    webSocket();
-    SocketClient stalled = next(clients);
+    openWebSocket();
+    SocketClient stalled = next(connected);
     for (int i = 0; i < 64; i++) {
       stalled.send("x".repeat(MIB));
     }
@@ -221,22 +224,22 @@ final class HttpLimitsTest {
   @Test
   void theTotalBudgetEvictsTheLargestBacklogNotTheCurrentWriter() throws Exception {
     start(limits(100 * MIB, 20 * MIB, Duration.ofMinutes(1)));
-    webSocket();
-    SocketClient stalled = next(clients);
-    Socket reader = webSocket();
-    SocketClient healthy = next(clients);
+    openWebSocket();
+    SocketClient stalled = next(connected);
+    Socket healthySocket = openWebSocket();
+    SocketClient healthy = next(connected);
     stalled.send("x".repeat(19 * MIB));
     healthy.send("y".repeat(2 * MIB));
     assertEquals(stalled, next(disconnected));
     // The WebSocket frame header of a message of this size has 10 bytes.
-    assertEquals(10 + 2 * MIB, reader.getInputStream().readNBytes(10 + 2 * MIB).length);
+    assertEquals(10 + 2 * MIB, healthySocket.getInputStream().readNBytes(10 + 2 * MIB).length);
     assertEquals(1, site.refusals().count(Refusals.Limit.TOTAL_BUFFER));
   }
 
   @Test
-  void aQuietWebSocketStaysOpenWhileItRespondsToPings() throws Exception {
+  void keepsAnIdleWebSocketOpenOnlyWhileItRespondsToPings() throws Exception {
     start(limits(MIB, MIB, Duration.ofSeconds(2)));
-    Socket socket = webSocket();
+    Socket socket = openWebSocket();
     for (int i = 0; i < 6; i++) {
       // Read an empty ping frame, and respond with an empty, masked pong frame.
       assertArrayEquals(new byte[] {(byte) 0x89, 0}, socket.getInputStream().readNBytes(2));
@@ -244,7 +247,7 @@ final class HttpLimitsTest {
     }
     assertEquals(List.of(), List.copyOf(disconnected));
     // The client now ignores the pings, so the server disconnects it.
-    assertEquals(next(clients), next(disconnected));
+    assertEquals(next(connected), next(disconnected));
     assertEquals(1, site.refusals().count(Refusals.Limit.PING_TIMEOUT));
   }
 }

@@ -28,8 +28,8 @@ final class HttpPortTest {
     port =
         HttpPort.start(
             new HttpSite()
-                .get("/one", _ -> HttpAnswer.of("text/plain", "first"))
-                .get("/two", _ -> HttpAnswer.of("text/plain", "second"))
+                .get("/one", _ -> ServerResponse.of("text/plain", "first"))
+                .get("/two", _ -> ServerResponse.of("text/plain", "second"))
                 .get(
                     "/broken",
                     _ -> {
@@ -42,29 +42,29 @@ final class HttpPortTest {
 
   private final class Echo implements SocketListener {
     @Override
-    public void joined(HttpCall call, SocketClient client) {
+    public void onConnect(HttpCall call, SocketClient client) {
       events.add("joined");
     }
 
     @Override
-    public void received(SocketClient client, String text) {
+    public void onMessage(SocketClient client, String text) {
       client.send(text);
     }
 
     @Override
-    public void left(SocketClient client) {
+    public void onDisconnect(SocketClient client) {
       events.add("left");
     }
   }
 
   private final class RecordingEventSource implements EventSource {
     @Override
-    public void onConnect(HttpCall call, SocketClient reader) {
-      clients.add(reader);
+    public void onConnect(HttpCall call, SocketClient client) {
+      clients.add(client);
     }
 
     @Override
-    public void onDisconnect(SocketClient reader) {
+    public void onDisconnect(SocketClient client) {
       events.add("left");
     }
   }
@@ -88,7 +88,7 @@ final class HttpPortTest {
   }
 
   @Test
-  void answersRequestsOfAConnectionInTheirOrder() throws IOException {
+  void respondsToPipelinedRequestsInOrder() throws IOException {
     String responses =
         exchange("GET /one?x HTTP/1.1\r\n\r\nGET /two HTTP/1.1\r\nConnection: close\r\n\r\n");
     assertTrue(
@@ -103,8 +103,10 @@ final class HttpPortTest {
     assertTrue(exchange("DELETE /one" + requestSuffix).startsWith("HTTP/1.1 405 "));
     assertTrue(exchange("GET /broken" + requestSuffix).startsWith("HTTP/1.1 500 "));
     assertTrue(exchange("no request at all\r\n\r\n").startsWith("HTTP/1.1 400 "));
-    String head = exchange("HEAD /one" + requestSuffix);
-    assertTrue(head.contains("content-length: 5") && head.endsWith("\r\n\r\n"), head);
+    String headResponse = exchange("HEAD /one" + requestSuffix);
+    assertTrue(
+        headResponse.contains("content-length: 5") && headResponse.endsWith("\r\n\r\n"),
+        headResponse);
   }
 
   @Test
@@ -137,9 +139,9 @@ final class HttpPortTest {
   @Test
   void streamsEventsUntilTheClientDisconnects() throws Exception {
     try (Socket socket = connect("GET /events HTTP/1.1\r\n\r\n")) {
-      SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
-      assertTrue(reader != null, "a client must connect to the event stream");
-      reader.send("data: 1\n\n");
+      SocketClient client = clients.poll(2, TimeUnit.MINUTES);
+      assertTrue(client != null, "a client must connect to the event stream");
+      client.send("data: 1\n\n");
       var received = new StringBuilder();
       while (received.indexOf("data: 1\n\n") < 0) {
         received.append((char) socket.getInputStream().read());

@@ -22,11 +22,11 @@ import org.vexor.solana.vote.VoteTransactions;
 
 final class GossipVotersTest {
   private final GossipVoters voters = new GossipVoters();
-  private final Pubkey first = Keypair.generate().publicKey();
-  private final Pubkey second = Keypair.generate().publicKey();
+  private final Pubkey firstVoter = Keypair.generate().publicKey();
+  private final Pubkey secondVoter = Keypair.generate().publicKey();
 
   private static CrdsData.Vote vote(Pubkey owner, long slot) {
-    Keypair voter = Keypair.generate();
+    Keypair signer = Keypair.generate();
     var tower =
         new TowerSync(
             OptionalLong.empty(),
@@ -37,31 +37,31 @@ final class GossipVotersTest {
     Transaction transaction =
         Transaction.sign(
             VoteTransactions.message(
-                voter.publicKey(),
+                signer.publicKey(),
                 Keypair.generate().publicKey(),
-                voter.publicKey(),
+                signer.publicKey(),
                 new VoteInstruction.Vote(tower, Optional.empty()),
                 Hash.ZERO),
-            List.of(TransactionSigner.of(voter)));
+            List.of(TransactionSigner.of(signer)));
     return new CrdsData.Vote(0, owner, Octets.of(transaction.toByteArray()), 1);
   }
 
   @Test
   void ordersVotersByLastVotedSlot() {
-    voters.onVote(vote(first, 7));
-    voters.onVote(vote(second, 9));
-    voters.onVote(vote(first, 8));
-    assertEquals(List.of(second, first), voters.all());
+    voters.onVote(vote(firstVoter, 7));
+    voters.onVote(vote(secondVoter, 9));
+    voters.onVote(vote(firstVoter, 8));
+    assertEquals(List.of(secondVoter, firstVoter), voters.all());
     assertEquals(9, voters.newestSlot());
-    voters.onVote(vote(first, 12));
-    voters.onVote(vote(first, 3));
-    assertEquals(List.of(first, second), voters.all());
+    voters.onVote(vote(firstVoter, 12));
+    voters.onVote(vote(firstVoter, 3));
+    assertEquals(List.of(firstVoter, secondVoter), voters.all());
     assertEquals(12, voters.newestSlot());
   }
 
   @Property(tries = 200)
   void ignoresInvalidVotes(@ForAll byte[] bytes) {
-    voters.onVote(new CrdsData.Vote(0, first, Octets.of(bytes), 1));
+    voters.onVote(new CrdsData.Vote(0, firstVoter, Octets.of(bytes), 1));
     assertEquals(List.of(), voters.all());
     assertEquals(-1, voters.newestSlot());
   }

@@ -10,7 +10,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
 final class ComponentMetricsTest {
-  private static ComponentStatus row(String name) {
+  private static ComponentStatus componentStatus(String name) {
     return new ComponentStatus(
         name, State.READY, "", "", "", Map.of("age_ms", 500, "sent_bits_per_second", 16));
   }
@@ -22,7 +22,11 @@ final class ComponentMetricsTest {
                 "run",
                 "1",
                 false,
-                List.of(row("serve-repair"), row("source a"), row("source b"), row("source b")))
+                List.of(
+                    componentStatus("serve-repair"),
+                    componentStatus("source a"),
+                    componentStatus("source b"),
+                    componentStatus("source b")))
             .lines()
             .toList();
     assertTrue(

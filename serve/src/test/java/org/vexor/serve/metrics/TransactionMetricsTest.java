@@ -33,7 +33,7 @@ final class TransactionMetricsTest {
     return Signature.of(bytes);
   }
 
-  private void send(int number) {
+  private void recordAcknowledgedSend(int number) {
     Signature signature = signature(number);
     history.accepted(signature);
     history.queued(signature, leader);
@@ -45,7 +45,7 @@ final class TransactionMetricsTest {
   @Test
   void exportsStatisticsPerLeader() {
     for (int i = 0; i < 4; i++) {
-      send(i);
+      recordAcknowledgedSend(i);
     }
     nowNs.addAndGet(700 * NS_PER_MS);
     history.seen(

@@ -29,7 +29,7 @@ final class FakeSource implements RpcSource {
   final Map<Signature, TransactionStatus> statusBySignature = new ConcurrentHashMap<>();
   final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
   final AtomicInteger cancelledSubscriptions = new AtomicInteger();
-  volatile Submitted result = new Submitted.Accepted();
+  volatile SubmitResult submitResult = new SubmitResult.Accepted();
   volatile Optional<String> unhealthyReason = Optional.empty();
 
   /// The result of every [#call]; a missing node to simulate a source without an upstream node.
@@ -64,9 +64,9 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public Submitted submit(Signature signature, byte[] transaction) {
+  public SubmitResult submit(Signature signature, byte[] transaction) {
     submitted.put(signature, transaction);
-    return result;
+    return submitResult;
   }
 
   @Override
@@ -108,7 +108,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public Optional<Hash> genesis() {
+  public Optional<Hash> genesisHash() {
     return Optional.of(BLOCKHASH);
   }
 
@@ -118,7 +118,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public void attach(Subscribers value) {
-    subscribers = Optional.of(value);
+  public void attach(Subscribers newSubscribers) {
+    subscribers = Optional.of(newSubscribers);
   }
 }

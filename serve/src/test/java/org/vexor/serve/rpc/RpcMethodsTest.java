@@ -33,7 +33,7 @@ final class RpcMethodsTest {
 
   private JsonNode dispatch(String text) throws IOException {
     return JSON.readTree(
-        dispatcher.answer(text.getBytes(StandardCharsets.UTF_8), methods).orElse("null"));
+        dispatcher.executeToString(text.getBytes(StandardCharsets.UTF_8), methods).orElse("null"));
   }
 
   private JsonNode call(String method, String params) throws IOException {
@@ -52,12 +52,12 @@ final class RpcMethodsTest {
 
   /// Calls `sendTransaction` with base64 encoding.
   ///
-  /// @param options additional JSON members of the options object, each with a leading comma
-  private JsonNode send(byte[] transaction, String options) throws IOException {
+  /// @param extraOptions additional JSON members of the options object, each with a leading comma
+  private JsonNode send(byte[] transaction, String extraOptions) throws IOException {
     return call(
         "sendTransaction",
         "[\"%s\",{\"encoding\":\"base64\"%s}]"
-            .formatted(Base64.getEncoder().encodeToString(transaction), options));
+            .formatted(Base64.getEncoder().encodeToString(transaction), extraOptions));
   }
 
   @Test
@@ -67,22 +67,23 @@ final class RpcMethodsTest {
     Signature signature = first.signatures().getFirst();
     assertEquals(signature.toString(), send(first.toByteArray(), "").path("result").asText());
     assertArrayEquals(first.toByteArray(), source.submitted.get(signature));
-    JsonNode answer = call("sendTransaction", "[\"" + Base58.encode(second.toByteArray()) + "\"]");
-    assertEquals(second.signatures().getFirst().toString(), answer.path("result").asText());
-    assertEquals(7, answer.path("id").asInt());
+    JsonNode response =
+        call("sendTransaction", "[\"" + Base58.encode(second.toByteArray()) + "\"]");
+    assertEquals(second.signatures().getFirst().toString(), response.path("result").asText());
+    assertEquals(7, response.path("id").asInt());
   }
 
   @Test
-  void preflightRefusesWrongSignaturesAndOldBlockhashes() throws IOException {
+  void preflightRejectsInvalidSignaturesAndExpiredBlockhashes() throws IOException {
     byte[] forged = transfer(FakeSource.BLOCKHASH).toByteArray();
     forged[10] ^= 1;
     assertEquals("SignatureFailure", send(forged, "").at("/error/data/err").asText());
     byte[] unknownBlockhash = new byte[Hash.LENGTH];
     unknownBlockhash[0] = 1;
     byte[] expired = transfer(Hash.of(unknownBlockhash)).toByteArray();
-    JsonNode answer = send(expired, "");
-    assertEquals(RpcAnswer.PREFLIGHT_FAILURE, answer.at("/error/code").asInt());
-    assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
+    JsonNode response = send(expired, "");
+    assertEquals(RpcOutcome.PREFLIGHT_FAILURE, response.at("/error/code").asInt());
+    assertEquals("BlockhashNotFound", response.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
     assertTrue(
         send(expired, ",\"skipPreflight\":true").has("result"),
@@ -97,7 +98,7 @@ final class RpcMethodsTest {
                 + "\"logs\":[\"Transfer: insufficient lamports 0, need 5\"]}}");
     byte[] transaction = transfer(FakeSource.BLOCKHASH).toByteArray();
     JsonNode error = send(transaction, "").path("error");
-    assertEquals(RpcAnswer.PREFLIGHT_FAILURE, error.path("code").asInt());
+    assertEquals(RpcOutcome.PREFLIGHT_FAILURE, error.path("code").asInt());
     assertEquals(
         "Transaction simulation failed: Error processing Instruction 0: custom program error: 0x1",
         error.path("message").asText());
@@ -108,16 +109,16 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void rejectsMalformedTransactions() throws IOException {
-    assertEquals(RpcAnswer.INVALID_PARAMS, send(new byte[200], "").at("/error/code").asInt());
-    assertEquals(RpcAnswer.INVALID_PARAMS, send(new byte[5_000], "").at("/error/code").asInt());
+  void reportsMalformedAndUnsendableTransactions() throws IOException {
+    assertEquals(RpcOutcome.INVALID_PARAMS, send(new byte[200], "").at("/error/code").asInt());
+    assertEquals(RpcOutcome.INVALID_PARAMS, send(new byte[5_000], "").at("/error/code").asInt());
     assertEquals(
-        RpcAnswer.INVALID_PARAMS, call("sendTransaction", "[7]").at("/error/code").asInt());
+        RpcOutcome.INVALID_PARAMS, call("sendTransaction", "[7]").at("/error/code").asInt());
     assertEquals(
-        RpcAnswer.INVALID_PARAMS, call("sendTransaction", "[\"0OIl\"]").at("/error/code").asInt());
-    source.result = new Submitted.Refused("no leader is known");
-    JsonNode refused = send(transfer(FakeSource.BLOCKHASH).toByteArray(), "");
-    assertTrue(refused.at("/error/message").asText().contains("no leader is known"));
+        RpcOutcome.INVALID_PARAMS, call("sendTransaction", "[\"0OIl\"]").at("/error/code").asInt());
+    source.submitResult = new SubmitResult.Refused("no leader is known");
+    JsonNode errorResponse = send(transfer(FakeSource.BLOCKHASH).toByteArray(), "");
+    assertTrue(errorResponse.at("/error/message").asText().contains("no leader is known"));
   }
 
   @Test
@@ -154,42 +155,42 @@ final class RpcMethodsTest {
     assertEquals("ok", call("getHealth", "[]").path("result").asText());
     source.unhealthyReason = Optional.of("no shreds for 5 s");
     JsonNode unhealthy = call("getHealth", "[]").path("error");
-    assertEquals(RpcAnswer.NODE_UNHEALTHY, unhealthy.path("code").asInt());
+    assertEquals(RpcOutcome.NODE_UNHEALTHY, unhealthy.path("code").asInt());
     assertTrue(unhealthy.at("/data/numSlotsBehind").isNull(), unhealthy::toString);
     assertEquals(
-        RpcAnswer.INVALID_PARAMS,
+        RpcOutcome.INVALID_PARAMS,
         call("getSlot", "[{\"commitment\":\"soon\"}]").at("/error/code").asInt());
-    assertEquals(RpcAnswer.METHOD_NOT_FOUND, call("getBalance", "[]").at("/error/code").asInt());
+    assertEquals(RpcOutcome.METHOD_NOT_FOUND, call("getBalance", "[]").at("/error/code").asInt());
   }
 
   @Test
   void keepsBatchOrderAndIgnoresNotifications() throws IOException {
-    JsonNode answers =
+    JsonNode responses =
         dispatch(
             "[{\"jsonrpc\":\"2.0\",\"id\":\"a\",\"method\":\"getSlot\"},"
                 + "{\"jsonrpc\":\"2.0\",\"method\":\"getSlot\"},{\"id\":2},"
                 + "{\"jsonrpc\":\"2.0\",\"id\":3,\"method\":\"getHealth\"}]");
-    assertEquals(3, answers.size());
-    assertEquals("a", answers.at("/0/id").asText());
-    assertEquals(RpcAnswer.INVALID_REQUEST, answers.at("/1/error/code").asInt());
-    assertEquals("ok", answers.at("/2/result").asText());
+    assertEquals(3, responses.size());
+    assertEquals("a", responses.at("/0/id").asText());
+    assertEquals(RpcOutcome.INVALID_REQUEST, responses.at("/1/error/code").asInt());
+    assertEquals("ok", responses.at("/2/result").asText());
     assertTrue(dispatch("{\"jsonrpc\":\"2.0\",\"method\":\"getSlot\"}").isNull());
   }
 
   @Test
-  void boundsBatchesAndDepth() throws IOException {
+  void rejectsInvalidBatchSizesAndMalformedJson() throws IOException {
     String fullBatch = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
     assertEquals(
-        RpcAnswer.INVALID_REQUEST,
+        RpcOutcome.INVALID_REQUEST,
         dispatch("[" + fullBatch + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());
-    assertEquals(RpcAnswer.PARSE_ERROR, dispatch("[".repeat(10_000)).at("/error/code").asInt());
-    assertEquals(RpcAnswer.PARSE_ERROR, dispatch("{} {}").at("/error/code").asInt());
-    assertEquals(RpcAnswer.INVALID_REQUEST, dispatch("[]").at("/error/code").asInt());
+    assertEquals(RpcOutcome.PARSE_ERROR, dispatch("[".repeat(10_000)).at("/error/code").asInt());
+    assertEquals(RpcOutcome.PARSE_ERROR, dispatch("{} {}").at("/error/code").asInt());
+    assertEquals(RpcOutcome.INVALID_REQUEST, dispatch("[]").at("/error/code").asInt());
   }
 
   @FuzzTest(maxDuration = "10s")
-  void anyBytesGetAnAnswer(byte[] request) {
-    dispatcher.answer(request, methods);
+  void dispatchesArbitraryBytesWithoutThrowing(byte[] request) {
+    dispatcher.executeToString(request, methods);
   }
 
   @Test
@@ -197,7 +198,7 @@ final class RpcMethodsTest {
     for (String params : List.of("[{\"minContextSlot\":9}]", "[\"%s\",{\"minContextSlot\":41}]")) {
       String method = params.startsWith("[{") ? "getLatestBlockhash" : "isBlockhashValid";
       JsonNode error = call(method, params.formatted(FakeSource.BLOCKHASH)).path("error");
-      assertEquals(RpcAnswer.MIN_CONTEXT_SLOT, error.path("code").asInt());
+      assertEquals(RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED, error.path("code").asInt());
       assertTrue(error.at("/data/contextSlot").isIntegralNumber(), error::toString);
     }
     assertEquals(8, call("getSlot", "[{\"minContextSlot\":8}]").path("result").asInt());
@@ -219,6 +220,6 @@ final class RpcMethodsTest {
   void rejectsSubscriptionsOverHttp() throws IOException {
     source.upstreamResult = JSON.readTree("5");
     assertEquals(
-        RpcAnswer.METHOD_NOT_FOUND, call("accountSubscribe", "[]").at("/error/code").asInt());
+        RpcOutcome.METHOD_NOT_FOUND, call("accountSubscribe", "[]").at("/error/code").asInt());
   }
 }

@@ -75,13 +75,13 @@ final class RpcServerTest {
         .join();
   }
 
-  private JsonNode next() throws IOException, InterruptedException {
+  private JsonNode nextMessage() throws IOException, InterruptedException {
     String text = messages.poll(2, TimeUnit.MINUTES);
     return JSON.readTree(text == null ? "\"timed out\"" : text);
   }
 
   @Test
-  void answersOverHttp() throws Exception {
+  void respondsOverHttp() throws Exception {
     HttpResponse<String> response = post("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getHealth\"}");
     assertEquals(200, response.statusCode());
     assertEquals("ok", JSON.readTree(response.body()).path("result").asText());
@@ -90,13 +90,13 @@ final class RpcServerTest {
   }
 
   @Test
-  void refusesLongBodies() throws Exception {
+  void rejectsAnOversizedRequestBody() throws Exception {
     HttpResponse<String> response = post(" ".repeat(HttpLimits.MAX_BODY_BYTES + 1));
     assertEquals(413, response.statusCode());
   }
 
   @Test
-  void notifiesASignatureOnceAtItsCommitment() throws Exception {
+  void notifiesOnceWhenASignatureReachesItsCommitment() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     WebSocket socket = connect();
     socket
@@ -105,14 +105,14 @@ final class RpcServerTest {
                 .formatted(signature),
             true)
         .join();
-    long id = next().path("result").asLong();
+    long id = nextMessage().path("result").asLong();
     source.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.PROCESSED, 0, Optional.empty()));
     source.notifySubscribers(40);
     source.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.CONFIRMED, 1, Optional.empty()));
     source.notifySubscribers(41);
-    JsonNode notification = next();
+    JsonNode notification = nextMessage();
     assertEquals("signatureNotification", notification.path("method").asText());
     assertEquals(id, notification.at("/params/subscription").asLong());
     assertEquals(40, notification.at("/params/result/context/slot").asLong());
@@ -124,7 +124,7 @@ final class RpcServerTest {
                 .formatted(id),
             true)
         .join();
-    assertTrue(next().has("error"), "unsubscribing must fail after the notification");
+    assertTrue(nextMessage().has("error"), "unsubscribing must fail after the notification");
     socket.abort();
   }
 
@@ -135,8 +135,8 @@ final class RpcServerTest {
         .sendText(
             "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true)
         .join();
-    long id = next().path("result").asLong(-1);
-    JsonNode notification = next();
+    long id = nextMessage().path("result").asLong(-1);
+    JsonNode notification = nextMessage();
     assertEquals("rootNotification", notification.path("method").asText());
     assertEquals(id, notification.at("/params/subscription").asLong());
     assertEquals(5, notification.at("/params/result/0").asInt());
@@ -146,7 +146,7 @@ final class RpcServerTest {
                 .formatted(id),
             true)
         .join();
-    assertTrue(next().path("result").asBoolean());
+    assertTrue(nextMessage().path("result").asBoolean());
     assertEquals(1, source.cancelledSubscriptions.get());
     socket.abort();
   }
@@ -169,7 +169,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void notifiesAKnownStatusAtOnce() throws Exception {
+  void notifiesImmediatelyIfTheStatusIsCached() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     source.statusBySignature.put(
         signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
@@ -180,30 +180,30 @@ final class RpcServerTest {
                 .formatted(signature),
             true)
         .join();
-    assertTrue(next().has("result"));
-    assertEquals("signatureNotification", next().path("method").asText());
+    assertTrue(nextMessage().has("result"));
+    assertEquals("signatureNotification", nextMessage().path("method").asText());
     socket.abort();
   }
 
   @Test
-  void notifiesSlotsUntilUnsubscribed() throws Exception {
+  void supportsSlotSubscribeAndUnsubscribe() throws Exception {
     WebSocket socket = connect();
     socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}", true).join();
-    long id = next().path("result").asLong();
+    long id = nextMessage().path("result").asLong();
     source.notifySubscribers(40);
-    assertEquals(40, next().at("/params/result/slot").asLong());
+    assertEquals(40, nextMessage().at("/params/result/slot").asLong());
     socket
         .sendText(
             "{\"jsonrpc\":\"2.0\",\"id\":2,\"method\":\"slotUnsubscribe\",\"params\":[%d]}"
                 .formatted(id),
             true)
         .join();
-    assertTrue(next().path("result").asBoolean());
+    assertTrue(nextMessage().path("result").asBoolean());
     socket.abort();
   }
 
   @Test
-  void namesAPortThatIsInUse() {
+  void bindErrorIncludesThePortInUse() {
     InetSocketAddress boundAddress = server.address();
     IOException failure =
         assertThrows(IOException.class, () -> RpcServer.start(source, boundAddress, "1.2.3"));

@@ -17,7 +17,7 @@ final class Consumers {
   private final SplittableRandom random;
   private final ReceivedData natsConsumer;
   private final SimulatedBroker broker = new SimulatedBroker();
-  private final List<Client> clients = new ArrayList<>();
+  private final List<SimulatedClient> clients = new ArrayList<>();
   private SimulatedStreams streams = new SimulatedStreams(broker);
   private long lastSlot;
 
@@ -41,7 +41,7 @@ final class Consumers {
 
   /// Disconnects all consumers, and returns a new stream service for the node that starts next.
   Service restart() {
-    clients.forEach(Client::disconnect);
+    clients.forEach(SimulatedClient::disconnect);
     broker.disconnect();
     streams = new SimulatedStreams(broker);
     return streams;
@@ -52,26 +52,27 @@ final class Consumers {
   void step(long slot, long nowNs) throws IOException, InterruptedException {
     boolean isNewSlot = slot != lastSlot;
     lastSlot = slot;
-    broker.setDown(faults.has(FaultSchedule.Kind.NATS_OUTAGE, slot));
-    if (isNewSlot && faults.has(FaultSchedule.Kind.NATS_ROLLBACK, slot)) {
+    broker.setDown(faults.isActive(FaultSchedule.Kind.NATS_OUTAGE, slot));
+    if (isNewSlot && faults.isActive(FaultSchedule.Kind.NATS_ROLLBACK, slot)) {
       broker.rollBack(random.nextInt(100));
     }
     ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot);
-    if (isNewSlot && losingBlock != null && faults.has(FaultSchedule.Kind.NATS_RIVAL, slot)) {
+    if (isNewSlot && losingBlock != null && faults.isActive(FaultSchedule.Kind.NATS_RIVAL, slot)) {
       broker.publishFromOtherNode(losingBlock);
     }
-    if (faults.has(FaultSchedule.Kind.STREAM_THREAD_STALL, slot)) {
+    if (faults.isActive(FaultSchedule.Kind.STREAM_THREAD_STALL, slot)) {
       return;
     }
-    for (Client client : clients) {
-      if (faults.has(FaultSchedule.Kind.DISCONNECTS, slot) && random.nextInt(40) == 0) {
+    for (SimulatedClient client : clients) {
+      if (faults.isActive(FaultSchedule.Kind.DISCONNECTS, slot) && random.nextInt(40) == 0) {
         client.disconnect();
       } else if (!client.isConnected() && random.nextInt(4) == 0) {
         client.connect(streams, slot);
       }
       client.step(
-          faults.has(FaultSchedule.Kind.STALLED_CLIENTS, slot)
-              || (faults.has(FaultSchedule.Kind.SLOW_CLIENTS, slot) && random.nextInt(30) > 0));
+          faults.isActive(FaultSchedule.Kind.STALLED_CLIENTS, slot)
+              || (faults.isActive(FaultSchedule.Kind.SLOW_CLIENTS, slot)
+                  && random.nextInt(30) > 0));
     }
     streams.step(nowNs);
   }

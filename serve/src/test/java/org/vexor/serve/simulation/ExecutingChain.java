@@ -88,11 +88,11 @@ final class ExecutingChain {
     }
 
     /// Returns the block that contains the transaction, among this block and its ancestors.
-    Optional<Block> find(Signature signature) {
+    Optional<Block> findBlockWith(Signature signature) {
       return ancestry().filter(block -> block.errors.containsKey(signature)).findFirst();
     }
 
-    boolean accepts(Hash recentBlockhash) {
+    boolean isBlockhashValid(Hash recentBlockhash) {
       return ancestry()
           .limit(MAX_BLOCKHASH_AGE + 1)
           .anyMatch(block -> block.blockhash.equals(recentBlockhash));
@@ -136,12 +136,12 @@ final class ExecutingChain {
   Block produce(long slot, boolean isDead, Collection<Transaction> candidates) {
     List<Transaction> included = new ArrayList<>();
     Map<Signature, String> errors = new HashMap<>();
-    for (Transaction each : candidates) {
-      Signature signature = each.signatures().getFirst();
-      Hash recentBlockhash = each.message().recentBlockhash();
-      if ((recentBlockhash.equals(NONCE) || tip.accepts(recentBlockhash))
-          && tip.find(signature).isEmpty()) {
-        included.add(each);
+    for (Transaction candidate : candidates) {
+      Signature signature = candidate.signatures().getFirst();
+      Hash recentBlockhash = candidate.message().recentBlockhash();
+      if ((recentBlockhash.equals(NONCE) || tip.isBlockhashValid(recentBlockhash))
+          && tip.findBlockWith(signature).isEmpty()) {
+        included.add(candidate);
         errors.put(signature, random.nextInt(3) == 0 ? "Failed" + slot : "");
       }
     }
@@ -202,7 +202,7 @@ final class ExecutingChain {
         Optional.empty());
   }
 
-  private Block newest(long slot, boolean mayBeDead) {
+  private Block newestBlock(long slot, boolean mayBeDead) {
     return blocks.headMap(slot, true).reversed().values().stream()
         .filter(block -> mayBeDead || !block.isDead())
         .findFirst()
@@ -212,8 +212,8 @@ final class ExecutingChain {
   /// Responds to a JSON-RPC call as an RPC node that has replayed the blocks up to `replayedSlot`.
   /// A block is confirmed after two slots, and finalized after four.
   JsonNode call(String method, JsonNode params, long replayedSlot) throws RpcException {
-    Block processed = newest(replayedSlot, true);
-    Block confirmed = newest(replayedSlot - 2, false);
+    Block processed = newestBlock(replayedSlot, true);
+    Block confirmed = newestBlock(replayedSlot - 2, false);
     long requestedSlot = params.path(0).asLong();
     if (EPOCHS.epoch(requestedSlot) > EPOCHS.epoch(replayedSlot) + 1) {
       return JSON.nullNode();
@@ -228,7 +228,7 @@ final class ExecutingChain {
           case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
           case "getRecentPerformanceSamples" ->
               List.of(Map.of("numSlots", 150, "samplePeriodSecs", 60));
-          case "getLeaderSchedule" -> schedule(requestedSlot);
+          case "getLeaderSchedule" -> leaderSchedule(requestedSlot);
           case "getVoteAccounts" ->
               Map.of(
                   "delinquent",
@@ -237,23 +237,27 @@ final class ExecutingChain {
                   List.of(Map.of("nodePubkey", firstIdentity, "activatedStake", 1)));
           case "getVatActiveSetRankMap" ->
               Map.of(
-                  "epoch", EPOCHS.epoch(requestedSlot), "validators", List.of(rank(firstIdentity)));
+                  "epoch",
+                  EPOCHS.epoch(requestedSlot),
+                  "validators",
+                  List.of(rankMapEntry(firstIdentity)));
           case "getClusterNodes" ->
               LEADERS.stream()
                   .map(
                       key -> Map.of("pubkey", key.publicKey().toString(), "tpuQuic", "127.0.0.1:1"))
                   .toList();
           case "isBlockhashValid" ->
-              withContext(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
+              withContext(
+                  confirmed, confirmed.isBlockhashValid(Hash.fromBase58(params.path(0).asText())));
           case "getAccountInfo" -> withContext(confirmed, Map.of("data", List.of(nonceAccount())));
           case "getBalance" -> withContext(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();
-            for (JsonNode text : params.path(0)) {
-              Signature signature = Signature.fromBase58(text.asText());
+            for (JsonNode signatureText : params.path(0)) {
+              Signature signature = Signature.fromBase58(signatureText.asText());
               statuses.add(
                   processed
-                      .find(signature)
+                      .findBlockWith(signature)
                       .map(containingBlock -> status(signature, containingBlock, replayedSlot))
                       .orElse(JSON.nullNode()));
             }
@@ -263,14 +267,14 @@ final class ExecutingChain {
         });
   }
 
-  private Object schedule(long firstSlot) {
+  private Object leaderSchedule(long firstSlot) {
     servedSchedules.add(EPOCHS.epoch(firstSlot));
     return LongStream.range(0, EPOCHS.slotsPerEpoch())
         .boxed()
         .collect(Collectors.groupingBy(index -> leader(firstSlot + index).publicKey()));
   }
 
-  private static Object rank(String identity) {
+  private static Object rankMapEntry(String identity) {
     return JSON.createObjectNode()
         .put("rank", 0)
         .put("votePubkey", identity)

@@ -59,31 +59,31 @@ record FaultSchedule(List<Fault> faults) {
   }
 
   /// A fault that is active in a range of slots, including both ends.
-  record Fault(Kind kind, long first, long last) {}
+  record Fault(Kind kind, long firstSlot, long lastSlot) {}
 
   /// Picks random faults: two to six that affect the node, and two to six that affect its
   /// consumers.
-  static FaultSchedule draw(RandomGenerator random) {
+  static FaultSchedule generate(RandomGenerator random) {
     List<Fault> faults = new ArrayList<>();
-    draw(random, EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);
-    draw(random, EnumSet.range(Kind.RPC_LAG, Kind.NATS_RIVAL), faults);
+    generate(random, EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);
+    generate(random, EnumSet.range(Kind.RPC_LAG, Kind.NATS_RIVAL), faults);
     return new FaultSchedule(faults);
   }
 
-  private static void draw(RandomGenerator random, Set<Kind> kinds, List<Fault> faults) {
+  private static void generate(RandomGenerator random, Set<Kind> kinds, List<Fault> faults) {
     for (int i = random.nextInt(2, 7); i > 0; i--) {
       Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
       int minSlots = kind == Kind.STREAM_THREAD_STALL ? kind.maxSlots / 2 : 1;
-      int slots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
+      int durationSlots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
       // Every fault lies between the 8th and the 58th slot after the start of the chain.
-      long first = ScriptedChain.FIRST_SLOT + random.nextInt(8, 58 - slots);
-      faults.add(new Fault(kind, first, first + slots - 1));
+      long firstSlot = ScriptedChain.FIRST_SLOT + random.nextInt(8, 58 - durationSlots);
+      faults.add(new Fault(kind, firstSlot, firstSlot + durationSlots - 1));
     }
   }
 
-  boolean has(Kind kind, long slot) {
+  boolean isActive(Kind kind, long slot) {
     for (Fault fault : faults) {
-      if (fault.kind() == kind && fault.first() <= slot && slot <= fault.last()) {
+      if (fault.kind() == kind && fault.firstSlot() <= slot && slot <= fault.lastSlot()) {
         return true;
       }
     }

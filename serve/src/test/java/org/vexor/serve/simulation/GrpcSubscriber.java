@@ -34,7 +34,7 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// A simulated client of one of the gRPC streams. It calls the stream's handler directly, without a
 /// transport.
-final class GrpcSubscriber implements Client {
+final class GrpcSubscriber implements SimulatedClient {
   enum Kind {
     /// `Subscribe` at commitment `FINALIZED`; resumes with `from_slot` after a reconnect.
     FINALIZED,
@@ -50,7 +50,7 @@ final class GrpcSubscriber implements Client {
     ENTRIES
   }
 
-  private static final Pattern GAP = Pattern.compile("gap in slots (\\d+) to (\\d+)");
+  private static final Pattern GAP_MESSAGE = Pattern.compile("gap in slots (\\d+) to (\\d+)");
 
   private final Kind kind;
   private final ReceivedData receivedData;
@@ -61,7 +61,7 @@ final class GrpcSubscriber implements Client {
     receivedData = new ReceivedData(kind.name(), chain, kind != Kind.ENTRIES, checkUnavoidable);
   }
 
-  private boolean resumes() {
+  private boolean resumesAfterReconnect() {
     return kind == Kind.FINALIZED || kind == Kind.RESUMING;
   }
 
@@ -73,7 +73,7 @@ final class GrpcSubscriber implements Client {
   @Override
   @SuppressWarnings("unchecked") // the stream service registers every handler with these types
   public void connect(SimulatedStreams streams, long slot) {
-    receivedData.restart(resumes() ? receivedData.nextSlot() : slot + 1);
+    receivedData.onConnected(resumesAfterReconnect() ? receivedData.nextSlot() : slot + 1);
     var newCall = new Call();
     call = newCall;
     var handler = (ServerCallHandler<Supplier<?>, Encoded>) streams.handler(method());
@@ -91,30 +91,33 @@ final class GrpcSubscriber implements Client {
   }
 
   private Object request() {
-    String watched = ScriptedChain.WATCHED.toString();
-    var slots = SubscribeRequestFilterSlots.getDefaultInstance();
+    String watchedAccount = ScriptedChain.WATCHED.toString();
+    var slotsFilter = SubscribeRequestFilterSlots.getDefaultInstance();
     if (kind == Kind.ENTRIES) {
       return ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance();
     }
     if (kind == Kind.DESHRED) {
       return SubscribeDeshredRequest.newBuilder()
-          .putSlots("s", slots)
+          .putSlots("s", slotsFilter)
           .putDeshredTransactions(
               "t",
               SubscribeRequestFilterDeshredTransactions.newBuilder()
-                  .addAccountInclude(watched)
+                  .addAccountInclude(watchedAccount)
                   .build())
           .build();
     }
     var request =
         SubscribeRequest.newBuilder()
-            .putSlots("s", slots)
+            .putSlots("s", slotsFilter)
             .putTransactions(
                 "t",
-                SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(watched).build())
+                SubscribeRequestFilterTransactions.newBuilder()
+                    .addAccountInclude(watchedAccount)
+                    .build())
             .setCommitment(
                 kind == Kind.FINALIZED ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
-    return (resumes() ? request.setFromSlot(receivedData.nextSlot()) : request).build();
+    return (resumesAfterReconnect() ? request.setFromSlot(receivedData.nextSlot()) : request)
+        .build();
   }
 
   @Override
@@ -128,23 +131,23 @@ final class GrpcSubscriber implements Client {
 
   @Override
   public void step(boolean isStalled) {
-    Call current = call;
-    if (current == null) {
+    Call currentCall = call;
+    if (currentCall == null) {
       return;
     }
-    boolean resumed = current.isStalled && !isStalled;
-    current.isStalled = isStalled;
-    if (resumed) {
-      current.listener.onReady();
+    boolean hasStallEnded = currentCall.isStalled && !isStalled;
+    currentCall.isStalled = isStalled;
+    if (hasStallEnded) {
+      currentCall.listener.onReady();
     }
-    if (current.status != null) {
-      onCallEnded(current.status);
+    if (currentCall.status != null) {
+      onCallEnded(currentCall.status);
       disconnect();
     }
   }
 
   private void onCallEnded(Status status) {
-    Matcher gap = GAP.matcher(String.valueOf(status.getDescription()));
+    Matcher gap = GAP_MESSAGE.matcher(String.valueOf(status.getDescription()));
     boolean isExpected =
         gap.find()
             || (status.getCode() == Status.Code.FAILED_PRECONDITION && kind == Kind.FINALIZED);
@@ -156,7 +159,7 @@ final class GrpcSubscriber implements Client {
   }
 
   private void recordGap(Matcher range) {
-    receivedData.gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+    receivedData.onGap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
   }
 
   private void receive(byte[] message) throws InvalidProtocolBufferException {
@@ -169,39 +172,39 @@ final class GrpcSubscriber implements Client {
       case DESHRED -> {
         var update = SubscribeUpdateDeshred.parseFrom(message);
         var transaction = update.getDeshredTransaction();
-        add(transaction.getSlot(), transaction.getTransaction().getSignature());
+        recordTransaction(transaction.getSlot(), transaction.getTransaction().getSignature());
         onSlotUpdate(update.getSlot());
       }
       default -> {
         var update = SubscribeUpdate.parseFrom(message);
         var transaction = update.getTransaction();
-        add(transaction.getSlot(), transaction.getTransaction().getSignature());
+        recordTransaction(transaction.getSlot(), transaction.getTransaction().getSignature());
         onSlotUpdate(update.getSlot());
       }
     }
   }
 
-  private void add(long slot, ByteString signature) {
+  private void recordTransaction(long slot, ByteString signature) {
     if (!signature.isEmpty()) {
       receivedData.add(slot, Signature.of(signature.toByteArray()));
     }
   }
 
   private void onSlotUpdate(SubscribeUpdateSlot update) {
-    Matcher gap = GAP.matcher(update.getDeadError());
+    Matcher gap = GAP_MESSAGE.matcher(update.getDeadError());
     if (gap.find()) {
       recordGap(gap);
     } else if (update.getStatus() == SlotStatus.SLOT_DEAD) {
       receivedData.discard(update.getSlot());
     } else if (update.getStatus() == SlotStatus.SLOT_FINALIZED) {
-      receivedData.finalized(update.getSlot());
+      receivedData.onFinalized(update.getSlot());
     }
   }
 
   @Override
   public void checkCaughtUp(long slot) {
     if (kind == Kind.ENTRIES) {
-      receivedData.checkContainsChainBefore(slot);
+      receivedData.checkAllTransactionsReceivedBefore(slot);
     } else {
       receivedData.checkNoUnreportedGapBefore(slot);
     }

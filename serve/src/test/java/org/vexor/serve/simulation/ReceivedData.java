@@ -21,12 +21,12 @@ import org.vexor.turbine.store.ChainEntry;
 /// consumer has exactly those transactions of the block that match its filter, and that every
 /// earlier block that it missed was reported as a gap.
 final class ReceivedData {
-  private final String name;
+  private final String consumerName;
   private final ScriptedChain chain;
   private final boolean isFiltered;
   private final Consumer<ChainEntry.Gap> checkUnavoidable;
-  private final Map<Long, List<Signature>> pending = new HashMap<>();
-  private final Set<Long> gaps = new HashSet<>();
+  private final Map<Long, List<Signature>> transactionsBySlot = new HashMap<>();
+  private final Set<Long> gapSlots = new HashSet<>();
 
   /// The first slot that the consumer has neither received as finalized nor skipped.
   private long nextSlot = ScriptedChain.FIRST_SLOT;
@@ -37,19 +37,19 @@ final class ReceivedData {
   ///   [ScriptedChain#WATCHED]
   /// @param checkUnavoidable fails the test for a gap that the node could have avoided
   ReceivedData(
-      String name,
+      String consumerName,
       ScriptedChain chain,
       boolean isFiltered,
       Consumer<ChainEntry.Gap> checkUnavoidable) {
-    this.name = name;
+    this.consumerName = consumerName;
     this.chain = chain;
     this.isFiltered = isFiltered;
     this.checkUnavoidable = checkUnavoidable;
   }
 
   /// Resets this record for a new connection, which must deliver the slots from `slot` on.
-  void restart(long slot) {
-    pending.clear();
+  void onConnected(long slot) {
+    transactionsBySlot.clear();
     nextSlot = slot;
   }
 
@@ -58,17 +58,17 @@ final class ReceivedData {
   }
 
   void add(long slot, Signature transaction) {
-    pending.computeIfAbsent(slot, _ -> new ArrayList<>()).add(transaction);
+    transactionsBySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(transaction);
   }
 
   /// Discards the transactions received for a slot, because the node has retracted its block.
   void discard(long slot) {
-    pending.remove(slot);
+    transactionsBySlot.remove(slot);
   }
 
-  void gap(long firstSlot, long lastSlot) {
+  void onGap(long firstSlot, long lastSlot) {
     checkUnavoidable.accept(new ChainEntry.Gap(firstSlot, lastSlot, ChainEntry.Reason.UNAVAILABLE));
-    LongStream.rangeClosed(firstSlot, lastSlot).forEach(gaps::add);
+    LongStream.rangeClosed(firstSlot, lastSlot).forEach(gapSlots::add);
   }
 
   /// Advances to `slot`, after checking that each earlier block was received or reported as a gap.
@@ -77,19 +77,20 @@ final class ReceivedData {
     nextSlot = Math.max(nextSlot, slot);
   }
 
-  void finalized(long slot) {
-    List<Signature> received = Objects.requireNonNullElse(pending.remove(slot), List.of());
+  void onFinalized(long slot) {
+    List<Signature> received =
+        Objects.requireNonNullElse(transactionsBySlot.remove(slot), List.of());
     if (slot < nextSlot) {
       return;
     }
     ScriptedChain.Block block = chain.blocks.get(slot);
     assertTrue(
         block != null && block.isReadable(),
-        () -> name + ": finalized slot " + slot + " has no readable block");
+        () -> consumerName + ": finalized slot " + slot + " has no readable block");
     assertEquals(
         sorted(isFiltered ? block.watched() : block.transactions()),
         sorted(received),
-        () -> name + ": wrong transactions in slot " + slot);
+        () -> consumerName + ": wrong transactions in slot " + slot);
     checkNoUnreportedGapBefore(slot);
     nextSlot = slot + 1;
   }
@@ -99,18 +100,22 @@ final class ReceivedData {
   }
 
   void checkNoUnreportedGapBefore(long slot) {
-    for (long missed : chain.blocks.subMap(Math.min(nextSlot, slot), slot).keySet()) {
-      assertTrue(gaps.contains(missed), () -> name + ": no block and no gap for slot " + missed);
+    for (long missedSlot : chain.blocks.subMap(Math.min(nextSlot, slot), slot).keySet()) {
+      assertTrue(
+          gapSlots.contains(missedSlot),
+          () -> consumerName + ": no block and no gap for slot " + missedSlot);
     }
   }
 
   /// Checks that every transaction from [#nextSlot] up to, but excluding, `slot` was received. This
   /// check is for protocols that have no slot statuses.
-  void checkContainsChainBefore(long slot) {
+  void checkAllTransactionsReceivedBefore(long slot) {
     for (var block : chain.blocks.subMap(Math.min(nextSlot, slot), slot).values()) {
       assertTrue(
-          pending.getOrDefault(block.ref().slot(), List.of()).containsAll(block.transactions()),
-          () -> name + ": missing transactions in slot " + block.ref().slot());
+          transactionsBySlot
+              .getOrDefault(block.ref().slot(), List.of())
+              .containsAll(block.transactions()),
+          () -> consumerName + ": missing transactions in slot " + block.ref().slot());
     }
   }
 

@@ -117,12 +117,12 @@ final class ScriptedChain {
             true);
     for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
       // Skipped slots, equivocation and missing certificates occur only away from both ends.
-      boolean isIrregular = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
-      if (isIrregular && random.nextInt(6) == 0) {
+      boolean allowsIrregularities = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
+      if (allowsIrregularities && random.nextInt(6) == 0) {
         losingBlocks.put(slot, block(slot, parent, false, 1));
       }
-      if (!isIrregular || random.nextInt(losingBlocks.containsKey(slot) ? 2 : 12) != 0) {
-        parent = block(slot, parent, !isIrregular || slot % 7 != 0, 0);
+      if (!allowsIrregularities || random.nextInt(losingBlocks.containsKey(slot) ? 2 : 12) != 0) {
+        parent = block(slot, parent, !allowsIrregularities || slot % 7 != 0, 0);
         blocks.put(slot, parent);
       }
     }
@@ -165,7 +165,7 @@ final class ScriptedChain {
     Pubkey payer = leader(slot).publicKey();
     var lookup =
         new AddressLookup(
-            table(slot / SLOTS_PER_TABLE), Octets.of(new byte[1]), Octets.of(new byte[0]));
+            tableAddress(slot / SLOTS_PER_TABLE), Octets.of(new byte[1]), Octets.of(new byte[0]));
     List<Transaction> transactions =
         List.of(
             transaction(signature(slot, blockVariant, 0), 1, List.of(payer), List.of()),
@@ -178,7 +178,7 @@ final class ScriptedChain {
                 List.of(payer, WATCHED),
                 List.of()));
     List<Signature> signatures =
-        transactions.stream().map(each -> each.signatures().getFirst()).toList();
+        transactions.stream().map(transaction -> transaction.signatures().getFirst()).toList();
     List<Entry> firstBatch = List.of(entries.record(1, transactions.subList(0, 2)));
     shredder.begin(
         slot,
@@ -228,12 +228,12 @@ final class ScriptedChain {
 
   /// The address of the lookup table with this number. Each table is used by [#SLOTS_PER_TABLE]
   /// consecutive slots, and is created one slot before the first of them.
-  private static Pubkey table(long number) {
+  private static Pubkey tableAddress(long number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
   }
 
   /// Responds to `getMultipleAccounts` for lookup tables, as an RPC node at `currentSlot` would.
-  JsonNode tables(JsonNode parameters, long currentSlot) {
+  JsonNode lookupTableAccounts(JsonNode parameters, long currentSlot) {
     // A lookup table account: 56 bytes of metadata, followed by the addresses.
     byte[] data =
         ByteBuffer.allocate(56 + Pubkey.LENGTH).put((byte) 1).put(56, WATCHED.bytes()).array();

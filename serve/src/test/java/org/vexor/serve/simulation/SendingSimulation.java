@@ -78,21 +78,21 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private final ExecutingChain chain;
   private final MemoryNetwork network;
   private final PacketPort turbine;
-  private final SendingService sending = new SendingService(_ -> this::sender, this);
+  private final SendingService sending = new SendingService(_ -> this::createSender, this);
   private final Queue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::atNs).thenComparingLong(Task::order));
-  private final Map<Signature, Submitted> submitted = new LinkedHashMap<>();
+  private final Map<Signature, SubmittedTransaction> submitted = new LinkedHashMap<>();
 
   /// The transactions that have reached each leader, by the leader's identity in base58.
   private final Map<String, Map<Signature, Transaction>> inboxes = new HashMap<>();
 
-  private final List<ExecutingChain.Block> received = new ArrayList<>();
+  private final List<ExecutingChain.Block> broadcastBlocks = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
   private final Set<Signature> expired = new HashSet<>();
   private Episode episode = Episode.HEALTHY;
   private boolean isLeaderDown;
   private long replayedSlot = ExecutingChain.FIRST_SLOT;
-  private long steps;
+  private long stepCount;
   private long scheduledTaskCount;
 
   /// The fault that is active during an episode, which is a period of [#EPISODE_SLOTS] slots. The
@@ -110,7 +110,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   ///
   /// @param step the simulation step in which it was submitted
   /// @param isIgnored whether all leaders ignore the transaction, as if its fee were too low
-  private record Submitted(
+  private record SubmittedTransaction(
       Transaction transaction, long step, long lastValidHeight, boolean isIgnored) {}
 
   private SendingSimulation(long seed) {
@@ -148,12 +148,12 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .build();
     try (VexorNode node = VexorNode.startEmbedded(config)) {
       for (;
-          age() < SUBMITTING_SLOTS
+          elapsedSlots() < SUBMITTING_SLOTS
               || sending.transactions().open() > 0
               || episode != Episode.HEALTHY;
-          steps++) {
-        assertTrue(age() < MAX_SLOTS, "timed out waiting for the transactions to end");
-        if (steps % STEPS_PER_SLOT == 0) {
+          stepCount++) {
+        assertTrue(elapsedSlots() < MAX_SLOTS, "timed out waiting for the transactions to end");
+        if (stepCount % STEPS_PER_SLOT == 0) {
           beginSlot();
         }
         for (int cycles = 0; node.doWork() > 0; cycles++) {
@@ -162,7 +162,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
         while (tasks.element().atNs() <= nanoTime()) {
           tasks.remove().action().run();
         }
-        if (age() > 20 && age() < SUBMITTING_SLOTS && random.nextInt(6) == 0) {
+        if (elapsedSlots() > 20 && elapsedSlots() < SUBMITTING_SLOTS && random.nextInt(6) == 0) {
           submit();
         }
       }
@@ -174,25 +174,25 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   }
 
   private long slot() {
-    return ExecutingChain.FIRST_SLOT + age();
+    return ExecutingChain.FIRST_SLOT + elapsedSlots();
   }
 
-  private long age() {
-    return steps / STEPS_PER_SLOT;
+  private long elapsedSlots() {
+    return stepCount / STEPS_PER_SLOT;
   }
 
   private void beginSlot() {
-    if (age() % EPISODE_SLOTS == 0 && age() > 0) {
+    if (elapsedSlots() % EPISODE_SLOTS == 0 && elapsedSlots() > 0) {
       episode = Episode.values()[random.nextInt(Episode.values().length)];
-    } else if (age() % EPISODE_SLOTS == EPISODE_SLOTS - 10) {
+    } else if (elapsedSlots() % EPISODE_SLOTS == EPISODE_SLOTS - 10) {
       episode = Episode.HEALTHY;
     }
     if (slot() % 4 == 0) {
-      isLeaderDown = age() > 8 && !isLeaderDown && random.nextInt(6) == 0;
+      isLeaderDown = elapsedSlots() > 8 && !isLeaderDown && random.nextInt(6) == 0;
     }
     Map<Signature, Transaction> inbox = inbox(ExecutingChain.leader(slot()).publicKey().toString());
     if (!isLeaderDown) {
-      boolean isDead = age() > 8 && random.nextInt(8) == 0;
+      boolean isDead = elapsedSlots() > 8 && random.nextInt(8) == 0;
       ExecutingChain.Block block = chain.produce(slot(), isDead, inbox.values());
       block
           .errors()
@@ -202,7 +202,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
                   assertTrue(
                       isDead || !expired.contains(signature), "an expired transaction landed"));
       if (episode != Episode.TURBINE_OUTAGE) {
-        received.add(block);
+        broadcastBlocks.add(block);
         block
             .shreds()
             .forEach(
@@ -226,8 +226,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private void submit() {
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
-    int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(received.size(), 170));
-    ExecutingChain.Block block = received.get(received.size() - 1 - blockAge);
+    int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(broadcastBlocks.size(), 170));
+    ExecutingChain.Block block = broadcastBlocks.get(broadcastBlocks.size() - 1 - blockAge);
     // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
     if (usesNonce) {
       message.add(
@@ -246,8 +246,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     long height = (usesNonce ? chain.tip() : block).height();
     submitted.put(
         Signature.of(bytes),
-        new Submitted(
-            transaction, steps, height + ExecutingChain.MAX_BLOCKHASH_AGE, random.nextInt(4) == 0));
+        new SubmittedTransaction(
+            transaction,
+            stepCount,
+            height + ExecutingChain.MAX_BLOCKHASH_AGE,
+            random.nextInt(4) == 0));
     assertEquals(
         Submission.ACCEPTED,
         sending
@@ -259,11 +262,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   @Override
   public void step(Signature signature, Step step, String detail) {
     trace.add(slot() + " " + signature + " " + step);
-    Submitted request = Objects.requireNonNull(submitted.get(signature));
+    SubmittedTransaction request = Objects.requireNonNull(submitted.get(signature));
     switch (step) {
       case QUEUED -> {
         assertTrue(
-            request.step() == steps || chain.tip().height() <= request.lastValidHeight(),
+            request.step() == stepCount || chain.tip().height() <= request.lastValidHeight(),
             "an expired transaction must not be resent");
         if (!request.isIgnored() && random.nextInt(3) != 0) {
           inbox(detail.substring(0, detail.indexOf('@'))).put(signature, request.transaction());
@@ -273,7 +276,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       case EXPIRED -> {
         assertEquals(
             Optional.empty(),
-            chain.tip().find(signature).map(ExecutingChain.Block::slot),
+            chain.tip().findBlockWith(signature).map(ExecutingChain.Block::slot),
             "a transaction reported as expired must not be in the chain");
         expired.add(signature);
       }
@@ -281,14 +284,14 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     }
   }
 
-  private TransactionStory story(Signature signature) {
+  private TransactionStory historyEntry(Signature signature) {
     return sending.transactions().history().find(signature).orElseThrow();
   }
 
-  private static Optional<String> error(ExecutingChain.Block block, Signature signature) {
-    String error = block.errors().get(signature);
-    assertNotNull(error, "the reported block must contain the transaction");
-    return error.isEmpty() ? Optional.empty() : Optional.of('"' + error + '"');
+  private static Optional<String> expectedError(ExecutingChain.Block block, Signature signature) {
+    String expectedError = block.errors().get(signature);
+    assertNotNull(expectedError, "the reported block must contain the transaction");
+    return expectedError.isEmpty() ? Optional.empty() : Optional.of('"' + expectedError + '"');
   }
 
   /// Checks that the transaction's cached status, at any commitment, has the execution result of
@@ -300,33 +303,41 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
         .ifPresent(
             status ->
                 assertEquals(
-                    error(Objects.requireNonNull(chain.blocks.get(status.slot())), signature),
+                    expectedError(
+                        Objects.requireNonNull(chain.blocks.get(status.slot())), signature),
                     status.error()));
   }
 
   private void checkResult(Signature signature) {
     ExecutingChain.Block block =
-        chain.tip().find(signature).orElseGet(() -> fail("confirmed but not in the chain"));
-    Sighting reported = story(signature).seen().orElseThrow();
+        chain
+            .tip()
+            .findBlockWith(signature)
+            .orElseGet(() -> fail("confirmed but not in the chain"));
+    Sighting reported = historyEntry(signature).seen().orElseThrow();
     assertEquals(block.slot(), reported.slot());
-    assertEquals(error(block, signature), reported.error());
+    assertEquals(expectedError(block, signature), reported.error());
   }
 
   private void checkOutcomes() {
     submitted.forEach(
         (signature, request) -> {
-          TransactionStory story = story(signature);
-          if (chain.tip().find(signature).isPresent()) {
-            assertTrue(LandingRules.DEFAULT.isSatisfiedBy(story.commitment()), story.toString());
+          TransactionStory historyEntry = historyEntry(signature);
+          if (chain.tip().findBlockWith(signature).isPresent()) {
+            assertTrue(
+                LandingRules.DEFAULT.isSatisfiedBy(historyEntry.commitment()),
+                historyEntry.toString());
             checkResult(signature);
           } else if (request
               .transaction()
               .message()
               .recentBlockhash()
               .equals(ExecutingChain.NONCE)) {
-            assertTrue(story.reason().contains("not resent after 150 blocks"), story.toString());
+            assertTrue(
+                historyEntry.reason().contains("not resent after 150 blocks"),
+                historyEntry.toString());
           } else {
-            assertEquals(Stage.EXPIRED, story.stage(), story.toString());
+            assertEquals(Stage.EXPIRED, historyEntry.stage(), historyEntry.toString());
           }
         });
     assertEquals(
@@ -335,7 +346,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
         "a leader schedule was fetched twice");
   }
 
-  private TransactionSender sender(
+  private TransactionSender createSender(
       SenderOptions options, LeaderSource leaders, SendListener listener) {
     return QuicSender.start(
         _ -> new CompletableFuture<>(),
@@ -359,7 +370,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   @Override
   public long nanoTime() {
-    return steps * STEP_NS;
+    return stepCount * STEP_NS;
   }
 
   @Override

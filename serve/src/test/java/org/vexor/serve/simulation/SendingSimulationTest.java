@@ -18,7 +18,7 @@ final class SendingSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void everyTransactionEndsWithItsTrueResultAndIsNotResentAfterExpiry(long seed) throws Exception {
+  void reportsCorrectResultsAndDoesNotResendAfterExpiry(long seed) throws Exception {
     List<String> trace = SendingSimulation.run(seed);
     for (String step : List.of("FINALIZED", "DROPPED", "EXPIRED")) {
       assertTrue(

@@ -30,9 +30,9 @@ final class SimulatedBroker implements Broker {
   /// If there is no such status, nothing is lost.
   void rollBack(int maxLostMessages) {
     isConnected = false;
-    int synced = 0;
-    while (synced < stream.size() && !stream.get(synced++).id().contains("final")) {}
-    stream.subList(Math.max(synced, stream.size() - maxLostMessages), stream.size()).clear();
+    int durableCount = 0;
+    while (durableCount < stream.size() && !stream.get(durableCount++).id().contains("final")) {}
+    stream.subList(Math.max(durableCount, stream.size() - maxLostMessages), stream.size()).clear();
   }
 
   /// Simulates another node that publishes a batch of a block which will not be finalized.
@@ -108,7 +108,8 @@ final class SimulatedBroker implements Broker {
       if (message.subject().equals("vexor.entries")) {
         long slot = Long.parseLong(message.headers().getOrDefault("Vexor-Slot", ""));
         if (Objects.equals(replacements.get(slot), message.headers().get("Vexor-Block"))) {
-          ReceivedData.signatures(message.data()).forEach(each -> receivedData.add(slot, each));
+          ReceivedData.signatures(message.data())
+              .forEach(signature -> receivedData.add(slot, signature));
         }
         continue;
       }
@@ -119,8 +120,8 @@ final class SimulatedBroker implements Broker {
           replacements.put(slot, status.path("block_id").asText());
           receivedData.discard(slot);
         }
-        case "gap" -> receivedData.gap(status.path("first_slot").asLong(), slot);
-        case "final" -> receivedData.finalized(slot);
+        case "gap" -> receivedData.onGap(status.path("first_slot").asLong(), slot);
+        case "final" -> receivedData.onFinalized(slot);
         default -> {}
       }
     }

@@ -58,10 +58,10 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   /// The data shreds from which the validators serve repair requests.
   private final ShredStore store;
 
-  private final PacketPort turbine;
-  private final List<GossipService> gossip = new ArrayList<>();
-  private final List<RepairServer> repair = new ArrayList<>();
-  private long steps;
+  private final PacketPort turbinePort;
+  private final List<GossipService> gossipServices = new ArrayList<>();
+  private final List<RepairServer> repairServers = new ArrayList<>();
+  private long stepCount;
 
   SimulatedCluster(
       ScriptedChain chain, FaultSchedule faults, SplittableRandom random, Path directory)
@@ -71,10 +71,10 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     this.random = random;
     network = new MemoryNetwork(random.nextLong(), this::nanoTime);
     store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30));
-    turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
+    turbinePort = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
     for (Keypair identity : chain.validators()) {
-      Endpoint address = ENTRYPOINT.withPort(ENTRYPOINT.port() + gossip.size());
-      repair.add(
+      Endpoint address = ENTRYPOINT.withPort(ENTRYPOINT.port() + gossipServices.size());
+      repairServers.add(
           new RepairServer(
               new RepairServer.Wiring(
                   network.engine(ENGINE),
@@ -92,10 +92,10 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
                   SocketKey.GOSSIP,
                   address,
                   SocketKey.SERVE_REPAIR,
-                  repair.getLast().port().localEndpoint()),
+                  repairServers.getLast().port().localEndpoint()),
               1,
-              gossip.isEmpty() ? List.of() : List.of(ENTRYPOINT));
-      gossip.add(
+              gossipServices.isEmpty() ? List.of() : List.of(ENTRYPOINT));
+      gossipServices.add(
           GossipService.open(
               network.engine(ENGINE),
               PortOptions.bind(address),
@@ -109,42 +109,42 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   }
 
   long slot() {
-    return ScriptedChain.FIRST_SLOT + steps / STEPS_PER_SLOT;
+    return ScriptedChain.FIRST_SLOT + stepCount / STEPS_PER_SLOT;
   }
 
   /// The number of repair requests that the validators have received.
   long repairRequestCount() {
-    return repair.stream().mapToLong(RepairServer::asked).sum();
+    return repairServers.stream().mapToLong(RepairServer::asked).sum();
   }
 
   private boolean hasFault(FaultSchedule.Kind kind) {
-    return faults.has(kind, slot());
+    return faults.isActive(kind, slot());
   }
 
   /// Produces a block if a slot begins, runs the validators' gossip and repair servers once, and
   /// advances the clock by one step.
   void step() {
-    if (steps % STEPS_PER_SLOT == 0) {
-      double loss = hasFault(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
+    if (stepCount % STEPS_PER_SLOT == 0) {
+      double lossRate = hasFault(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
       network.impair(
           Impairment.NONE
               .withDelay(5_000_000, 40_000_000)
               .withDuplication(0.02)
-              .withLoss(hasFault(FaultSchedule.Kind.PARTITION) ? 1 : loss));
-      produce();
+              .withLoss(hasFault(FaultSchedule.Kind.PARTITION) ? 1 : lossRate));
+      produceBlock();
     }
-    gossip.forEach(
+    gossipServices.forEach(
         peer -> {
           peer.doWork();
           peer.verify();
         });
-    repair.forEach(RepairServer::doWork);
-    steps++;
+    repairServers.forEach(RepairServer::doWork);
+    stepCount++;
   }
 
   /// Broadcasts the current slot's blocks as the active faults allow, and stores the block that
   /// will be finalized for repair, unless it is withheld.
-  private void produce() {
+  private void produceBlock() {
     ScriptedChain.Block block = chain.blocks.get(slot());
     ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot());
     if (hasFault(FaultSchedule.Kind.PREMATURE_BLOCK)) {
@@ -175,24 +175,26 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   }
 
   private void broadcast(ScriptedChain.Block block) {
-    double loss =
+    double lossRate =
         hasFault(FaultSchedule.Kind.HEAVY_LOSS)
             ? 0.67
             : hasFault(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
     for (byte[] shred : block.shreds()) {
       // Send coding shreds only when there is loss, because FEC recovery would dominate the run
       // time.
-      boolean isNeeded = loss > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES;
-      if (isNeeded && !hasFault(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
-        turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
+      boolean isNeeded = lossRate > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES;
+      if (isNeeded
+          && !hasFault(FaultSchedule.Kind.TURBINE_OUTAGE)
+          && random.nextDouble() >= lossRate) {
+        turbinePort.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
       }
     }
-    turbine.flush();
+    turbinePort.flush();
   }
 
   @Override
   public long nanoTime() {
-    return steps * STEP_NS;
+    return stepCount * STEP_NS;
   }
 
   @Override
@@ -229,13 +231,13 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   @Override
   public Entrypoints.Survey query(Entrypoints entrypoints) {
-    var answer =
+    var echoResponse =
         new IpEchoClient.Outcome.Answered(
             ENTRYPOINT,
             new EchoAnswer(IpAddress.of(TVU), OptionalInt.of(ScriptedChain.SHRED_VERSION)));
     return new Entrypoints.Survey(
         List.of(ENTRYPOINT),
-        hasFault(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(answer),
+        hasFault(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(echoResponse),
         List.of());
   }
 
@@ -248,7 +250,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
           if (method.equals("getMultipleAccounts")) {
-            return chain.tables(
+            return chain.lookupTableAccounts(
                 parameters, slot() - (hasFault(FaultSchedule.Kind.RPC_LAG) ? 25 : 0));
           }
           return chain.call(method, parameters, slot());
@@ -257,7 +259,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    gossip.forEach(GossipService::close);
+    gossipServices.forEach(GossipService::close);
     store.close();
   }
 }

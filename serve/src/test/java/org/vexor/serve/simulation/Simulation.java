@@ -39,7 +39,7 @@ import org.vexor.turbine.store.StoreContent;
 /// through a schedule of faults, while this class checks what the node and its stream consumers
 /// deliver.
 final class Simulation implements NodeListener {
-  private static final Map<Integer, ScriptedChain> CHAINS = new ConcurrentHashMap<>();
+  private static final Map<Integer, ScriptedChain> CHAINS_BY_VARIANT = new ConcurrentHashMap<>();
   private static final Keypair IDENTITY = ScriptedChain.key(9);
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
@@ -55,7 +55,7 @@ final class Simulation implements NodeListener {
   private final List<String> trace = new ArrayList<>();
   private final Set<BlockRef> completedBlocks = new HashSet<>();
   private final ArrayDeque<Signature> expectedTransactions = new ArrayDeque<>();
-  private int restarts;
+  private int restartCount;
   private boolean isKilled;
 
   /// True from a restart until the node reports its first finalized block or gap.
@@ -69,8 +69,8 @@ final class Simulation implements NodeListener {
   private Simulation(long seed, Path directory) throws IOException {
     var random = new SplittableRandom(seed);
     this.directory = directory;
-    chain = CHAINS.computeIfAbsent((int) (seed % 8), ScriptedChain::new);
-    faults = FaultSchedule.draw(random);
+    chain = CHAINS_BY_VARIANT.computeIfAbsent((int) (seed % 8), ScriptedChain::new);
+    faults = FaultSchedule.generate(random);
     cluster = new SimulatedCluster(chain, faults, random, directory.resolve("cluster"));
     consumers = new Consumers(chain, faults, random.split(), this::checkUnavoidable);
   }
@@ -91,18 +91,18 @@ final class Simulation implements NodeListener {
     }
   }
 
-  private Path ledger(int restart) {
-    return directory.resolve("ledger-" + restart);
+  private Path ledgerDirectory(int runIndex) {
+    return directory.resolve("ledger-" + runIndex);
   }
 
   private void runNode() throws Exception {
-    for (; ; restarts++) {
-      while (faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
+    for (; ; restartCount++) {
+      while (faults.isActive(FaultSchedule.Kind.CRASH, cluster.slot())) {
         cluster.step();
       }
       try (VexorNode node = start()) {
         while (cluster.slot() <= ScriptedChain.LAST_SLOT
-            && !faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
+            && !faults.isActive(FaultSchedule.Kind.CRASH, cluster.slot())) {
           step(node);
         }
         if (cluster.slot() > ScriptedChain.LAST_SLOT) {
@@ -116,7 +116,7 @@ final class Simulation implements NodeListener {
 
   private VexorNode start() throws Exception {
     isKilled = false;
-    isResuming = restarts > 0;
+    isResuming = restartCount > 0;
     expectedTransactions.clear();
     return VexorNode.startEmbedded(
         NodeConfig.builder()
@@ -125,7 +125,7 @@ final class Simulation implements NodeListener {
             .entrypoint(SimulatedCluster.ENTRYPOINT.toString())
             .rpc("localhost")
             .tvuBind(SimulatedCluster.TVU.toString())
-            .ledger(ledger(restarts))
+            .ledger(ledgerDirectory(restartCount))
             .repair(LIMITS)
             .listener(this)
             .service(consumers.restart())
@@ -147,10 +147,10 @@ final class Simulation implements NodeListener {
   /// Simulates a crash: the restarted node sees only what is on disk now.
   private void kill() throws IOException {
     isKilled = true;
-    Path next = Files.createDirectory(ledger(restarts + 1));
-    try (Stream<Path> files = Files.list(ledger(restarts))) {
+    Path nextLedger = Files.createDirectory(ledgerDirectory(restartCount + 1));
+    try (Stream<Path> files = Files.list(ledgerDirectory(restartCount))) {
       for (Path file : files.toList()) {
-        Files.copy(file, next.resolve(file.getFileName()));
+        Files.copy(file, nextLedger.resolve(file.getFileName()));
       }
     }
   }
@@ -186,9 +186,9 @@ final class Simulation implements NodeListener {
                         && slot.slot() <= ScriptedChain.LAST_SLOT)
             .toList(),
         "no incomplete slot may remain in memory");
-    FinalityLog stored = StoreContent.open(ledger(restarts)).finality();
+    FinalityLog finalityLog = StoreContent.open(ledgerDirectory(restartCount)).finality();
     for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST_SLOT).values()) {
-      ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
+      ChainEntry entry = finalityLog.from(block.ref().slot()).orElseThrow();
       if (entry instanceof ChainEntry.Gap gap) {
         checkUnavoidable(gap);
       } else {
@@ -207,13 +207,13 @@ final class Simulation implements NodeListener {
           !Objects.requireNonNull(chain.blocks.get(slot)).isReadable()
               || chain.blocks.tailMap(slot).keySet().stream()
                   .limit(3)
-                  .anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)),
+                  .anyMatch(laterSlot -> faults.isActive(FaultSchedule.Kind.WITHHELD, laterSlot)),
           () -> "the gap was avoidable: " + gap);
     }
   }
 
   /// Checks that a finalized block or gap continues the chain reported so far, and records it.
-  private void advance(ChainEntry entry) {
+  private void onChainEntry(ChainEntry entry) {
     addTrace(entry.toString());
     // After a crash the node may repeat its last chain entries, but it must never skip one.
     if (!isResuming || entry.firstSlot() > nextSlot) {
@@ -246,14 +246,14 @@ final class Simulation implements NodeListener {
         "a block must be complete before it is finalized");
     expectedTransactions.addAll(
         expectedBlock.isReadable() ? expectedBlock.transactions() : List.of());
-    advance(new ChainEntry.Block(block.block(), block.parentSlot()));
+    onChainEntry(new ChainEntry.Block(block.block(), block.parentSlot()));
   }
 
   @Override
   public void gap(ChainEntry.Gap gap) {
     if (!isKilled) {
       checkUnavoidable(gap);
-      advance(gap);
+      onChainEntry(gap);
     }
   }
 }

@@ -36,7 +36,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aSeedReplaysExactly(@TempDir Path firstDirectory, @TempDir Path secondDirectory)
+  void theSameSeedProducesTheSameTrace(@TempDir Path firstDirectory, @TempDir Path secondDirectory)
       throws Exception {
     assertEquals(Simulation.run(3, firstDirectory), Simulation.run(3, secondDirectory));
   }

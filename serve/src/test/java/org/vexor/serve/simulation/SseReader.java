@@ -20,14 +20,14 @@ import org.vexor.solana.Signature;
 import org.vexor.turbine.store.ChainEntry;
 
 /// A client of server-sent events that resumes with `Last-Event-ID`, as a browser does.
-final class SseReader implements Client {
+final class SseReader implements SimulatedClient {
   private static final Pattern EVENT =
       Pattern.compile("event: (\\w+)\ndata: (.*)(?:\nid: (\\d+))?");
   private static final JsonMapper JSON = new JsonMapper();
 
   private final ReceivedData receivedData;
   private @Nullable EmbeddedChannel channel;
-  private long lastId = ScriptedChain.FIRST_SLOT;
+  private long lastEventId = ScriptedChain.FIRST_SLOT;
 
   SseReader(ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
     receivedData = new ReceivedData("SSE", chain, false, checkUnavoidable);
@@ -40,11 +40,11 @@ final class SseReader implements Client {
 
   @Override
   public void connect(SimulatedStreams streams, long slot) {
-    receivedData.restart(lastId);
+    receivedData.onConnected(lastEventId);
     var newChannel = new EmbeddedChannel();
     newChannel.pipeline().addLast(streams.sse().connection(newChannel));
     var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/entries");
-    request.headers().set("Last-Event-ID", lastId);
+    request.headers().set("Last-Event-ID", lastEventId);
     newChannel.writeInbound(request);
     channel = newChannel;
   }
@@ -59,16 +59,18 @@ final class SseReader implements Client {
 
   @Override
   public void step(boolean isStalled) {
-    EmbeddedChannel current = channel;
-    if (current == null) {
+    EmbeddedChannel currentChannel = channel;
+    if (currentChannel == null) {
       return;
     }
-    assertTrue(current.isActive(), "the SSE connection must stay open");
+    assertTrue(currentChannel.isActive(), "the SSE connection must stay open");
     // Simulate a client that does not read by making the channel unwritable.
-    current.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
-    current.runPendingTasks();
-    for (Object next = current.readOutbound(); next != null; next = current.readOutbound()) {
-      if (next instanceof HttpContent content) {
+    currentChannel.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
+    currentChannel.runPendingTasks();
+    for (Object message = currentChannel.readOutbound();
+        message != null;
+        message = currentChannel.readOutbound()) {
+      if (message instanceof HttpContent content) {
         Matcher event = EVENT.matcher(content.content().toString(StandardCharsets.US_ASCII));
         content.release();
         if (event.find()) {
@@ -92,12 +94,12 @@ final class SseReader implements Client {
     if (event.group(1).equals("taken_back")) {
       receivedData.discard(slot);
     } else if (event.group(1).equals("gap")) {
-      receivedData.gap(data.path("first_slot").asLong(), data.path("last_slot").asLong());
+      receivedData.onGap(data.path("first_slot").asLong(), data.path("last_slot").asLong());
     } else if (data.path("status").asText().equals("final")) {
-      receivedData.finalized(slot);
+      receivedData.onFinalized(slot);
     }
     if (event.group(3) != null) {
-      lastId = Long.parseLong(event.group(3));
+      lastEventId = Long.parseLong(event.group(3));
     }
   }
 

@@ -20,11 +20,11 @@ final class MulticastMembershipTest {
   private static final long SECOND_NS = 1_000_000_000L;
 
   private long nowNs;
-  private int received;
+  private int receivedCount;
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void followsAnInterfaceThatIsLateOrRecreated(boolean isNamed) {
+  void joinsWhenTheInterfaceAppearsOrIsRecreated(boolean isInterfaceNamed) {
     try (var hosts = VirtualHosts.create("multicast");
         var _ = NetworkNamespace.enter(hosts.left().path());
         PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT)) {
@@ -34,20 +34,20 @@ final class MulticastMembershipTest {
           new MulticastMembership(
               engine,
               GROUP,
-              isNamed ? Optional.of("v0") : Optional.empty(),
-              (_, _) -> received++,
+              isInterfaceNamed ? Optional.of("v0") : Optional.empty(),
+              (_, _) -> receivedCount++,
               nowNs);
       for (int round = 1; round <= 2; round++) {
         assertEquals(ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 2));
         hosts.join();
-        if (!isNamed) {
+        if (!isInterfaceNamed) {
           hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
         }
         assertEquals(ComponentStatus.State.READY, stateAfterSeconds(membership, 2));
-        send(hosts.right());
+        sendToGroup(hosts.right());
         engine.await(10 * SECOND_NS);
         int _ = engine.doWork();
-        assertEquals(round, received);
+        assertEquals(round, receivedCount);
         hosts.cut();
       }
       hosts.join();
@@ -68,7 +68,7 @@ final class MulticastMembershipTest {
     return membership.condition().state();
   }
 
-  private static void send(VirtualHosts.Host from) {
+  private static void sendToGroup(VirtualHosts.Host from) {
     from.ip("route", "add", "233.252.0.1", "dev", "v0");
     from.run("bash", "-c", "echo shred >/dev/udp/233.252.0.1/7733");
   }

@@ -25,10 +25,10 @@ final class UdpFeedTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void joinsTheGroupByItsRouteOrOnTheInterface(boolean isNamed) throws Exception {
+  void receivesFromAGroupJoinedByRouteOrByInterfaceName(boolean isInterfaceNamed) throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("source-group")) {
       hosts.right().ip("route", "add", "239.0.0.0/8", "dev", "v0");
-      if (!isNamed) {
+      if (!isInterfaceNamed) {
         hosts.left().ip("route", "add", "239.0.0.0/8", "dev", "v0");
       }
       Endpoint group = Endpoint.parse("239.1.2.3:7733");
@@ -39,20 +39,21 @@ final class UdpFeedTest {
         feed =
             new UdpFeed(
                 PacketEngines.local(EngineOptions.DEFAULT),
-                new SourceAddress.Udp(group, isNamed ? Optional.of("v0") : Optional.empty()),
+                new SourceAddress.Udp(
+                    group, isInterfaceNamed ? Optional.of("v0") : Optional.empty()),
                 new ShredSource("group", true),
                 wakeUps::incrementAndGet,
                 () -> 0);
       }
-      try (PacketEngine remote = engineOn(hosts.right())) {
+      try (PacketEngine senderEngine = engineOn(hosts.right())) {
         PacketPort sender;
         try (var _ = NetworkNamespace.enter(hosts.right().path())) {
-          sender = remote.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
+          sender = senderEngine.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
         }
         long deadline = System.nanoTime() + TIMEOUT_NS;
         while (wakeUps.get() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = remote.doWork() + feed.doWork();
+          int _ = senderEngine.doWork() + feed.doWork();
           Thread.sleep(1);
         }
         assertTrue(wakeUps.get() > 0);

@@ -36,10 +36,10 @@ final class FaultyLeaderTest {
   @ValueSource(ints = {1, 300})
   void aMixOfTwoBlocksIsRetractedWithoutAGap(int transactions) throws Exception {
     var block = TestBlock.of(10, 9, List.of(), TestBlock.transfers(1, 2));
-    List<byte[]> competing = TestBlock.large(10, 1, transactions).shreds();
+    List<byte[]> competingShreds = TestBlock.large(10, 1, transactions).shreds();
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all());
-      rig.receive(competing.subList(0, SHREDS_OF_TWO_FEC_SETS));
+      rig.receive(competingShreds.subList(0, SHREDS_OF_TWO_FEC_SETS));
       rig.receive(block.shreds().subList(SHREDS_OF_TWO_FEC_SETS, block.shreds().size()));
       assertEquals(1, rig.assembler.finishedBlocks());
       SubscribeUpdate outcome =
@@ -47,7 +47,7 @@ final class FaultyLeaderTest {
       assertEquals(SLOT_DEAD, outcome.getSlot().getStatus());
 
       rig.assembler.reopen(block.chainEntry().block());
-      rig.advance(block);
+      rig.receiveAndFinalize(block);
       assertEquals("D10 10/0 10/1", trace(call.until(status(10, SLOT_PROCESSED))));
       assertEquals("F10", trace(call.until(status(10, SLOT_FINALIZED))));
       assertEquals(0, rig.metric("gaps"));
@@ -76,19 +76,19 @@ final class FaultyLeaderTest {
   void aGapEndsTheCallsThatJoinedAfterPrematureBlocks(long clusterSlot) throws Exception {
     try (var rig = new StreamRig(directory)) {
       receivePrematureBlocks(rig, clusterSlot);
-      var geyser = rig.subscribe(all().clearSlots());
-      var entries =
+      var geyserCall = rig.subscribe(all().clearSlots());
+      var shredstreamCall =
           rig.call(
               rig.client,
               ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
               ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
       rig.finalized(new ChainEntry.Gap(8, 9, ChainEntry.Reason.UNAVAILABLE));
       rig.finalized(TestBlock.of(10, 9).chainEntry());
-      rig.advance(TestBlock.of(11, 10));
+      rig.receiveAndFinalize(TestBlock.of(11, 10));
       var gap = new ChainEntry.Gap(12, 13, ChainEntry.Reason.UNAVAILABLE);
       rig.finalized(gap);
-      geyser.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
-      entries.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
+      geyserCall.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
+      shredstreamCall.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
     }
   }
 

@@ -49,37 +49,37 @@ final class NatsTest {
     }
   }
 
-  private void start(String settings) throws IOException {
-    Optional<Path> program =
+  private void startServer(String extraSettings) throws IOException {
+    Optional<Path> executable =
         Stream.concat(
                 Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)),
                 Stream.of("/usr/sbin"))
             .map(each -> Path.of(each, "nats-server"))
             .filter(Files::isExecutable)
             .findFirst();
-    assumeTrue(program.isPresent(), "nats-server is not installed");
+    assumeTrue(executable.isPresent(), "nats-server is not installed");
     Path config =
         Files.writeString(
             directory.resolve("nats.conf"),
             "listen: \"127.0.0.1:%d\"\njetstream { store_dir: \"%s\", domain: hub }\n%s\n"
-                .formatted(port, directory.resolve("store"), settings));
+                .formatted(port, directory.resolve("store"), extraSettings));
     server =
-        new ProcessBuilder(program.orElseThrow().toString(), "-c", config.toString())
+        new ProcessBuilder(executable.orElseThrow().toString(), "-c", config.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
             .start();
   }
 
   @AfterEach
-  void kill() throws InterruptedException {
+  void killServer() throws InterruptedException {
     if (server != null) {
       server.destroyForcibly().waitFor();
     }
   }
 
-  private NatsConfig config(String login, Optional<Path> credentials) {
+  private NatsConfig config(String userInfo, Optional<Path> credentials) {
     return new NatsConfig(
-        List.of(URI.create("nats://" + login + "127.0.0.1:" + port)),
+        List.of(URI.create("nats://" + userInfo + "127.0.0.1:" + port)),
         "vexor",
         credentials,
         Optional.empty(),
@@ -105,15 +105,15 @@ final class NatsTest {
   /// of a replacement block, and `STATUS:SLOT` for a status. Returns the exception's text if the
   /// stream cannot be read.
   private String streamContents() {
-    List<String> tokens = new ArrayList<>();
+    List<String> messages = new ArrayList<>();
     try {
       Connection connection = Nats.connect("nats://" + ADMIN_LOGIN + "127.0.0.1:" + port);
       try {
         JetStreamManagement streams = connection.jetStreamManagement();
-        long last = streams.getStreamInfo("vexor").getStreamState().getLastSequence();
-        for (long sequence = 1; sequence <= last; sequence++) {
+        long lastSequence = streams.getStreamInfo("vexor").getStreamState().getLastSequence();
+        for (long sequence = 1; sequence <= lastSequence; sequence++) {
           MessageInfo message = streams.getMessage("vexor", sequence);
-          tokens.add(
+          messages.add(
               "vexor.entries".equals(message.getSubject())
                   ? message.getHeaders().getFirst("Vexor-Slot")
                       + (message.getHeaders().containsKey("Vexor-Block") ? "*" : "")
@@ -128,7 +128,7 @@ final class NatsTest {
       // The server or the stream does not exist yet; the callers poll again.
       return e.toString();
     }
-    return String.join(" ", tokens);
+    return String.join(" ", messages);
   }
 
   private void awaitStream(String text) {
@@ -136,64 +136,67 @@ final class NatsTest {
   }
 
   @Test
-  void twoNodesFeedOneStreamThroughAnOutage() throws Exception {
-    start("");
+  void twoNodesPublishEachMessageOnceDespiteAnOutage() throws Exception {
+    startServer("");
     try (var firstNode = startNode("one", true);
         var secondNode = startNode("other", false)) {
       for (int slot = 10; slot < 30; slot++) {
-        firstNode.advance(TestBlock.of(slot, slot - 1));
-        secondNode.advance(TestBlock.of(slot, slot - 1));
+        firstNode.receiveAndFinalize(TestBlock.of(slot, slot - 1));
+        secondNode.receiveAndFinalize(TestBlock.of(slot, slot - 1));
         if (slot == 15) {
           awaitStream("final:15");
-          kill();
+          killServer();
         }
       }
-      start("");
+      startServer("");
       awaitStream("final:29");
       await(() -> firstNode.metric("nats", "waiting") + secondNode.metric("nats", "waiting") == 0);
-      List<String> tokens = List.of(streamContents().split(" ", -1));
+      List<String> messages = List.of(streamContents().split(" ", -1));
       for (int slot = 10; slot < 30; slot++) {
         assertEquals(
             List.of("" + slot, "" + slot, "" + slot, "complete:" + slot, "final:" + slot),
-            tokens.stream().filter(Pattern.compile("(\\w+:)?" + slot).asMatchPredicate()).toList());
+            messages.stream()
+                .filter(Pattern.compile("(\\w+:)?" + slot).asMatchPredicate())
+                .toList());
       }
     }
   }
 
   @Test
-  void anotherNodesLosingBlockIsReplaced() throws Exception {
-    start("");
-    try (var loser = startNode("loser", false)) {
+  void aBlockPublishedByAnotherNodeIsReplacedByTheFinalizedOne() throws Exception {
+    startServer("");
+    try (var nodeWithOtherBlock = startNode("loser", false)) {
       // Only the first two FEC sets: the block's header and its first batch.
-      loser.receive(TestBlock.of(10, 9, List.of(), TestBlock.transfers(1)).shreds().subList(0, 64));
+      nodeWithOtherBlock.receive(
+          TestBlock.of(10, 9, List.of(), TestBlock.transfers(1)).shreds().subList(0, 64));
       awaitStream("10");
     }
-    try (var winner = startNode("winner", false)) {
-      winner.advance(TestBlock.of(10, 9));
+    try (var nodeWithFinalizedBlock = startNode("winner", false)) {
+      nodeWithFinalizedBlock.receiveAndFinalize(TestBlock.of(10, 9));
       awaitStream("replaced:10 10* 10* 10* complete:10 final:10");
     }
   }
 
   @Test
-  void aRefusedBatchCostsOnlyItsSlot() throws Exception {
-    start("max_payload: 8192");
+  void anOversizedBatchCausesAGapOnlyForItsSlot() throws Exception {
+    startServer("max_payload: 8192");
     try (var node = startNode("node", true)) {
       List.of(TestBlock.of(9, 8), TestBlock.large(10, 1, 100), TestBlock.of(11, 10))
-          .forEach(node::advance);
+          .forEach(node::receiveAndFinalize);
       awaitStream("final:11");
       String contents = streamContents();
       assertTrue(contents.contains("gap:10") && !contents.contains("complete:10"), contents);
       assertEquals(1, node.metric("nats", "lost_slots"));
-      await(() -> node.row("nats").state() == ComponentStatus.State.DEGRADED);
+      await(() -> node.componentStatus("nats").state() == ComponentStatus.State.DEGRADED);
     }
   }
 
   @Test
   void blocksStoredDuringAnOutageArePublishedAfterARestart() throws Exception {
     try (var node = startNode("node", true)) {
-      node.advance(TestBlock.of(10, 9));
+      node.receiveAndFinalize(TestBlock.of(10, 9));
     }
-    start("");
+    startServer("");
     try (var _ = startNode("node", true)) {
       awaitStream("10 10 10 complete:10 final:10");
     }
@@ -201,37 +204,37 @@ final class NatsTest {
 
   @Test
   void anNKeyWithTheDocumentedPermissionsPublishesToADomain() throws Exception {
-    Path seed = Files.writeString(directory.resolve("user.nk"), "SU" + "A".repeat(56) + "\n");
-    start(
+    Path seedFile = Files.writeString(directory.resolve("user.nk"), "SU" + "A".repeat(56) + "\n");
+    startServer(
         """
         authorization { users: [{user: admin, password: secret}, {nkey: %s, permissions: {
           subscribe: "_INBOX.>",
           publish: ["vexor.>", "$JS.API.STREAM.*.vexor", "$JS.API.STREAM.MSG.GET.vexor"]}}]}"""
-            .formatted(new String(new NatsCredentials(seed).getID())));
-    NatsConfig plain = config("", Optional.of(seed));
+            .formatted(new String(new NatsCredentials(seedFile).getID())));
+    NatsConfig configWithoutDomain = config("", Optional.of(seedFile));
     var config =
         new NatsConfig(
-            plain.servers(),
+            configWithoutDomain.servers(),
             "vexor",
-            Optional.of(seed),
+            Optional.of(seedFile),
             Optional.empty(),
             Optional.of("hub"),
             1,
-            plain.maxBytes());
+            configWithoutDomain.maxBytes());
     try (var node = startNode("node", config, true)) {
-      node.advance(TestBlock.of(10, 9));
+      node.receiveAndFinalize(TestBlock.of(10, 9));
       awaitStream("final:10");
     }
   }
 
   @Test
-  void aFailureHasTheServersReasonAndNoPassword() throws Exception {
-    start(
+  void theStatusShowsTheServerErrorButNotThePassword() throws Exception {
+    startServer(
         "authorization { users: [{user: u, password: hidden, permissions: {publish: \"vexor.>\"}}] }");
     try (var node = startNode("node", config("u:hidden@", Optional.empty()), false)) {
-      await(() -> node.row("nats").why().contains("Permissions Violation"));
-      assertTrue(node.row("nats").action().contains("permissions"));
-      assertFalse(node.row("nats").toString().contains("hidden"));
+      await(() -> node.componentStatus("nats").why().contains("Permissions Violation"));
+      assertTrue(node.componentStatus("nats").action().contains("permissions"));
+      assertFalse(node.componentStatus("nats").toString().contains("hidden"));
     }
   }
 }

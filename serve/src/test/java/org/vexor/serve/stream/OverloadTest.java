@@ -49,9 +49,9 @@ final class OverloadTest {
   /// Returns a request with `filterCount` transaction filters that have long names and all match.
   /// Each update lists the names of the matching filters, so with 32 filters it takes 4 KB, and a
   /// few blocks exceed every buffer.
-  private static SubscribeRequest.Builder requestWithLargeUpdates(int filters) {
+  private static SubscribeRequest.Builder requestWithLargeUpdates(int filterCount) {
     var request = SubscribeRequest.newBuilder();
-    for (int i = 0; i < filters; i++) {
+    for (int i = 0; i < filterCount; i++) {
       request.putTransactions(
           "x".repeat(120) + i,
           SubscribeRequestFilterTransactions.newBuilder()
@@ -69,17 +69,17 @@ final class OverloadTest {
       StreamRig rig,
       SubscribeRequest.Builder request,
       CompletableFuture<?> resume,
-      AtomicInteger transactions) {
-    long before = rig.metric("subscribers");
+      AtomicInteger transactionCount) {
+    long subscribersBefore = rig.metric("subscribers");
     var finalStatus =
         rig.client.subscribe(
             GeyserGrpc.getSubscribeMethod(),
             request.build(),
             update -> {
               resume.join();
-              transactions.addAndGet(update.hasTransaction() ? 1 : 0);
+              transactionCount.addAndGet(update.hasTransaction() ? 1 : 0);
             });
-    await(() -> rig.metric("subscribers") > before);
+    await(() -> rig.metric("subscribers") > subscribersBefore);
     return finalStatus;
   }
 
@@ -88,20 +88,23 @@ final class OverloadTest {
   @ValueSource(ints = {0, 2})
   void aStalledClientCatchesUpFromTheLedger(int commitment) throws Exception {
     var resume = new CompletableFuture<Void>();
-    var count = new AtomicInteger();
+    var transactionCount = new AtomicInteger();
     try (var rig = startRig(true)) {
       var finalStatus =
           startStalledCall(
-              rig, requestWithLargeUpdates(32).setCommitmentValue(commitment), resume, count);
+              rig,
+              requestWithLargeUpdates(32).setCommitmentValue(commitment),
+              resume,
+              transactionCount);
       for (int slot = 2; slot <= 10; slot++) {
-        rig.advance(TestBlock.large(slot, 5, 100));
+        rig.receiveAndFinalize(TestBlock.large(slot, 5, 100));
       }
       // The gap ends the call once the client has received all the blocks.
       rig.finalized(GAP);
       await(() -> rig.metric("lag_slots") > 0);
       resume.complete(null);
       assertTrue(String.valueOf(finalStatus.join().getDescription()).contains(GAP.describe()));
-      assertEquals(4_500, count.get());
+      assertEquals(4_500, transactionCount.get());
       assertEquals(0, rig.metric("slow_disconnects"));
     }
   }
@@ -113,7 +116,7 @@ final class OverloadTest {
       var finalStatus =
           startStalledCall(rig, requestWithLargeUpdates(32), resume, new AtomicInteger());
       for (int slot = 2; slot <= 10; slot++) {
-        rig.advance(TestBlock.large(slot, 5, 100));
+        rig.receiveAndFinalize(TestBlock.large(slot, 5, 100));
       }
       await(() -> rig.metric("disconnects_lagged") == 1);
       assertEquals(
@@ -136,14 +139,14 @@ final class OverloadTest {
   }
 
   @Test
-  void theLongestQueueIsEndedWhenMemoryRunsShort() throws Exception {
+  void theCallWithTheLongestQueueEndsWhenTheMemoryBudgetIsExceeded() throws Exception {
     var resume = new CompletableFuture<Void>();
     try (var rig = startRig(true);
-        var other = new GrpcClient(rig.address())) {
+        var secondClient = new GrpcClient(rig.address())) {
       var finalStatus =
           startStalledCall(rig, requestWithLargeUpdates(2_000), resume, new AtomicInteger());
-      var smallCall = rig.call(other, GeyserGrpc.getSubscribeMethod(), all().build());
-      rig.advance(TestBlock.large(10, 1, 700));
+      var smallCall = rig.call(secondClient, GeyserGrpc.getSubscribeMethod(), all().build());
+      rig.receiveAndFinalize(TestBlock.large(10, 1, 700));
       var updates = smallCall.until(status(10, SlotStatus.SLOT_FINALIZED));
       assertEquals(700, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
       assertEquals(1, rig.metric("disconnects_memory"));
@@ -169,9 +172,9 @@ final class OverloadTest {
         expected.add(slot + "/0 " + slot + "/1");
       }
       resume.complete(null);
-      long last = slot - 1L;
+      long lastSlot = slot - 1L;
       if (usesLedger) {
-        updates.addAll(call.until(update -> update.getBlockMeta().getSlot() == last));
+        updates.addAll(call.until(update -> update.getBlockMeta().getSlot() == lastSlot));
         assertEquals(String.join(" ", expected), trace(updates));
         assertEquals(0, rig.metric("gaps"));
       } else {
@@ -183,21 +186,21 @@ final class OverloadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 32})
-  void compressedCallsReceiveEverything(int filters) throws Exception {
+  void compressedCallsReceiveEverything(int filterCount) throws Exception {
     try (var rig = startRig(true)) {
       var call =
           GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
 
       call.write(
-          requestWithLargeUpdates(filters)
+          requestWithLargeUpdates(filterCount)
               .setPing(SubscribeRequestPing.getDefaultInstance())
               .build());
       assertTrue(call.read().hasPong());
-      rig.advance(TestBlock.large(10, 3, 100));
+      rig.receiveAndFinalize(TestBlock.large(10, 3, 100));
       for (int index = 0; index < 300; ) {
         SubscribeUpdate update = call.read();
         if (!update.hasPing()) {
-          assertEquals(filters, update.getFiltersCount());
+          assertEquals(filterCount, update.getFiltersCount());
           assertEquals(index++, update.getTransaction().getTransaction().getIndex());
         }
       }

@@ -44,16 +44,16 @@ final class ResumptionTest {
 
   @TempDir private Path directory;
 
-  private void store(TestBlock... blocks) throws IOException {
+  private void storeInLedger(TestBlock... blocks) throws IOException {
     try (var rig = new StreamRig(directory)) {
-      List.of(blocks).forEach(rig::advance);
+      List.of(blocks).forEach(rig::receiveAndFinalize);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void downtimeIsBackfilledInOrder(int commitment) throws Exception {
-    store(TestBlock.of(9, 8), TestBlock.of(10, 9));
+  void blocksMissedDuringDowntimeAreDeliveredInOrder(int commitment) throws Exception {
+    storeInLedger(TestBlock.of(9, 8), TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all().setCommitmentValue(commitment).setFromSlot(10));
       assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
@@ -72,12 +72,12 @@ final class ResumptionTest {
   @Test
   void replayMaySwitchToLiveInsideABlock() throws Exception {
     try (var rig = new StreamRig(directory)) {
-      rig.advance(TestBlock.of(10, 9));
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
       // Only the first two FEC sets: the block's header and its first batch.
       rig.receive(TestBlock.of(11, 10).shreds().subList(0, 64));
       var call = rig.subscribe(all().setFromSlot(10));
       var updates = call.until(each -> each.getTransaction().getSlot() == 11);
-      rig.advance(TestBlock.of(11, 10));
+      rig.receiveAndFinalize(TestBlock.of(11, 10));
       updates.addAll(call.until(status(11, SLOT_FINALIZED)));
       assertEquals(
           "10/0 10/1 11/0 11/1",
@@ -98,7 +98,7 @@ final class ResumptionTest {
         Collections.shuffle(block.shreds().subList(random.nextInt(160), 160), random);
         rig.receive(block.shreds().subList(0, random.nextInt(160)));
         calls.add(rig.subscribe(all().setFromSlot(10)));
-        rig.advance(block);
+        rig.receiveAndFinalize(block);
         expected.add(slot + "/0 " + slot + "/1");
       }
       for (var call : calls) {
@@ -116,14 +116,14 @@ final class ResumptionTest {
   @Test
   void aStoredBlockThatTheChainSkipsIsRetracted() throws Exception {
     try (var rig = new StreamRig(directory)) {
-      rig.advance(TestBlock.of(10, 9));
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
       rig.receive(TestBlock.of(11, 10).shreds());
     }
     try (var rig = new StreamRig(directory)) {
       var processed = rig.subscribe(all().setFromSlot(11));
       var finalized = rig.subscribe(all().setFromSlot(11).setCommitment(CommitmentLevel.FINALIZED));
       assertEquals("11/0 11/1", trace(processed.until(status(11, SLOT_PROCESSED))));
-      rig.advance(TestBlock.of(12, 10));
+      rig.receiveAndFinalize(TestBlock.of(12, 10));
       assertTrue(trace(processed.until(status(12, SLOT_FINALIZED))).contains("D11"));
       assertEquals("12/0 12/1 F12", trace(finalized.until(status(12, SLOT_FINALIZED))));
     }
@@ -131,7 +131,7 @@ final class ResumptionTest {
 
   @Test
   void unavailableSlotsAreOutOfRange() throws Exception {
-    store(TestBlock.of(10, 9), TestBlock.of(15, 14));
+    storeInLedger(TestBlock.of(10, 9), TestBlock.of(15, 14));
     try (var rig = new StreamRig(directory)) {
       for (int commitment = 0; commitment < 3; commitment++) {
         rig.subscribe(all().setCommitmentValue(commitment).setFromSlot(3))
@@ -149,14 +149,14 @@ final class ResumptionTest {
       var processed = rig.subscribe(all());
       var resumed = rig.subscribe(all().setFromSlot(10));
       var deshred = rig.deshred();
-      var events = rig.events("").body();
-      var withoutSlots = rig.subscribe(all().clearSlots());
-      var entries =
+      var sseLines = rig.events("").body();
+      var withoutSlotFilter = rig.subscribe(all().clearSlots());
+      var shredstream =
           rig.call(
               rig.client,
               ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
               ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
-      rig.advance(TestBlock.of(10, 9));
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
       resumed.until(status(10, SLOT_FINALIZED));
       rig.finalized(GAP);
       assertEquals(
@@ -166,19 +166,20 @@ final class ResumptionTest {
           GAP.describe(),
           deshred.until(each -> each.getSlot().hasDeadError()).getLast().getSlot().getDeadError());
       resumed.assertEnds(Status.Code.OUT_OF_RANGE, GAP.describe());
-      withoutSlots.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
-      entries.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
-      assertTrue(events.anyMatch("event: gap"::equals));
+      withoutSlotFilter.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
+      shredstream.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
+      assertTrue(sseLines.anyMatch("event: gap"::equals));
     }
   }
 
   @Test
-  void eventsResumeFromTheLastId() throws Exception {
-    store(TestBlock.of(9, 8), TestBlock.of(10, 9), TestBlock.of(15, 14));
+  void serverSentEventsResumeFromLastEventId() throws Exception {
+    storeInLedger(TestBlock.of(9, 8), TestBlock.of(10, 9), TestBlock.of(15, 14));
     try (var rig = new StreamRig(directory)) {
       var lines = rig.events("", "Last-Event-ID", "10").body();
-      rig.advance(TestBlock.of(16, 15));
-      // Each block produces three `entries` events and two `slot` events (complete and final). The
+      rig.receiveAndFinalize(TestBlock.of(16, 15));
+      // Each block produces three `shredstream` events and two `slot` events (complete and final).
+      // The
       // numbers are event IDs, each of which is the slot at which to resume.
       String blockEvents = "entries entries entries slot slot";
       assertEquals(
@@ -186,7 +187,7 @@ final class ResumptionTest {
           lines
               .filter(line -> line.matches("(event|id): .*"))
               .map(line -> line.replaceAll(".*: ", ""))
-              .takeWhile(word -> !word.equals("17"))
+              .takeWhile(value -> !value.equals("17"))
               .collect(Collectors.joining(" ")));
     }
   }
@@ -212,7 +213,7 @@ final class ResumptionTest {
 
   @Test
   void aPingThatRepeatsTheRequestKeepsThePosition() throws Exception {
-    store(TestBlock.of(10, 9));
+    storeInLedger(TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {
       var call = GeyserGrpc.newBlockingV2Stub(rig.client.channel()).subscribe();
       var request = all().setFromSlot(10).setCommitment(CommitmentLevel.FINALIZED);
@@ -220,7 +221,7 @@ final class ResumptionTest {
       while (!status(10, SLOT_FINALIZED).test(call.read())) {}
       call.write(request.setPing(SubscribeRequestPing.getDefaultInstance()).build());
       while (!call.read().hasPong()) {}
-      rig.advance(TestBlock.of(11, 10));
+      rig.receiveAndFinalize(TestBlock.of(11, 10));
       List<SubscribeUpdate> updates = new ArrayList<>();
       do {
         updates.add(call.read());
@@ -230,8 +231,8 @@ final class ResumptionTest {
   }
 
   @Test
-  void withoutAValidatorSetFinalizedEndsAfterTheStoredBlocks() throws Exception {
-    store(TestBlock.of(10, 9));
+  void aFinalizedCallEndsAfterTheStoredBlocksIfTheValidatorSetIsMissing() throws Exception {
+    storeInLedger(TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {
       rig.finalityFailure = Optional.of("no rank map method");
       var processed = rig.subscribe(all());
@@ -264,7 +265,7 @@ final class ResumptionTest {
                 .setPing(SubscribeRequestPing.getDefaultInstance())
                 .build());
         while (!call.read().hasPong()) {}
-        rig.advance(TestBlock.of(slot, slot - 1));
+        rig.receiveAndFinalize(TestBlock.of(slot, slot - 1));
         do {
           updates.add(call.read());
         } while (!status(slot, SLOT_FINALIZED).test(updates.getLast()));
@@ -277,10 +278,10 @@ final class ResumptionTest {
 
   @Test
   void aClusterResetEndsCallsThatWaitOnTheOldChain() throws Exception {
-    store(TestBlock.of(500, 499));
+    storeInLedger(TestBlock.of(500, 499));
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
-      rig.advance(TestBlock.of(10, 9));
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
       call.assertEnds(Status.Code.UNAVAILABLE, "restarted");
     }
   }

@@ -25,7 +25,7 @@ import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.nats.NatsFeed;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 
 /// A node's stream outputs without threads or sockets, for simulations. The caller runs them step
 /// by step.
@@ -39,10 +39,10 @@ public final class SimulatedStreams implements Service {
   private final Broker broker;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private @Nullable Outputs outputs;
-  private KnownTables tables = new KnownTables();
+  private LookupTableResolver tables = new LookupTableResolver();
   private boolean runsTasksInline;
   private long nextTickNs;
-  private long nextFetchNs;
+  private long nextTableFetchNs;
   private long ticks;
 
   /// Creates outputs whose NATS messages go to `broker`.
@@ -118,8 +118,8 @@ public final class SimulatedStreams implements Service {
   /// timers and the queued tasks, and publishes to NATS.
   public void step(long nowNs) throws IOException, InterruptedException {
     NatsFeed nats = outputs().nats.orElseThrow();
-    if (nowNs >= nextFetchNs) {
-      nextFetchNs = nowNs + tables.fetch().toNanos();
+    if (nowNs >= nextTableFetchNs) {
+      nextTableFetchNs = nowNs + tables.fetch().toNanos();
     }
     if (nowNs >= nextTickNs) {
       nextTickNs = nowNs + TICK_NS;

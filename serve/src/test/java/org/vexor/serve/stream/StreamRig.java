@@ -45,7 +45,7 @@ import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockAssembler;
@@ -100,22 +100,29 @@ final class StreamRig implements AutoCloseable {
       return received;
     }
 
-    void assertEnds(Status.Code code, String text) throws Exception {
+    void assertEnds(Status.Code code, String expectedDescriptionPart) throws Exception {
       Status status = finalStatus.get(1, TimeUnit.MINUTES);
       assertEquals(code, status.getCode(), status.toString());
-      assertTrue(String.valueOf(status.getDescription()).contains(text), status.toString());
+      assertTrue(
+          String.valueOf(status.getDescription()).contains(expectedDescriptionPart),
+          status.toString());
     }
   }
 
   StreamRig(Path directory) throws IOException {
-    this(directory, GrpcConfig.of(ANY_PORT), Optional.empty(), new KnownTables(), Optional.empty());
+    this(
+        directory,
+        GrpcConfig.of(ANY_PORT),
+        Optional.empty(),
+        new LookupTableResolver(),
+        Optional.empty());
   }
 
   StreamRig(
       Path directory,
       GrpcConfig grpc,
       Optional<Path> tokens,
-      KnownTables tables,
+      LookupTableResolver tables,
       Optional<ClusterRpc> rpc)
       throws IOException {
     this(
@@ -127,11 +134,11 @@ final class StreamRig implements AutoCloseable {
   }
 
   StreamRig(Path directory, StreamConfig config, boolean usesLedger) throws IOException {
-    this(directory, config, usesLedger, new KnownTables(), Optional.empty());
+    this(directory, config, usesLedger, new LookupTableResolver(), Optional.empty());
   }
 
   static StreamConfig config(
-      GrpcConfig grpc, Optional<Path> tokens, Optional<NatsConfig> nats, long bufferBytes) {
+      GrpcConfig grpc, Optional<Path> tokens, Optional<NatsConfig> nats, long logBytes) {
     return new StreamConfig(
         Optional.of(grpc),
         Optional.of(new SseConfig(ANY_PORT, List.of("https://app.example"))),
@@ -139,14 +146,14 @@ final class StreamRig implements AutoCloseable {
         tokens,
         StreamLimits.DEFAULT,
         0,
-        StreamBuffers.DEFAULT.withLogBytes(bufferBytes));
+        StreamBuffers.DEFAULT.withLogBytes(logBytes));
   }
 
   private StreamRig(
       Path directory,
       StreamConfig config,
       boolean usesLedger,
-      KnownTables tables,
+      LookupTableResolver tables,
       Optional<ClusterRpc> rpc)
       throws IOException {
     ledger = new Ledger(directory, 256 << 20);
@@ -177,12 +184,12 @@ final class StreamRig implements AutoCloseable {
   void receive(List<byte[]> shreds) {
     var view = new ShredView();
     var hasher = new MerkleHasher();
-    byte[] root = new byte[32];
+    byte[] merkleRoot = new byte[32];
     for (byte[] shred : shreds) {
       await(() -> (ignoresCongestion || !streams.outputs.isCongested()) && !ledger.isCongested());
       view.parse(shred, 0, shred.length);
-      hasher.root(view, root, 0);
-      if (assembler.offer(view, root, 0) == ShredFate.KEPT) {
+      hasher.root(view, merkleRoot, 0);
+      if (assembler.offer(view, merkleRoot, 0) == ShredFate.KEPT) {
         sink.accept(shred, 0, view.length());
       }
     }
@@ -195,7 +202,7 @@ final class StreamRig implements AutoCloseable {
   }
 
   /// Feeds in a block's shreds, and then finalizes the block.
-  void advance(TestBlock block) {
+  void receiveAndFinalize(TestBlock block) {
     receive(block.shreds());
     finalized(block.chainEntry());
   }
@@ -229,10 +236,14 @@ final class StreamRig implements AutoCloseable {
 
   /// Starts a call, and waits until it is subscribed, has received an update, or has ended.
   <Q, R> Call<R> call(GrpcClient grpcClient, MethodDescriptor<Q, R> method, Q request) {
-    long before = metric("subscribers");
+    long subscribersBefore = metric("subscribers");
     BlockingQueue<R> updates = new LinkedBlockingQueue<>();
     var finalStatus = grpcClient.subscribe(method, request, updates::add);
-    await(() -> metric("subscribers") > before || !updates.isEmpty() || finalStatus.isDone());
+    await(
+        () ->
+            metric("subscribers") > subscribersBefore
+                || !updates.isEmpty()
+                || finalStatus.isDone());
     return new Call<>(updates, finalStatus);
   }
 
@@ -259,12 +270,12 @@ final class StreamRig implements AutoCloseable {
 
   /// Returns a metric of a component, or -1 if the component has no such metric.
   long metric(String component, String name) {
-    return row(component).figures().getOrDefault(name, -1).longValue();
+    return componentStatus(component).figures().getOrDefault(name, -1).longValue();
   }
 
-  ComponentStatus row(String component) {
+  ComponentStatus componentStatus(String component) {
     return streams.status().stream()
-        .filter(row -> row.component().equals(component))
+        .filter(componentStatus -> componentStatus.component().equals(component))
         .findFirst()
         .orElseThrow();
   }

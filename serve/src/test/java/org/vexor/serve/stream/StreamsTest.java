@@ -36,7 +36,7 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.Base58;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
@@ -51,33 +51,34 @@ final class StreamsTest {
 
   @Test
   void agaveBlocksAreTheSameLiveAndReplayed() throws Exception {
-    byte[] file = Fixtures.solanaBytes("validator/agave-4.5.0-slots-157-159.bin.gz");
+    byte[] capture = Fixtures.solanaBytes("validator/agave-4.5.0-slots-157-159.bin.gz");
     var request = all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance());
     List<SubscribeUpdate> live;
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(request);
-      rig.receive(assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file)).datagrams());
+      rig.receive(
+          assertInstanceOf(Capture.Recognised.class, CaptureReader.read(capture)).datagrams());
       live = withoutTimestamps(call.until(status(159, SLOT_PROCESSED)));
     }
-    List<Long> counts = new ArrayList<>();
-    long transactions = 0;
-    var entry = SubscribeUpdateEntry.getDefaultInstance();
+    List<Long> transactionCounts = new ArrayList<>();
+    long transactionsInBlock = 0;
+    var lastEntry = SubscribeUpdateEntry.getDefaultInstance();
     for (SubscribeUpdate update : live) {
       if (update.hasTransaction()) {
-        assertEquals(transactions++, update.getTransaction().getTransaction().getIndex());
+        assertEquals(transactionsInBlock++, update.getTransaction().getTransaction().getIndex());
         assertFalse(update.getTransaction().getTransaction().hasMeta());
       } else if (update.hasEntry()) {
-        entry = update.getEntry();
+        lastEntry = update.getEntry();
       } else if (update.hasBlockMeta()) {
-        assertEquals(transactions, entry.getStartingTransactionIndex());
-        assertEquals(entry.getIndex() + 1, update.getBlockMeta().getEntriesCount());
+        assertEquals(transactionsInBlock, lastEntry.getStartingTransactionIndex());
+        assertEquals(lastEntry.getIndex() + 1, update.getBlockMeta().getEntriesCount());
         assertEquals(
-            Base58.encode(entry.getHash().toByteArray()), update.getBlockMeta().getBlockhash());
-        counts.add(update.getBlockMeta().getExecutedTransactionCount());
-        transactions = 0;
+            Base58.encode(lastEntry.getHash().toByteArray()), update.getBlockMeta().getBlockhash());
+        transactionCounts.add(update.getBlockMeta().getExecutedTransactionCount());
+        transactionsInBlock = 0;
       }
     }
-    assertEquals(List.of(15L, 13L, 48L), counts);
+    assertEquals(List.of(15L, 13L, 48L), transactionCounts);
     try (var rig = new StreamRig(directory)) {
       assertEquals(
           live,
@@ -94,11 +95,11 @@ final class StreamsTest {
   }
 
   @Test
-  void subscribeIsInOrderAndTheOthersAreEarliestFirst() throws Exception {
+  void subscribeKeepsBlockOrderWhileDeshredAndShredstreamSendOnArrival() throws Exception {
     try (var rig = new StreamRig(directory)) {
       var ordered = rig.subscribe(all());
       var deshred = rig.deshred();
-      var entries =
+      var shredstream =
           rig.call(
               rig.client,
               ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
@@ -117,8 +118,8 @@ final class StreamsTest {
                   .getTransaction()
                   .getSignature()
                   .toByteArray()));
-      assertEquals(10, entries.until(_ -> true).getLast().getSlot());
-      rig.advance(block);
+      assertEquals(10, shredstream.until(_ -> true).getLast().getSlot());
+      rig.receiveAndFinalize(block);
       assertEquals("10/0 10/1 F10", trace(ordered.until(status(10, SLOT_FINALIZED))));
     }
   }
@@ -128,7 +129,7 @@ final class StreamsTest {
   /// a competing block arrives first.
   @ParameterizedTest
   @ValueSource(strings = {"updated", "shuffled", "replaced", "partly replaced"})
-  void everyOutputIsLeftWithTheFinalizedBlock(String scenario) throws Exception {
+  void onlyTheFinalizedBlockRemainsAfterRetractions(String scenario) throws Exception {
     var block =
         TestBlock.of(
             10,
@@ -138,7 +139,7 @@ final class StreamsTest {
     try (var rig = new StreamRig(directory)) {
       var geyser = rig.subscribe(all());
       var deshred = rig.deshred();
-      var events = rig.events("").body();
+      var sseLines = rig.events("").body();
       List<byte[]> shreds = new ArrayList<>(block.shreds());
       if (scenario.equals("shuffled")) {
         Collections.shuffle(shreds, new Random(3));
@@ -153,7 +154,7 @@ final class StreamsTest {
       rig.finalized(block.chainEntry());
       assertEquals(block.signatures(), signaturesFromSubscribe(geyser));
       assertEquals(block.signatures(), signaturesFromDeshred(deshred));
-      assertEquals(block.signatures(), signaturesFromSse(events));
+      assertEquals(block.signatures(), signaturesFromSse(sseLines));
     }
     try (var rig = new StreamRig(directory)) {
       assertEquals(
@@ -189,25 +190,27 @@ final class StreamsTest {
 
   private static List<String> signaturesFromDeshred(StreamRig.Call<SubscribeUpdateDeshred> call)
       throws Exception {
-    var byShred = new TreeMap<Integer, String>();
+    var signatureByFirstShred = new TreeMap<Integer, String>();
     for (var update : call.until(each -> each.getSlot().getStatus() == SLOT_FINALIZED)) {
       var info = update.getDeshredTransaction().getTransaction();
       if (update.hasDeshredTransaction()) {
-        byShred.put(
+        signatureByFirstShred.put(
             info.getCompletedDataSetStartingShredIndex(),
             Base58.encode(info.getSignature().toByteArray()));
       } else if (update.hasDeshredUpdateParent()) {
-        byShred.headMap(update.getDeshredUpdateParent().getUpdateParentFecSetIndex()).clear();
+        signatureByFirstShred
+            .headMap(update.getDeshredUpdateParent().getUpdateParentFecSetIndex())
+            .clear();
       } else if (update.getSlot().hasDeadError()
           && !update.getSlot().getDeadError().contains("another parent")) {
-        byShred.clear();
+        signatureByFirstShred.clear();
       }
     }
-    return List.copyOf(byShred.values());
+    return List.copyOf(signatureByFirstShred.values());
   }
 
   private static List<String> signaturesFromSse(Stream<String> lines) throws Exception {
-    var byShred = new TreeMap<Integer, String>();
+    var signatureByFirstShred = new TreeMap<Integer, String>();
     for (String line :
         lines
             .filter(each -> each.startsWith("data: "))
@@ -217,14 +220,15 @@ final class StreamsTest {
       for (JsonNode transaction : data.path("transactions")) {
         assertEquals(
             TestBlock.PAYER.publicKey().toString(), transaction.at("/accounts/0").asText());
-        byShred.put(data.path("first_shred").asInt(), transaction.path("signature").asText());
+        signatureByFirstShred.put(
+            data.path("first_shred").asInt(), transaction.path("signature").asText());
       }
       // An event that is neither a batch nor a slot status retracts batches.
       if (!data.has("transactions") && !data.has("status")) {
-        byShred.headMap(data.path("before_shred").asInt(Integer.MAX_VALUE)).clear();
+        signatureByFirstShred.headMap(data.path("before_shred").asInt(Integer.MAX_VALUE)).clear();
       }
     }
-    return List.copyOf(byShred.values());
+    return List.copyOf(signatureByFirstShred.values());
   }
 
   @Test
@@ -242,11 +246,11 @@ final class StreamsTest {
                       SubscribeRequestFilterBlockFooter.newBuilder()
                           .setIncludeCertificates(true)
                           .build()));
-      rig.advance(TestBlock.of(10, 8, TestBlock.transfers(1), TestBlock.transfers(2)));
-      long bank = call.until(SubscribeUpdate::hasEntry).getLast().getEntry().getBankId();
+      rig.receiveAndFinalize(TestBlock.of(10, 8, TestBlock.transfers(1), TestBlock.transfers(2)));
+      long bankId = call.until(SubscribeUpdate::hasEntry).getLast().getEntry().getBankId();
       var update =
           call.until(SubscribeUpdate::hasEntryUpdateParent).getLast().getEntryUpdateParent();
-      assertEquals(List.of(bank, 8L), List.of(update.getClearedBankId(), update.getParentSlot()));
+      assertEquals(List.of(bankId, 8L), List.of(update.getClearedBankId(), update.getParentSlot()));
       assertFalse(
           call.until(SubscribeUpdate::hasBlockFooter)
               .getLast()
@@ -262,7 +266,7 @@ final class StreamsTest {
   }
 
   @Test
-  void unknownTablesDelayTransactionsAndSurviveARestart() throws Exception {
+  void transactionsWaitForLookupTablesAndTheTablesSurviveARestart() throws Exception {
     var table = new AddressTable(TestBlock.key(100), List.of(TestBlock.key(101)));
     var request =
         all()
@@ -272,13 +276,13 @@ final class StreamsTest {
                     .addAccountInclude(TestBlock.key(101).toString())
                     .addAccountInclude(TestBlock.key(5).toString())
                     .build());
-    var response = new CompletableFuture<List<AddressTable>>();
+    var rpcResponse = new CompletableFuture<List<AddressTable>>();
     try (var rig =
         new StreamRig(
             directory,
             GrpcConfig.of(StreamRig.ANY_PORT),
             Optional.empty(),
-            new KnownTables((_, _) -> new ClusterRpc.Tables(10, response.join())),
+            new LookupTableResolver((_, _) -> new ClusterRpc.Tables(10, rpcResponse.join())),
             Optional.empty())) {
       var unfiltered = rig.subscribe(all());
       var excluding =
@@ -291,14 +295,14 @@ final class StreamsTest {
                           .build()));
       var processed = rig.subscribe(request);
       var confirmed = rig.subscribe(request.setCommitment(CommitmentLevel.CONFIRMED));
-      rig.advance(
+      rig.receiveAndFinalize(
           TestBlock.of(
               10,
               9,
               List.of(),
               List.of(List.of(TestBlock.transferVia(table)), TestBlock.transfers(5).getFirst())));
       assertEquals("10/0 10/1 F10", trace(unfiltered.until(status(10, SLOT_FINALIZED))));
-      response.complete(List.of(table));
+      rpcResponse.complete(List.of(table));
       assertEquals("10/1 10/0", trace(processed.until(SubscribeUpdate::hasBlockMeta)));
       assertEquals("10/0 10/1", trace(confirmed.until(SubscribeUpdate::hasBlockMeta)));
       assertEquals("10/1 F10", trace(excluding.until(status(10, SLOT_FINALIZED))));
@@ -313,11 +317,11 @@ final class StreamsTest {
 
   @Test
   void aTableIsMissingOnlyIfTheRpcNodeHasReachedTheSlot() throws Exception {
-    List<Long> minSlots = new CopyOnWriteArrayList<>();
+    List<Long> requestedMinSlots = new CopyOnWriteArrayList<>();
     var tables =
-        new KnownTables(
+        new LookupTableResolver(
             (_, minSlot) -> {
-              minSlots.add(minSlot);
+              requestedMinSlots.add(minSlot);
               return new ClusterRpc.Tables(Math.max(9, minSlot), List.of());
             });
     try (var rig =
@@ -328,7 +332,7 @@ final class StreamsTest {
             tables,
             Optional.empty())) {
       var call = rig.subscribe(all());
-      rig.advance(
+      rig.receiveAndFinalize(
           TestBlock.of(
               10,
               9,
@@ -339,7 +343,7 @@ final class StreamsTest {
                           new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
       assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       assertEquals(1, rig.metric("unresolved_transactions"));
-      assertEquals(List.of(0L, 10L), minSlots.subList(0, 2));
+      assertEquals(List.of(0L, 10L), requestedMinSlots.subList(0, 2));
     }
   }
 }

@@ -46,7 +46,7 @@ import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -62,31 +62,31 @@ final class TransportTest {
 
   @Test
   void tokensAreRequiredLimitedAndRevocable() throws Exception {
-    Path tokens =
+    Path tokenFile =
         Files.writeString(
             directory.resolve("tokens"),
             "# clients\nbot " + TOKEN + " subscribers=2 filters=3 accounts=0\n");
-    var subscribe = GeyserGrpc.getSubscribeMethod();
+    var subscribeMethod = GeyserGrpc.getSubscribeMethod();
     try (var rig =
             new StreamRig(
                 directory,
                 GrpcConfig.of(StreamRig.ANY_PORT),
-                Optional.of(tokens),
-                new KnownTables(),
+                Optional.of(tokenFile),
+                new LookupTableResolver(),
                 Optional.empty());
-        var bot =
+        var botClient =
             new GrpcClient(
                 rig.address(), InsecureChannelCredentials.create(), Optional.of(TOKEN))) {
       rig.subscribe(all()).assertEnds(Status.Code.UNAUTHENTICATED, "x-token");
       assertEquals(401, rig.events("?token=wrong").statusCode());
       rig.call(
-              bot,
-              subscribe,
+              botClient,
+              subscribeMethod,
               all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance()).build())
           .assertEnds(Status.Code.INVALID_ARGUMENT, "filters: this token's limit is 3");
       rig.call(
-              bot,
-              subscribe,
+              botClient,
+              subscribeMethod,
               all()
                   .putTransactions(
                       "t",
@@ -100,14 +100,14 @@ final class TransportTest {
           List.of("https://app.example"),
           events.headers().allValues("Access-Control-Allow-Origin"));
       await(() -> rig.metric("subscribers") == 1);
-      var call = rig.call(bot, subscribe, all().build());
-      rig.call(bot, subscribe, all().build())
+      var call = rig.call(botClient, subscribeMethod, all().build());
+      rig.call(botClient, subscribeMethod, all().build())
           .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "too many subscribers");
       var refused =
           rig.events("", "Authorization", "Bearer " + TOKEN, "Origin", "https://other.example");
       assertEquals(429, refused.statusCode());
       assertEquals(List.of(), refused.headers().allValues("Access-Control-Allow-Origin"));
-      Files.writeString(tokens, "");
+      Files.writeString(tokenFile, "");
       call.assertEnds(Status.Code.UNAUTHENTICATED, "revoked");
       await(() -> rig.metric("subscribers") == 0);
       assertEquals(2, rig.metric("token bot", "disconnects_refused"));
@@ -131,20 +131,20 @@ final class TransportTest {
 
   @Test
   void aNewCertificateIsServedWithoutARestart() throws Exception {
-    ChannelCredentials first = issueCertificate();
+    ChannelCredentials firstCredentials = issueCertificate();
     var tls = new GrpcConfig.Tls(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     try (var rig =
         new StreamRig(
             directory,
             new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true),
             Optional.empty(),
-            new KnownTables(),
+            new LookupTableResolver(),
             Optional.empty())) {
-      assertTrue(connects(rig, first));
+      assertTrue(connects(rig, firstCredentials));
       assertFalse(connects(rig, InsecureChannelCredentials.create()));
-      ChannelCredentials second = issueCertificate();
-      await(() -> connects(rig, second));
-      assertFalse(connects(rig, first));
+      ChannelCredentials secondCredentials = issueCertificate();
+      await(() -> connects(rig, secondCredentials));
+      assertFalse(connects(rig, firstCredentials));
     }
   }
 
@@ -175,18 +175,18 @@ final class TransportTest {
   @SuppressWarnings("deprecation") // for the v1alpha reflection API
   void healthFollowsReadinessAndReflectionHasTheSchema() throws Exception {
     try (var rig = new StreamRig(directory)) {
-      var watch =
+      var healthUpdates =
           HealthGrpc.newBlockingStub(rig.client.channel())
               .watch(HealthCheckRequest.newBuilder().setService("geyser.Geyser").build());
-      assertEquals(ServingStatus.NOT_SERVING, watch.next().getStatus());
+      assertEquals(ServingStatus.NOT_SERVING, healthUpdates.next().getStatus());
       rig.streams.setReady(true);
-      assertEquals(ServingStatus.SERVING, watch.next().getStatus());
+      assertEquals(ServingStatus.SERVING, healthUpdates.next().getStatus());
       rig.call(
               rig.client,
               HealthGrpc.getCheckMethod(),
               HealthCheckRequest.newBuilder().setService("other").build())
           .assertEnds(Status.Code.NOT_FOUND, "other");
-      var schema =
+      var schemaCall =
           rig.call(
               rig.client,
               ServerReflectionGrpc.getServerReflectionInfoMethod(),
@@ -195,19 +195,19 @@ final class TransportTest {
                   .build());
       assertEquals(
           3,
-          schema
+          schemaCall
               .until(_ -> true)
               .getLast()
               .getFileDescriptorResponse()
               .getFileDescriptorProtoCount());
-      var services =
+      var listServicesCall =
           rig.call(
               rig.client,
               io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod(),
               io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
                   .setListServices("")
                   .build());
-      assertTrue(services.until(_ -> true).toString().contains("geyser.Geyser"));
+      assertTrue(listServicesCall.until(_ -> true).toString().contains("geyser.Geyser"));
     }
   }
 
@@ -219,12 +219,14 @@ final class TransportTest {
           .assertEnds(Status.Code.INVALID_ARGUMENT, "4194304");
       // Field 3 is the map of transaction filters, and the single byte 0xff is not a valid map
       // entry.
-      var garbage =
+      var malformedField =
           UnknownFieldSet.Field.newBuilder()
               .addLengthDelimited(ByteString.copyFrom(new byte[] {-1}))
               .build();
       rig.subscribe(
-              all().setUnknownFields(UnknownFieldSet.newBuilder().addField(3, garbage).build()))
+              all()
+                  .setUnknownFields(
+                      UnknownFieldSet.newBuilder().addField(3, malformedField).build()))
           .assertEnds(Status.Code.INVALID_ARGUMENT, "protobuf");
     }
   }
@@ -238,19 +240,20 @@ final class TransportTest {
                 directory,
                 GrpcConfig.of(StreamRig.ANY_PORT),
                 Optional.empty(),
-                new KnownTables(),
+                new LookupTableResolver(),
                 Optional.of(new ClusterRpc(rpc)))) {
       var geyser = GeyserGrpc.newBlockingStub(rig.client.channel());
-      var finalized = GetSlotRequest.newBuilder().setCommitment(CommitmentLevel.FINALIZED).build();
-      rig.call(rig.client, GeyserGrpc.getGetSlotMethod(), finalized)
+      var finalizedSlotRequest =
+          GetSlotRequest.newBuilder().setCommitment(CommitmentLevel.FINALIZED).build();
+      rig.call(rig.client, GeyserGrpc.getGetSlotMethod(), finalizedSlotRequest)
           .assertEnds(Status.Code.UNAVAILABLE, "finalized");
-      rig.advance(TestBlock.of(10, 9));
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
       rig.receive(TestBlock.of(11, 10).shreds());
       await(
           () ->
               geyser.getSlot(GetSlotRequest.getDefaultInstance()).getSlot() == 11
                   && rig.ledger.content().finality().last().isPresent());
-      assertEquals(10, geyser.getSlot(finalized).getSlot());
+      assertEquals(10, geyser.getSlot(finalizedSlotRequest).getSlot());
       assertEquals(
           10,
           geyser
@@ -264,7 +267,7 @@ final class TransportTest {
               .getValid());
       // Make more concurrent calls than the server forwards to the RPC node at once. All must
       // succeed.
-      var blockhashes =
+      var finalStatuses =
           IntStream.range(0, 64)
               .mapToObj(
                   i ->
@@ -275,7 +278,7 @@ final class TransportTest {
                               .build(),
                           _ -> {}))
               .toList();
-      blockhashes.forEach(
+      finalStatuses.forEach(
           finalStatus -> assertEquals(Status.Code.OK, finalStatus.join().getCode()));
     }
   }

@@ -101,8 +101,8 @@ public final class TpuClient {
   }
 
   /// Reports that a transaction's block was on an abandoned fork. Resending resumes.
-  public void dropped(Signature signature, String why) {
-    history.dropped(signature, why);
+  public void dropped(Signature signature, String reason) {
+    history.dropped(signature, reason);
     boolean _ = sender.resume(signature);
   }
 
@@ -112,15 +112,15 @@ public final class TpuClient {
   }
 
   /// Records in the history that a transaction has expired without landing, and stops sending it.
-  public void expired(Signature signature, String why) {
-    history.expired(signature, why);
+  public void expired(Signature signature, String reason) {
+    history.expired(signature, reason);
     boolean _ = sender.expire(signature);
   }
 
   /// Stops sending a transaction whose outcome cannot be determined, and records `reason` in the
   /// history.
-  public void giveUp(Signature signature, String why) {
-    history.givenUp(signature, why);
+  public void giveUp(Signature signature, String reason) {
+    history.givenUp(signature, reason);
     boolean _ = sender.cancel(signature);
   }
 

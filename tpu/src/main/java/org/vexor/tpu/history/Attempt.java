@@ -31,8 +31,8 @@ public record Attempt(
     return new Attempt(target, slot, queuedNs, sentNs, OptionalLong.of(nowNs), lost);
   }
 
-  Attempt withFailure(String why) {
-    return new Attempt(target, slot, queuedNs, sentNs, acknowledgedNs, Optional.of(why));
+  Attempt withFailure(String reason) {
+    return new Attempt(target, slot, queuedNs, sentNs, acknowledgedNs, Optional.of(reason));
   }
 
   boolean isInProgress() {

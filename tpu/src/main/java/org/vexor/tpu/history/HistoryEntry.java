@@ -41,29 +41,29 @@ final class HistoryEntry {
     acceptedNs = nowNs;
   }
 
-  void queued(TpuTarget target, long slot, long nowNs) {
+  void recordQueued(TpuTarget target, long slot, long nowNs) {
     if (attempts.size() == MAX_ATTEMPTS) {
       attempts.removeFirst();
     }
     attempts.add(Attempt.queued(target, slot, nowNs));
-    moveTo(Stage.QUEUED);
+    advanceStage(Stage.QUEUED);
   }
 
-  void sent(TpuTarget target, long nowNs) {
+  void recordSent(TpuTarget target, long nowNs) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).withSentTime(nowNs));
     }
-    moveTo(Stage.SENT);
+    advanceStage(Stage.SENT);
   }
 
   /// Records that `target` acknowledged the transaction.
   ///
   /// @return the nanoseconds since the attempt was queued; negative if the attempt is no longer
   ///   kept
-  long acknowledged(TpuTarget target, long nowNs) {
+  long recordAcknowledged(TpuTarget target, long nowNs) {
     int index = indexOfAttemptInProgress(target);
-    moveTo(Stage.ACKNOWLEDGED);
+    advanceStage(Stage.ACKNOWLEDGED);
     if (index < 0) {
       return -1;
     }
@@ -72,7 +72,7 @@ final class HistoryEntry {
     return nowNs - attempt.queuedNs();
   }
 
-  void lost(TpuTarget target, String failureReason) {
+  void recordLost(TpuTarget target, String failureReason) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).withFailure(failureReason));
@@ -102,7 +102,7 @@ final class HistoryEntry {
   /// Reverts to the stage before inclusion, after the fork of the including block was dropped.
   ///
   /// @return false if the transaction was not in a block
-  boolean dropped() {
+  boolean recordForkDropped() {
     if (inclusion.isEmpty()) {
       return false;
     }
@@ -119,7 +119,7 @@ final class HistoryEntry {
 
   /// Records an inclusion in a block, and returns whether the transaction was not in a block
   /// before. If it was, only a missing execution error is copied from `sighting`.
-  boolean seen(Sighting sighting) {
+  boolean recordSighting(Sighting sighting) {
     boolean isFirst = inclusion.isEmpty();
     if (isFirst) {
       inclusion = Optional.of(sighting);
@@ -145,10 +145,10 @@ final class HistoryEntry {
 
   /// Advances the stage to `nextStage`, unless it is already further. A queued retry therefore does
   /// not move the stage backwards.
-  private void moveTo(Stage next) {
-    deliveryStage = next.ordinal() > deliveryStage.ordinal() ? next : deliveryStage;
-    if (!stage.isOver() && next.ordinal() > stage.ordinal()) {
-      stage = next;
+  private void advanceStage(Stage nextStage) {
+    deliveryStage = nextStage.ordinal() > deliveryStage.ordinal() ? nextStage : deliveryStage;
+    if (!stage.isOver() && nextStage.ordinal() > stage.ordinal()) {
+      stage = nextStage;
     }
   }
 
@@ -179,7 +179,7 @@ final class HistoryEntry {
     return acceptedNs;
   }
 
-  TransactionStory story() {
+  TransactionStory snapshot() {
     return new TransactionStory(
         signature, stage, acceptedNs, attempts, inclusion, reason, commitment, droppedSlots);
   }

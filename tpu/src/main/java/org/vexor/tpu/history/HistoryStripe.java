@@ -12,8 +12,8 @@ import org.vexor.solana.Signature;
 final class HistoryStripe {
   private final int capacity;
   private final SequencedMap<Signature, HistoryEntry> entries = new LinkedHashMap<>();
-  private long evicted;
-  private long evictedPending;
+  private long evictedCount;
+  private long evictedPendingCount;
 
   HistoryStripe(int capacity) {
     this.capacity = capacity;
@@ -30,16 +30,16 @@ final class HistoryStripe {
     }
     entries.remove(signature);
     if (entries.size() >= capacity) {
-      evicted++;
+      evictedCount++;
       if (!entries.pollFirstEntry().getValue().isSendingStopped()) {
-        evictedPending++;
+        evictedPendingCount++;
       }
     }
     entries.put(signature, entry);
     return true;
   }
 
-  synchronized void removeIfEnded(Signature signature) {
+  synchronized void removeIfOutcomeUnknown(Signature signature) {
     entries.computeIfPresent(signature, (_, entry) -> entry.hasUnknownOutcome() ? null : entry);
   }
 
@@ -55,7 +55,7 @@ final class HistoryStripe {
   synchronized List<TransactionStory> latest(int limit) {
     return entries.sequencedValues().reversed().stream()
         .limit(limit)
-        .map(HistoryEntry::story)
+        .map(HistoryEntry::snapshot)
         .toList();
   }
 
@@ -67,12 +67,12 @@ final class HistoryStripe {
     return entries.values().stream().filter(entry -> !entry.isSendingStopped()).count();
   }
 
-  synchronized long evicted() {
-    return evicted;
+  synchronized long evictedCount() {
+    return evictedCount;
   }
 
   /// Returns the number of entries that were evicted while their transaction was still pending.
-  synchronized long evictedPending() {
-    return evictedPending;
+  synchronized long evictedPendingCount() {
+    return evictedPendingCount;
   }
 }

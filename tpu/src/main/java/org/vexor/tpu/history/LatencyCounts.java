@@ -44,8 +44,8 @@ public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
       return new LatencyCounts(Collections.nCopies(BOUNDS_NS.size(), 0L), 0, 0);
     }
     var upTo = new ArrayList<Long>(BOUNDS_NS.size());
-    for (long bound : BOUNDS_NS) {
-      upTo.add(Math.min(count, histogram.getCountBetweenValues(0, bound / unitNs)));
+    for (long boundNs : BOUNDS_NS) {
+      upTo.add(Math.min(count, histogram.getCountBetweenValues(0, boundNs / unitNs)));
     }
     return new LatencyCounts(upTo, count, histogram.getMean() * count * unitNs);
   }

@@ -11,28 +11,28 @@ final class LeaderRecord {
   private static final int SIGNIFICANT_DIGITS = 2;
 
   /// The histograms record microseconds, up to ten minutes.
-  private static final long UNIT_NS = 1_000;
+  private static final long NS_PER_MICRO = 1_000;
 
-  private static final long MAX_UNITS = 600_000_000;
+  private static final long MAX_MICROS = 600_000_000;
 
-  private final Histogram acknowledgeLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
-  private final Histogram landingLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
+  private final Histogram acknowledgeLatency = new Histogram(MAX_MICROS, SIGNIFICANT_DIGITS);
+  private final Histogram landingLatency = new Histogram(MAX_MICROS, SIGNIFICANT_DIGITS);
   private long sentCount;
 
-  void sent() {
+  void onSent() {
     sentCount++;
   }
 
-  void acknowledged(long latencyNs) {
-    acknowledgeLatency.recordValue(units(latencyNs));
+  void onAcknowledged(long latencyNs) {
+    acknowledgeLatency.recordValue(toClampedMicros(latencyNs));
   }
 
-  void landed(long latencyNs) {
-    landingLatency.recordValue(units(latencyNs));
+  void onLanded(long latencyNs) {
+    landingLatency.recordValue(toClampedMicros(latencyNs));
   }
 
-  private static long units(long ns) {
-    return Math.clamp(ns / UNIT_NS, 0, MAX_UNITS);
+  private static long toClampedMicros(long ns) {
+    return Math.clamp(ns / NS_PER_MICRO, 0, MAX_MICROS);
   }
 
   LeaderStatistics statistics(Pubkey leader) {
@@ -45,13 +45,13 @@ final class LeaderRecord {
         percentileNs(acknowledgeLatency, 99),
         percentileNs(landingLatency, 50),
         percentileNs(landingLatency, 99),
-        LatencyCounts.of(acknowledgeLatency, UNIT_NS),
-        LatencyCounts.of(landingLatency, UNIT_NS));
+        LatencyCounts.of(acknowledgeLatency, NS_PER_MICRO),
+        LatencyCounts.of(landingLatency, NS_PER_MICRO));
   }
 
   private static long percentileNs(Histogram histogram, double percentile) {
     return histogram.getTotalCount() == 0
         ? 0
-        : histogram.getValueAtPercentile(percentile) * UNIT_NS;
+        : histogram.getValueAtPercentile(percentile) * NS_PER_MICRO;
   }
 }

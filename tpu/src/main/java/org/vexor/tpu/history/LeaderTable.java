@@ -14,19 +14,19 @@ final class LeaderTable {
     records = BoundedMaps.lru(capacity);
   }
 
-  synchronized void sent(Pubkey leader) {
-    recordOf(leader).sent();
+  synchronized void onSent(Pubkey leader) {
+    recordOf(leader).onSent();
   }
 
-  synchronized void acknowledged(Pubkey leader, long latencyNs) {
-    recordOf(leader).acknowledged(latencyNs);
+  synchronized void onAcknowledged(Pubkey leader, long latencyNs) {
+    recordOf(leader).onAcknowledged(latencyNs);
   }
 
-  synchronized void landed(Pubkey leader, long latencyNs) {
-    recordOf(leader).landed(latencyNs);
+  synchronized void onLanded(Pubkey leader, long latencyNs) {
+    recordOf(leader).onLanded(latencyNs);
   }
 
-  synchronized List<LeaderStatistics> all() {
+  synchronized List<LeaderStatistics> statistics() {
     return records.entrySet().stream()
         .map(entry -> entry.getValue().statistics(entry.getKey()))
         .toList();

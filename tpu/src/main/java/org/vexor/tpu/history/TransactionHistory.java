@@ -78,7 +78,7 @@ public final class TransactionHistory implements SendListener {
 
   /// Removes the entry of a transaction in [Stage#ENDED], so that a new submission starts afresh.
   public void forgetIfEnded(Signature signature) {
-    stripe(signature).removeIfEnded(signature);
+    stripe(signature).removeIfOutcomeUnknown(signature);
   }
 
   /// Records that a transaction was not accepted.
@@ -111,7 +111,7 @@ public final class TransactionHistory implements SendListener {
             .withEntry(
                 signature,
                 entry -> {
-                  boolean first = entry.seen(sighting);
+                  boolean first = entry.recordSighting(sighting);
                   if (first) {
                     creditLeader(entry, sighting);
                   }
@@ -134,31 +134,31 @@ public final class TransactionHistory implements SendListener {
     leaderOfSlot
         .apply(sighting.slot())
         .filter(entry::wasSentTo)
-        .ifPresent(leader -> leaders.landed(leader, sighting.atNs() - entry.acceptedNs()));
+        .ifPresent(leader -> leaders.onLanded(leader, sighting.atNs() - entry.acceptedNs()));
   }
 
   @Override
   public void queued(Signature signature, TpuTarget target) {
     long nowNs = clockNs.getAsLong();
     long slot = currentSlot.getAsLong();
-    step(signature, Step.QUEUED, target, entry -> entry.queued(target, slot, nowNs));
+    step(signature, Step.QUEUED, target, entry -> entry.recordQueued(target, slot, nowNs));
   }
 
   @Override
   public void sent(Signature signature, TpuTarget target, long waitedNs) {
     long nowNs = clockNs.getAsLong();
-    leaders.sent(target.identity());
-    step(signature, Step.SENT, target, entry -> entry.sent(target, nowNs));
+    leaders.onSent(target.identity());
+    step(signature, Step.SENT, target, entry -> entry.recordSent(target, nowNs));
   }
 
   @Override
   public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
     long nowNs = clockNs.getAsLong();
-    ToLongFunction<HistoryEntry> acknowledge = entry -> entry.acknowledged(target, nowNs);
+    ToLongFunction<HistoryEntry> acknowledge = entry -> entry.recordAcknowledged(target, nowNs);
     stripe(signature)
         .withEntry(signature, acknowledge::applyAsLong)
         .filter(ns -> ns >= 0)
-        .ifPresent(ns -> leaders.acknowledged(target.identity(), ns));
+        .ifPresent(ns -> leaders.onAcknowledged(target.identity(), ns));
     emit(signature, Step.ACKNOWLEDGED, labels.of(target));
   }
 
@@ -169,7 +169,7 @@ public final class TransactionHistory implements SendListener {
         .withEntry(
             signature,
             entry -> {
-              entry.lost(target, why);
+              entry.recordLost(target, why);
               return true;
             });
     emit(signature, Step.LOST, target + ": " + why);
@@ -207,7 +207,7 @@ public final class TransactionHistory implements SendListener {
 
   /// Records that the transaction's block was on a dead fork.
   public void dropped(Signature signature, String why) {
-    if (stripe(signature).withEntry(signature, HistoryEntry::dropped).orElse(false)) {
+    if (stripe(signature).withEntry(signature, HistoryEntry::recordForkDropped).orElse(false)) {
       emit(signature, Step.DROPPED, why);
     }
   }
@@ -241,7 +241,7 @@ public final class TransactionHistory implements SendListener {
 
   /// The history of a transaction; empty if it is unknown or was evicted.
   public Optional<TransactionStory> find(Signature signature) {
-    return stripe(signature).withEntry(signature, HistoryEntry::story);
+    return stripe(signature).withEntry(signature, HistoryEntry::snapshot);
   }
 
   /// The most recently submitted transactions, newest first.
@@ -255,7 +255,7 @@ public final class TransactionHistory implements SendListener {
 
   /// The statistics of the most recently used leaders.
   public List<LeaderStatistics> leaders() {
-    return leaders.all();
+    return leaders.statistics();
   }
 
   /// A snapshot of the counters.
@@ -271,8 +271,8 @@ public final class TransactionHistory implements SendListener {
     for (HistoryStripe stripe : stripes) {
       open += stripe.pendingCount();
       kept += stripe.size();
-      forgotten += stripe.evicted();
-      forgottenOpen += stripe.evictedPending();
+      forgotten += stripe.evictedCount();
+      forgottenOpen += stripe.evictedPendingCount();
     }
     return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
   }

@@ -12,7 +12,7 @@ public interface ClusterFeed extends AutoCloseable {
   /// @param leaders the leader schedule for verifying shreds
   /// @param blockListener receives each complete block
   /// @throws org.vexor.packet.PortException if a port cannot be bound
-  void start(SlotKeys leaders, CompleteBlocks blocks);
+  void start(SlotKeys leaders, CompleteBlocks blockListener);
 
   /// Returns the source of leader addresses. Its lookups return empty until [#start] is called.
   LeaderContacts contacts();
@@ -32,7 +32,7 @@ public interface ClusterFeed extends AutoCloseable {
     /// Writes the 32-byte public key of the slot's leader to the start of `keyBuffer`.
     ///
     /// @return false if the leader is unknown; the contents of `keyBuffer` are then undefined
-    boolean leader(long slot, byte[] target);
+    boolean leader(long slot, byte[] keyBuffer);
   }
 
   /// Receives complete blocks, on the thread that reassembles them from shreds.

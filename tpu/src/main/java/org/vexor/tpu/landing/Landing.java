@@ -46,24 +46,24 @@ import org.vexor.tpu.send.Submission;
 /// and, optionally, a [ClusterFeed]. It uses the daemon threads `landing`, `landing-rpc` and
 /// `tpu-client`. Thread-safe.
 public final class Landing implements AutoCloseable {
-  private static final long TICK_NS = 100_000_000;
+  private static final long LOOP_INTERVAL_NS = 100_000_000;
 
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
 
   private final Optional<ClusterFeed> feed;
-  private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
-  private final RpcFollower follower;
+  private final SlotClock slotClock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
+  private final RpcFollower rpcFollower;
   private final ScheduleBook scheduleBook;
-  private final ScheduleKeeper schedules;
+  private final ScheduleKeeper scheduleKeeper;
   private final TroubleLog troubleLog;
   private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
   private final SendTransactionService service;
-  private final Thread sendThread = thread("landing", this::sendLoop);
-  private final Thread rpcThread = thread("landing-rpc", this::pollLoop);
+  private final Thread sendThread = newDaemonThread("landing", this::sendLoop);
+  private final Thread rpcThread = newDaemonThread("landing-rpc", this::pollLoop);
   private final Set<Signature> landedEarlier = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile Optional<SlotFeed> slotFeed = Optional.empty();
@@ -98,12 +98,12 @@ public final class Landing implements AutoCloseable {
     ClusterRpc rpc = new ClusterRpc(clusterRpc.client().withoutWaiting());
     rpcClient = rpc.client();
     scheduleBook = new ScheduleBook(epochs);
-    follower = new RpcFollower(rpc, clock, epochs);
-    schedules = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
+    rpcFollower = new RpcFollower(rpc, slotClock, epochs);
+    scheduleKeeper = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
     troubleLog = new TroubleLog(problemListener);
     List<LeaderContacts> contacts = new ArrayList<>();
     clusterFeed.ifPresent(source -> contacts.add(source.contacts()));
-    contacts.add(follower);
+    contacts.add(rpcFollower);
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       paths = openPaths.apply(loops);
@@ -115,7 +115,7 @@ public final class Landing implements AutoCloseable {
         new SendTransactionService(
             new SendTransactionService.Cluster(
                 rpc,
-                clock,
+                slotClock,
                 scheduleBook::leader,
                 LeaderContacts.firstOf(contacts),
                 System::nanoTime,
@@ -125,7 +125,7 @@ public final class Landing implements AutoCloseable {
             listener);
   }
 
-  private Thread thread(String name, Runnable loop) {
+  private Thread newDaemonThread(String name, Runnable loop) {
     return Thread.ofPlatform()
         .name(name)
         .daemon()
@@ -169,8 +169,8 @@ public final class Landing implements AutoCloseable {
 
   private void onSlot(long slot) {
     long nowNs = System.nanoTime();
-    boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
-    follower.told(nowNs);
+    boolean _ = slotClock.observe(SlotSource.RPC, slot, nowNs);
+    rpcFollower.told(nowNs);
     slotBegan = true;
     LockSupport.unpark(sendThread);
     LockSupport.unpark(rpcThread);
@@ -190,9 +190,9 @@ public final class Landing implements AutoCloseable {
     rpcThread.start();
   }
 
-  private boolean copyLeaderKey(long slot, byte[] target) {
+  private boolean copyLeaderKey(long slot, byte[] keyBuffer) {
     Optional<Pubkey> leader = scheduleBook.leader(slot);
-    leader.ifPresent(key -> key.copyTo(target, 0));
+    leader.ifPresent(key -> key.copyTo(keyBuffer, 0));
     return leader.isPresent();
   }
 
@@ -200,12 +200,12 @@ public final class Landing implements AutoCloseable {
   /// expiry continue during an outage.
   private void sendLoop() {
     while (!closed) {
-      long newest = feed.map(ClusterFeed::newestSlot).orElse(-1L);
-      if (newest >= 0) {
-        boolean _ = clock.observe(SlotSource.SHREDS, newest, System.nanoTime());
+      long newestShredSlot = feed.map(ClusterFeed::newestSlot).orElse(-1L);
+      if (newestShredSlot >= 0) {
+        boolean _ = slotClock.observe(SlotSource.SHREDS, newestShredSlot, System.nanoTime());
       }
       service.doWork();
-      LockSupport.parkNanos(TICK_NS);
+      LockSupport.parkNanos(LOOP_INTERVAL_NS);
     }
   }
 
@@ -217,21 +217,21 @@ public final class Landing implements AutoCloseable {
       shouldSubscribe =
           shouldSubscribe || service.open() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
       if (shouldSubscribe) {
-        slotFeed.ifPresent(slots -> slots.doWork(System.nanoTime()));
+        slotFeed.ifPresent(subscription -> subscription.doWork(System.nanoTime()));
       }
-      follower.doWork(System::nanoTime);
+      rpcFollower.doWork(System::nanoTime);
       long nowNs = System.nanoTime();
-      Optional<SlotEstimate> estimate = clock.estimate(nowNs);
-      if (estimate.isPresent() && schedules.doWork(estimate.get().slot(), nowNs) > 0) {
+      Optional<SlotEstimate> estimate = slotClock.estimate(nowNs);
+      if (estimate.isPresent() && scheduleKeeper.doWork(estimate.get().slot(), nowNs) > 0) {
         LockSupport.unpark(sendThread);
       }
       troubleLog.update(currentTroubles());
       if (slotBegan || nowNs - statusesDueNs >= 0) {
         slotBegan = false;
         pollStatuses();
-        statusesDueNs = System.nanoTime() + clock.slotNs(nowNs);
+        statusesDueNs = System.nanoTime() + slotClock.slotNs(nowNs);
       }
-      LockSupport.parkNanos(TICK_NS);
+      LockSupport.parkNanos(LOOP_INTERVAL_NS);
     }
   }
 
@@ -267,9 +267,9 @@ public final class Landing implements AutoCloseable {
   public void landedBefore(Signature signature, SignatureStatus status) {
     boolean isNew = history().accepted(signature);
     var sighting = new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
-    boolean isFirst = history().seen(signature, sighting);
+    boolean isFirstSighting = history().seen(signature, sighting);
     history().reached(signature, status.commitment());
-    if (isNew && isFirst) {
+    if (isNew && isFirstSighting) {
       landedEarlier.add(signature);
     }
   }
@@ -301,7 +301,7 @@ public final class Landing implements AutoCloseable {
 
   /// The estimated slot duration in nanoseconds.
   public long slotNs() {
-    return clock.slotNs(System.nanoTime());
+    return slotClock.slotNs(System.nanoTime());
   }
 
   /// Returns the most recently computed selection of leaders, which is refreshed about every 100
@@ -329,7 +329,7 @@ public final class Landing implements AutoCloseable {
   /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot
   /// be fetched from the RPC node; empty if there is no such failure.
   public Optional<String> rpcTrouble() {
-    return follower.trouble().or(schedules::trouble).or(() -> pollFailure);
+    return rpcFollower.trouble().or(scheduleKeeper::trouble).or(() -> pollFailure);
   }
 
   @Override

@@ -34,13 +34,13 @@ public record LandingRules(
     this(fanOut, strictKeys, commitment, false);
   }
 
-  public LandingRules withFanOut(FanOut other) {
-    return new LandingRules(other, strictKeys, commitment, limitsNonceRetries);
+  public LandingRules withFanOut(FanOut newFanOut) {
+    return new LandingRules(newFanOut, strictKeys, commitment, limitsNonceRetries);
   }
 
   /// Returns whether `reachedCommitment` is at least the commitment level that these rules require;
   /// false for an empty string.
-  public boolean isSatisfiedBy(String reached) {
-    return COMMITMENTS.indexOf(reached) >= COMMITMENTS.indexOf(commitment);
+  public boolean isSatisfiedBy(String reachedCommitment) {
+    return COMMITMENTS.indexOf(reachedCommitment) >= COMMITMENTS.indexOf(commitment);
   }
 }

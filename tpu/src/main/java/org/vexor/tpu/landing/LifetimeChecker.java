@@ -30,15 +30,15 @@ final class LifetimeChecker {
   private static final int FORK_MARGIN_SLOTS = 8;
 
   private final ClusterRpc rpc;
-  private final Map<Lifetime, Check> checks = new HashMap<>();
+  private final Map<Lifetime, CheckState> checks = new HashMap<>();
 
   /// When a lifetime is checked next, and its lowest known horizon.
-  private static final class Check {
+  private static final class CheckState {
     private long dueNs;
     private long backoffNs = MIN_BACKOFF_NS;
     private long horizonSlot = Long.MAX_VALUE;
 
-    Check(long dueNs) {
+    CheckState(long dueNs) {
       this.dueNs = dueNs;
     }
   }
@@ -52,21 +52,23 @@ final class LifetimeChecker {
   ///
   /// @param horizons the horizon slot of each lifetime in use
   /// @param onExpired receives an expired lifetime and the confirmed slot at which it was invalid
-  void poll(Map<Lifetime, Long> horizons, long nowNs, BiConsumer<Lifetime, Long> expired)
+  void poll(Map<Lifetime, Long> horizons, long nowNs, BiConsumer<Lifetime, Long> onExpired)
       throws RpcException {
     checks.keySet().retainAll(horizons.keySet());
-    List<Map.Entry<Lifetime, Check>> due = new ArrayList<>();
+    List<Map.Entry<Lifetime, CheckState>> dueChecks = new ArrayList<>();
     horizons.forEach(
         (lifetime, horizon) -> {
-          Check check = checks.computeIfAbsent(lifetime, _ -> new Check(nowNs + MIN_BACKOFF_NS));
+          CheckState check =
+              checks.computeIfAbsent(lifetime, _ -> new CheckState(nowNs + MIN_BACKOFF_NS));
           check.horizonSlot = Math.min(check.horizonSlot, horizon);
           if (nowNs - check.dueNs >= 0) {
-            due.add(Map.entry(lifetime, check));
+            dueChecks.add(Map.entry(lifetime, check));
           }
         });
-    due.sort(Comparator.comparingLong(entry -> entry.getValue().dueNs - nowNs));
-    for (Map.Entry<Lifetime, Check> entry : due.subList(0, Math.min(due.size(), MAX_REQUESTS))) {
-      Check check = entry.getValue();
+    dueChecks.sort(Comparator.comparingLong(entry -> entry.getValue().dueNs - nowNs));
+    for (Map.Entry<Lifetime, CheckState> entry :
+        dueChecks.subList(0, Math.min(dueChecks.size(), MAX_REQUESTS))) {
+      CheckState check = entry.getValue();
       check.dueNs = nowNs + MIN_BACKOFF_NS;
       ClusterRpc.Validity validity = entry.getKey().validity(rpc);
       if (validity.isValid()) {
@@ -74,7 +76,7 @@ final class LifetimeChecker {
         check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);
         check.dueNs = nowNs + check.backoffNs;
       } else if (validity.slot() >= check.horizonSlot) {
-        expired.accept(entry.getKey(), validity.slot());
+        onExpired.accept(entry.getKey(), validity.slot());
       }
     }
   }

@@ -54,7 +54,7 @@ final class PooledTransaction {
   long lastPolledNs;
 
   /// When the RPC node first reported the transaction in a block. Cleared if that block is dropped.
-  OptionalLong reportedNs = OptionalLong.empty();
+  OptionalLong firstReportedNs = OptionalLong.empty();
 
   /// The block that currently includes the transaction, if any.
   Optional<Sighting> inclusion = Optional.empty();
@@ -87,9 +87,9 @@ final class PooledTransaction {
   ///
   /// @param totalSkippedSlots the latest sample of the total number of slots that the cluster has
   ///   skipped
-  long slotsPastRetries(long slot, long skipped) {
-    long extension =
-        skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);
-    return lastRetrySlot == UNKNOWN ? 0 : slot - lastRetrySlot - extension;
+  long slotsPastRetries(long slot, long totalSkippedSlots) {
+    long extensionSlots =
+        skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, totalSkippedSlots - skippedAtSubmission);
+    return lastRetrySlot == UNKNOWN ? 0 : slot - lastRetrySlot - extensionSlots;
   }
 }

@@ -22,7 +22,7 @@ final class RecentBlocks {
   }
 
   /// Records the slots between a finalized block and its parent as skipped.
-  synchronized void finalized(long slot, long parentSlot) {
+  synchronized void onFinalized(long slot, long parentSlot) {
     for (long skippedSlot = Math.max(parentSlot + 1, slot - CAPACITY);
         skippedSlot < slot;
         skippedSlot++) {

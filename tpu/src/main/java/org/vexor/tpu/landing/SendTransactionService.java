@@ -45,15 +45,15 @@ public final class SendTransactionService implements AutoCloseable {
   private final TransactionSender sender;
   private final LeaderTracker tracker;
   private final TpuClient client;
-  private final RecentBlocks blocks = new RecentBlocks();
+  private final RecentBlocks recentBlocks = new RecentBlocks();
   private final StatusCache statusCache;
   private final TransactionPool pool;
-  private final StatusPoller poller;
+  private final StatusPoller statusPoller;
   private final int maxPoolSize;
   private final LongAdder poolOverflows = new LongAdder();
 
   /// The upper bound of the slot estimate when the pool's deadlines were last checked.
-  private long advancedSlot = -1;
+  private long lastEstimatedSlot = -1;
 
   private volatile LeaderPlan plan =
       new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
@@ -95,13 +95,13 @@ public final class SendTransactionService implements AutoCloseable {
   /// Creates a service and starts its sender. The listener receives the history events of each
   /// transaction.
   public SendTransactionService(
-      Cluster cluster, SenderFactory senders, LandingRules rules, HistoryListener listener) {
-    this(cluster, senders, rules, listener, MAX_POOL_SIZE);
+      Cluster cluster, SenderFactory senderFactory, LandingRules rules, HistoryListener listener) {
+    this(cluster, senderFactory, rules, listener, MAX_POOL_SIZE);
   }
 
   SendTransactionService(
       Cluster cluster,
-      SenderFactory senders,
+      SenderFactory senderFactory,
       LandingRules rules,
       HistoryListener listener,
       int maxPoolSize) {
@@ -121,7 +121,7 @@ public final class SendTransactionService implements AutoCloseable {
     // once. The sender's timeout is longer than the pool's timeouts, so that the pool decides when
     // a transaction ends.
     sender =
-        senders.start(
+        senderFactory.start(
             SenderOptions.DEFAULT
                 .withPending(2 * maxPoolSize)
                 .withGiveUpAfter(TransactionPool.MAX_NONCE_AGE.plusHours(1))
@@ -131,19 +131,22 @@ public final class SendTransactionService implements AutoCloseable {
     client = new TpuClient(sender, tracker, history, clockNs);
     statusCache =
         new StatusCache(
-            cluster.rpc(), blocks, clockNs, () -> cluster.clock().slotNs(clockNs.getAsLong()));
-    pool = new TransactionPool(sender, history, blocks, rules, cluster.receivesBlocks());
-    poller = new StatusPoller(cluster.rpc(), statusCache, pool, clockNs.getAsLong());
+            cluster.rpc(),
+            recentBlocks,
+            clockNs,
+            () -> cluster.clock().slotNs(clockNs.getAsLong()));
+    pool = new TransactionPool(sender, history, recentBlocks, rules, cluster.receivesBlocks());
+    statusPoller = new StatusPoller(cluster.rpc(), statusCache, pool, clockNs.getAsLong());
   }
 
   /// Updates the leader plan, connects to upcoming leaders, and stops retrying transactions that
   /// are past their last valid slot. Does not block; call it several times per slot.
   public void doWork() {
-    LeaderPlan next = client.doWork();
-    plan = next;
-    if (next.estimate().isPresent() && next.estimate().get().latest() != advancedSlot) {
-      advancedSlot = next.estimate().get().latest();
-      pool.advance(next.estimate().get(), cluster.clockNs().getAsLong());
+    LeaderPlan newPlan = client.doWork();
+    plan = newPlan;
+    if (newPlan.estimate().isPresent() && newPlan.estimate().get().latest() != lastEstimatedSlot) {
+      lastEstimatedSlot = newPlan.estimate().get().latest();
+      pool.applyDeadlines(newPlan.estimate().get(), cluster.clockNs().getAsLong());
     }
   }
 
@@ -152,7 +155,7 @@ public final class SendTransactionService implements AutoCloseable {
   ///
   /// @throws RpcException if a request fails; a later call repeats the request
   public void poll() throws RpcException {
-    poller.poll(cluster.clockNs().getAsLong());
+    statusPoller.poll(cluster.clockNs().getAsLong());
   }
 
   /// Sends a transaction, and retries it if the pool has capacity. A duplicate of a pending
@@ -190,7 +193,7 @@ public final class SendTransactionService implements AutoCloseable {
     if (submission == Submission.ACCEPTED) {
       pool.add(request, estimate.get(), nowNs);
     } else if (submission == Submission.DUPLICATE) {
-      pool.resubmitted(signature, estimate.get().slot(), nowNs);
+      pool.onResubmitted(signature, estimate.get().slot(), nowNs);
     }
     return submission;
   }
@@ -217,15 +220,15 @@ public final class SendTransactionService implements AutoCloseable {
   /// Reports the blockhash of a slot, from which the service calculates when to stop retrying the
   /// transactions that use it.
   public void onBlockhash(long slot, Hash blockhash) {
-    blocks.addBlockhash(blockhash, slot);
+    recentBlocks.addBlockhash(blockhash, slot);
   }
 
   /// Reports a verified finalized block. The slots between it and its parent were skipped, so
   /// transactions that were seen in them are resent without waiting for the RPC node.
   public void onFinalized(long slot, long parentSlot) {
-    blocks.finalized(slot, parentSlot);
+    recentBlocks.onFinalized(slot, parentSlot);
     if (parentSlot + 1 < slot) {
-      pool.dropSkipped();
+      pool.revertSkippedInclusions();
     }
   }
 

@@ -28,9 +28,9 @@ final class StatusCache {
   private static final long MAX_STALE_NS = 3_000_000_000L;
 
   private final ClusterRpc rpc;
-  private final RecentBlocks blocks;
+  private final RecentBlocks recentBlocks;
   private final LongSupplier clockNs;
-  private final LongSupplier slotNs;
+  private final LongSupplier slotDurationNs;
   private final Map<Signature, Entry> entries = BoundedMaps.lru(CAPACITY);
 
   /// A cached result: the status, if the RPC node had one, and the slot that the node had reached
@@ -41,11 +41,15 @@ final class StatusCache {
     }
   }
 
-  StatusCache(ClusterRpc rpc, RecentBlocks blocks, LongSupplier clockNs, LongSupplier slotNs) {
+  StatusCache(
+      ClusterRpc rpc,
+      RecentBlocks recentBlocks,
+      LongSupplier clockNs,
+      LongSupplier slotDurationNs) {
     this.rpc = rpc;
-    this.blocks = blocks;
+    this.recentBlocks = recentBlocks;
     this.clockNs = clockNs;
-    this.slotNs = slotNs;
+    this.slotDurationNs = slotDurationNs;
   }
 
   /// Returns the statuses of up to [#MAX_SIGNATURES] transactions, with at most one RPC request.
@@ -57,45 +61,53 @@ final class StatusCache {
   ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
     // The maximum age is less than a slot, so that polling once per slot always refreshes the
     // entries.
-    long maxAgeNs = slotNs.getAsLong() * 3 / 4;
-    Map<Signature, Entry> found = new HashMap<>();
-    List<Signature> missing = new ArrayList<>();
+    long maxAgeNs = slotDurationNs.getAsLong() * 3 / 4;
+    Map<Signature, Entry> entriesBySignature = new HashMap<>();
+    List<Signature> signaturesToFetch = new ArrayList<>();
     for (Signature signature : new LinkedHashSet<>(signatures)) {
       lookUp(signature, maxAgeNs)
           .filter(entry -> !searchHistory || entry.status().isPresent())
-          .ifPresentOrElse(entry -> found.put(signature, entry), () -> missing.add(signature));
+          .ifPresentOrElse(
+              entry -> entriesBySignature.put(signature, entry),
+              () -> signaturesToFetch.add(signature));
     }
-    if (!missing.isEmpty()) {
-      ClusterRpc.Statuses response = rpc.signatureStatuses(missing, searchHistory);
+    if (!signaturesToFetch.isEmpty()) {
+      ClusterRpc.Statuses response = rpc.signatureStatuses(signaturesToFetch, searchHistory);
       long nowNs = clockNs.getAsLong();
       synchronized (entries) {
-        for (int i = 0; i < missing.size(); i++) {
+        for (int i = 0; i < signaturesToFetch.size(); i++) {
           var entry = new Entry(response.each().get(i), response.slot(), nowNs);
-          found.put(missing.get(i), entry);
-          entries.put(missing.get(i), entry);
+          entriesBySignature.put(signaturesToFetch.get(i), entry);
+          entries.put(signaturesToFetch.get(i), entry);
         }
       }
     }
     // Use the lowest context slot. A finalized status also holds at every later slot, so it is left
     // out of the minimum.
-    long slot =
-        found.values().stream()
+    long resultSlot =
+        entriesBySignature.values().stream()
             .filter(entry -> !entry.isFinalized())
             .mapToLong(Entry::contextSlot)
             .min()
-            .orElseGet(() -> found.values().stream().mapToLong(Entry::contextSlot).max().orElse(0));
+            .orElseGet(
+                () ->
+                    entriesBySignature.values().stream()
+                        .mapToLong(Entry::contextSlot)
+                        .max()
+                        .orElse(0));
     List<Optional<SignatureStatus>> statuses = new ArrayList<>();
     for (Signature signature : signatures) {
-      Optional<SignatureStatus> status = Objects.requireNonNull(found.get(signature)).status();
+      Optional<SignatureStatus> status =
+          Objects.requireNonNull(entriesBySignature.get(signature)).status();
       if (status.filter(this::isOnDeadFork).isPresent()) {
         // The RPC node is on a dead fork, so its response is valid only up to the slot before this
         // status.
-        slot = Math.min(slot, status.get().slot() - 1);
+        resultSlot = Math.min(resultSlot, status.get().slot() - 1);
         status = Optional.empty();
       }
       statuses.add(status);
     }
-    return new ClusterRpc.Statuses(slot, statuses);
+    return new ClusterRpc.Statuses(resultSlot, statuses);
   }
 
   /// Returns a cached status that is recent or finalized, without making a request.
@@ -106,7 +118,7 @@ final class StatusCache {
   }
 
   private boolean isOnDeadFork(SignatureStatus status) {
-    return status.commitment().equals("processed") && blocks.isSkipped(status.slot());
+    return status.commitment().equals("processed") && recentBlocks.isSkipped(status.slot());
   }
 
   private Optional<Entry> lookUp(Signature signature, long maxAgeNs) {

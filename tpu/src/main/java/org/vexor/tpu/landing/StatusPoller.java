@@ -13,29 +13,29 @@ import org.vexor.solana.rpc.RpcException;
 final class StatusPoller {
   /// The maximum number of batches of signatures that one poll checks for statuses, and separately
   /// for expiry. Later polls handle the remaining transactions.
-  private static final int MAX_REQUESTS = 4;
+  private static final int MAX_BATCHES = 4;
 
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
 
   private final ClusterRpc rpc;
-  private final StatusCache statuses;
+  private final StatusCache statusCache;
   private final TransactionPool pool;
-  private final LifetimeChecker lifetimes;
+  private final LifetimeChecker lifetimeChecker;
   private long heightDueNs;
 
   /// The slot and the block height of one block.
   private record Height(long slot, long blockHeight) {}
 
   @FunctionalInterface
-  private interface Step {
+  private interface PollStep {
     void run(long nowNs) throws RpcException;
   }
 
-  StatusPoller(ClusterRpc rpc, StatusCache statuses, TransactionPool pool, long nowNs) {
+  StatusPoller(ClusterRpc rpc, StatusCache statusCache, TransactionPool pool, long nowNs) {
     this.rpc = rpc;
-    this.statuses = statuses;
+    this.statusCache = statusCache;
     this.pool = pool;
-    lifetimes = new LifetimeChecker(rpc);
+    lifetimeChecker = new LifetimeChecker(rpc);
     heightDueNs = nowNs;
   }
 
@@ -53,10 +53,10 @@ final class StatusPoller {
       heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
     }
     List<RpcException> failures = new ArrayList<>();
-    for (Step step :
-        List.<Step>of(
+    for (PollStep step :
+        List.<PollStep>of(
             this::pollBlockHeight,
-            atNs -> lifetimes.poll(horizons, atNs, pool::onExpiredLifetime),
+            atNs -> lifetimeChecker.poll(horizons, atNs, pool::onExpiredLifetime),
             this::reportExpired)) {
       try {
         step.run(nowNs);
@@ -70,12 +70,12 @@ final class StatusPoller {
   }
 
   private void pollStatuses(long nowNs) throws RpcException {
-    for (int i = 0; i < MAX_REQUESTS; i++) {
+    for (int i = 0; i < MAX_BATCHES; i++) {
       List<Signature> signatures = pool.nextToPoll(nowNs);
       if (signatures.isEmpty()) {
         return;
       }
-      pool.onStatuses(signatures, statuses.get(signatures, false), nowNs);
+      pool.onStatuses(signatures, statusCache.get(signatures, false), nowNs);
     }
   }
 
@@ -102,37 +102,38 @@ final class StatusPoller {
   /// reports those that are not found as expired. If the node has no transaction history, only its
   /// recent statuses are searched.
   private void reportExpired(long nowNs) throws RpcException {
-    for (int request = 0; request < MAX_REQUESTS; request++) {
+    for (int batch = 0; batch < MAX_BATCHES; batch++) {
       List<PooledTransaction> candidates = pool.expiryCandidates();
       if (candidates.isEmpty()) {
         return;
       }
       List<Signature> signatures =
           candidates.stream().map(transaction -> transaction.signature).toList();
-      String evidence = "the RPC node found it in no block";
+      String lookupDescription = "the RPC node found it in no block";
       ClusterRpc.Statuses response;
       try {
-        response = statuses.get(signatures, true);
+        response = statusCache.get(signatures, true);
       } catch (RpcException e) {
         if (e.code() == RpcException.NO_ANSWER) {
           throw e;
         }
-        evidence = "the RPC node has no transaction history, and found it in no recent block";
-        response = statuses.get(signatures, false);
+        lookupDescription =
+            "the RPC node has no transaction history, and found it in no recent block";
+        response = statusCache.get(signatures, false);
       }
       pool.onStatuses(signatures, response, nowNs);
-      List<PooledTransaction> missing = new ArrayList<>();
+      List<PooledTransaction> notFound = new ArrayList<>();
       for (int i = 0; i < candidates.size(); i++) {
         if (response.each().get(i).isEmpty()) {
-          missing.add(candidates.get(i));
+          notFound.add(candidates.get(i));
         }
       }
-      evidence += unfundedFeePayerHint(missing);
-      int expired = 0;
-      for (PooledTransaction transaction : missing) {
-        expired += pool.expire(transaction, response.slot(), evidence) ? 1 : 0;
+      lookupDescription += unfundedFeePayerHint(notFound);
+      int expiredCount = 0;
+      for (PooledTransaction transaction : notFound) {
+        expiredCount += pool.expire(transaction, response.slot(), lookupDescription) ? 1 : 0;
       }
-      if (expired == 0) {
+      if (expiredCount == 0) {
         return;
       }
     }

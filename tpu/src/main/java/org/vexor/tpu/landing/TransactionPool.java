@@ -93,32 +93,33 @@ final class TransactionPool {
   }
 
   /// Tracks a request that the sender has accepted.
-  void add(SendRequest request, SlotEstimate now, long nowNs) {
-    long lag = now.basis() == SlotEstimate.Basis.SHREDS ? 0 : MAX_RPC_LAG_SLOTS;
-    var entry = new PooledTransaction(request, now.latest() + lag, nowNs);
+  void add(SendRequest request, SlotEstimate estimate, long nowNs) {
+    long maxLagSlots = estimate.basis() == SlotEstimate.Basis.SHREDS ? 0 : MAX_RPC_LAG_SLOTS;
+    var entry = new PooledTransaction(request, estimate.latest() + maxLagSlots, nowNs);
     synchronized (this) {
       lastRpcResponseNs = entries.isEmpty() ? nowNs : lastRpcResponseNs;
-      scheduleRetries(entry, now.slot(), nowNs);
+      scheduleRetries(entry, estimate.slot(), nowNs);
       entries.putLast(entry.signature, entry);
     }
   }
 
   private void scheduleRetries(PooledTransaction entry, long slot, long nowNs) {
     entry.firstAttemptUntilNs = nowNs + FIRST_ATTEMPT_NS;
-    long limit = slot + Lifetime.MAX_PROCESSING_AGE;
+    long maxRetrySlot = slot + Lifetime.MAX_PROCESSING_AGE;
     entry.submittedSlot = slot;
     entry.skippedAtSubmission = PooledTransaction.UNKNOWN;
     entry.lastRetrySlot =
         switch (entry.lifetime) {
           case Lifetime.OfBlockhash(Hash blockhash) ->
-              blocks.lastValidSlot(blockhash).orElse(limit);
-          case Lifetime.OfNonce _ -> rules.limitsNonceRetries() ? limit : PooledTransaction.UNKNOWN;
+              blocks.lastValidSlot(blockhash).orElse(maxRetrySlot);
+          case Lifetime.OfNonce _ ->
+              rules.limitsNonceRetries() ? maxRetrySlot : PooledTransaction.UNKNOWN;
         };
   }
 
   /// Handles a repeated submission. If the transaction's retries have ended and it can still land,
   /// restarts them and sends it once more.
-  synchronized void resubmitted(Signature signature, long slot, long nowNs) {
+  synchronized void onResubmitted(Signature signature, long slot, long nowNs) {
     PooledTransaction entry = entries.get(signature);
     if (entry != null
         && entry.retriesEnded
@@ -170,31 +171,31 @@ final class TransactionPool {
     for (Signature signature : signatures) {
       PooledTransaction entry = entries.get(signature);
       if (entry != null && entry.inclusion.isEmpty()) {
-        include(entry, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()));
+        recordInclusion(entry, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()));
       }
     }
   }
 
   /// Reverts the inclusion of transactions whose slots the finalized chain has skipped, and resumes
   /// their retries unless those have ended.
-  synchronized void dropSkipped() {
+  synchronized void revertSkippedInclusions() {
     for (PooledTransaction entry : entries.values()) {
       entry
           .inclusion
           .filter(inclusion -> blocks.isSkipped(inclusion.slot()))
-          .ifPresent(inclusion -> drop(entry, inclusion));
+          .ifPresent(inclusion -> revertInclusion(entry, inclusion));
     }
   }
 
-  private void include(PooledTransaction entry, Sighting sighting) {
+  private void recordInclusion(PooledTransaction entry, Sighting sighting) {
     entry.inclusion = Optional.of(sighting);
     boolean _ = sender.rest(entry.signature);
     boolean _ = history.seen(entry.signature, sighting);
   }
 
-  private void drop(PooledTransaction entry, Sighting inclusion) {
+  private void revertInclusion(PooledTransaction entry, Sighting inclusion) {
     entry.inclusion = Optional.empty();
-    entry.reportedNs = OptionalLong.empty();
+    entry.firstReportedNs = OptionalLong.empty();
     entry.commitment = "";
     String reason = "the fork of slot " + inclusion.slot() + " was dropped";
     history.dropped(entry.signature, entry.retriesEnded ? reason : reason + "; resending");
@@ -211,16 +212,16 @@ final class TransactionPool {
   }
 
   /// Ends the retries that are past their last slot, and abandons transactions that timed out.
-  synchronized void advance(SlotEstimate now, long nowNs) {
+  synchronized void applyDeadlines(SlotEstimate estimate, long nowNs) {
     boolean isOutage = nowNs - lastRpcResponseNs >= OUTAGE_TIMEOUT_NS;
     for (PooledTransaction entry : List.copyOf(entries.values())) {
-      long slotsPast = entry.slotsPastRetries(now.latest(), skippedSlots);
+      long slotsPast = entry.slotsPastRetries(estimate.latest(), skippedSlots);
       boolean isUnlimited = entry.lastRetrySlot == PooledTransaction.UNKNOWN;
       boolean isIncluded = entry.inclusion.isPresent();
       if (slotsPast > 0 && (isIncluded || nowNs - entry.firstAttemptUntilNs >= 0)) {
         endRetries(entry);
       }
-      if (!isIncluded && isOutage && entry.abandonSlot < now.earliest()) {
+      if (!isIncluded && isOutage && entry.abandonSlot < estimate.earliest()) {
         abandon(entry, "its last valid slot has passed, and no RPC node reports its status");
       } else if (!isIncluded
           && slotsPast > NONCE_LINGER_SLOTS
@@ -271,7 +272,7 @@ final class TransactionPool {
         Sighting inclusion = entry.inclusion.get();
         int replaySlots = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
         if (statuses.slot() >= inclusion.slot() + replaySlots) {
-          drop(entry, inclusion);
+          revertInclusion(entry, inclusion);
         }
       }
     }
@@ -281,8 +282,8 @@ final class TransactionPool {
     if (entry.isConfirmed() && status.commitment().equals("processed")) {
       return; // a stale status from a lagging node after a failover
     }
-    long reportedNs = entry.reportedNs.orElse(nowNs);
-    entry.reportedNs = OptionalLong.of(reportedNs);
+    long reportedNs = entry.firstReportedNs.orElse(nowNs);
+    entry.firstReportedNs = OptionalLong.of(reportedNs);
     if (receivesBlocks && entry.inclusion.isEmpty() && nowNs - reportedNs < TURBINE_GRACE_NS) {
       return;
     }
@@ -298,7 +299,7 @@ final class TransactionPool {
     if (isOtherBlock) {
       history.dropped(entry.signature, "it landed in slot " + status.slot() + " instead");
     }
-    include(entry, new Sighting(status.slot(), Sighting.Via.RPC, nowNs, status.error()));
+    recordInclusion(entry, new Sighting(status.slot(), Sighting.Via.RPC, nowNs, status.error()));
     entry.commitment = status.commitment();
     history.reached(entry.signature, status.commitment());
     if (status.commitment().equals("finalized")) {

@@ -27,13 +27,13 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
   /// @param paths the network paths to the leaders. They must have been opened with a staked
   ///   identity. The caller closes them after this object.
   /// @param resultListener receives a message with the delivery result of each vote; must not block
-  VoteQuic(LeaderPaths paths, Consumer<String> lines) {
+  VoteQuic(LeaderPaths paths, Consumer<String> resultListener) {
     sender =
         QuicSender.start(
             paths,
             SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
             List::of,
-            new DeliveryLog(lines),
+            new DeliveryLog(resultListener),
             paths.timer(),
             new SplittableRandom(),
             CacheObserver.NONE);
@@ -51,15 +51,16 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
     sender.close();
   }
 
-  private record DeliveryLog(Consumer<String> lines) implements SendListener {
+  private record DeliveryLog(Consumer<String> resultListener) implements SendListener {
     @Override
-    public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
-      lines.accept("vote port " + target + " acknowledged after " + tookNs / 1_000_000 + " ms");
+    public void acknowledged(Signature signature, TpuTarget target, long latencyNs) {
+      resultListener.accept(
+          "vote port " + target + " acknowledged after " + latencyNs / 1_000_000 + " ms");
     }
 
     @Override
     public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
-      lines.accept("vote port " + target + ": " + reason + ' ' + detail);
+      resultListener.accept("vote port " + target + ": " + reason + ' ' + detail);
     }
   }
 }

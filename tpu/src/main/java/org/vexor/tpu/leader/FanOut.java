@@ -23,12 +23,12 @@ public record FanOut(int leaders, int overlapSlots, int warmWindows) {
   ///
   /// @throws IllegalArgumentException if a value is out of range
   public FanOut {
-    require("leaders", leaders, 1, MOST_LEADERS);
-    require("overlapSlots", overlapSlots, 0, 8);
-    require("warmWindows", warmWindows, 0, MOST_LEADERS);
+    requireInRange("leaders", leaders, 1, MOST_LEADERS);
+    requireInRange("overlapSlots", overlapSlots, 0, 8);
+    requireInRange("warmWindows", warmWindows, 0, MOST_LEADERS);
   }
 
-  private static void require(String name, int value, int min, int max) {
+  private static void requireInRange(String name, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
           name + " must be " + min + " to " + max + ", got " + value);

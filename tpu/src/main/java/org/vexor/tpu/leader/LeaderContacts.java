@@ -14,9 +14,9 @@ public interface LeaderContacts {
   /// Returns a source that looks up a node in each of `sources` in order, and returns the first
   /// contact that has an address.
   static LeaderContacts firstOf(List<LeaderContacts> sources) {
-    List<LeaderContacts> all = List.copyOf(sources);
+    List<LeaderContacts> sourcesCopy = List.copyOf(sources);
     return identity ->
-        all.stream()
+        sourcesCopy.stream()
             .flatMap(source -> source.contact(identity).stream())
             .filter(LeaderContact::isReachable)
             .findFirst();

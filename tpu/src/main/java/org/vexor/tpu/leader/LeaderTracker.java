@@ -19,7 +19,7 @@ public final class LeaderTracker {
   private static final int MAX_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
   private final SlotClock clock;
-  private final LongFunction<Optional<Pubkey>> leaders;
+  private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final LeaderContacts contacts;
   private final FanOut fanOut;
 
@@ -34,11 +34,11 @@ public final class LeaderTracker {
   /// @param leaderOfSlot returns the leader of a slot; must be thread-safe and must not block
   public LeaderTracker(
       SlotClock clock,
-      LongFunction<Optional<Pubkey>> leaders,
+      LongFunction<Optional<Pubkey>> leaderOfSlot,
       LeaderContacts contacts,
       FanOut fanOut) {
     this.clock = clock;
-    this.leaders = leaders;
+    this.leaderOfSlot = leaderOfSlot;
     this.contacts = contacts;
     this.fanOut = fanOut;
   }
@@ -62,14 +62,14 @@ public final class LeaderTracker {
     }
     // Add the leaders that may be current, most likely first: forwards from the estimated slot,
     // then backwards.
-    long latest = estimate.latest() + fanOut.overlapSlots();
-    for (long slot = estimate.slot(); slot <= latest; slot++) {
+    long latestWithOverlap = estimate.latest() + fanOut.overlapSlots();
+    for (long slot = estimate.slot(); slot <= latestWithOverlap; slot++) {
       builder.addTarget(slot);
     }
     for (long slot = estimate.slot() - 1; slot >= Math.max(0, estimate.earliest()); slot--) {
       builder.addTarget(slot);
     }
-    long nextWindowStart = Epochs.leaderWindowStart(latest) + LEADER_WINDOW_SLOTS;
+    long nextWindowStart = Epochs.leaderWindowStart(latestWithOverlap) + LEADER_WINDOW_SLOTS;
     for (int i = 0; i < MAX_WINDOWS && builder.targets.size() < fanOut.leaders(); i++) {
       builder.addTarget(nextWindowStart);
       nextWindowStart += LEADER_WINDOW_SLOTS;
@@ -91,7 +91,7 @@ public final class LeaderTracker {
     private final SequencedMap<Pubkey, Trouble> unreachable = new LinkedHashMap<>();
     private final List<Trouble> troubles = new ArrayList<>();
     private final long lastNeededSlot;
-    private boolean lacksSchedule;
+    private boolean isMissingScheduleReported;
 
     /// Creates an empty builder.
     ///
@@ -111,10 +111,10 @@ public final class LeaderTracker {
     }
 
     private void add(SequencedMap<Pubkey, PlannedLeader> selected, long slot) {
-      Optional<Pubkey> leader = leaders.apply(slot);
+      Optional<Pubkey> leader = leaderOfSlot.apply(slot);
       if (leader.isEmpty()) {
-        if (!lacksSchedule && slot <= lastNeededSlot) {
-          lacksSchedule = true;
+        if (!isMissingScheduleReported && slot <= lastNeededSlot) {
+          isMissingScheduleReported = true;
           troubles.add(new Trouble.NoSchedule(slot));
         }
         return;

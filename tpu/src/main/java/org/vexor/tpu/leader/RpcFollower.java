@@ -16,7 +16,7 @@ import org.vexor.solana.rpc.RpcException;
 /// nodes. It keeps the last known contacts during an outage. Thread-safe, except for [#doWork],
 /// which can block for up to the RPC timeout per request.
 public final class RpcFollower implements LeaderContacts {
-  private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
+  private static final long CONTACTS_POLL_INTERVAL_NS = 30_000_000_000L;
 
   /// How long a slot notification from another source suspends slot polling.
   private static final long POLL_SUSPENSION_NS = 2_000_000_000L;
@@ -90,11 +90,11 @@ public final class RpcFollower implements LeaderContacts {
     try {
       long slot = rpc.slot();
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
-      int responses = 1;
+      int pollCount = 1;
       if (nowNs - nextContactsPollNs >= 0) {
         contacts = fetchContacts();
-        nextContactsPollNs = nowNs + CONTACTS_PERIOD_NS;
-        responses++;
+        nextContactsPollNs = nowNs + CONTACTS_POLL_INTERVAL_NS;
+        pollCount++;
       } else if (!isSlotDurationRequested) {
         // The slot duration is fetched in a later poll than the contacts, so that it does not delay
         // the first transaction.
@@ -104,7 +104,7 @@ public final class RpcFollower implements LeaderContacts {
       trouble = Optional.empty();
       pollIntervalNs = clock.slotNs(nowNs); // poll once per slot
       nextSlotPollNs = nowNs + pollIntervalNs;
-      return responses;
+      return pollCount;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
       pollIntervalNs = ExponentialBackoff.next(pollIntervalNs, MAX_BACKOFF_NS);

@@ -18,10 +18,10 @@ public final class ScheduleKeeper {
 
   private static final long NO_EPOCH = -1;
 
-  private final ScheduleBook book;
+  private final ScheduleBook scheduleBook;
   private final ScheduleSource source;
   private long backoffNs = MIN_BACKOFF_NS;
-  private long notBeforeNs;
+  private long backoffEndNs;
   private boolean isBackingOff;
 
   /// The epoch whose loaded schedule is incomplete, or [#NO_EPOCH].
@@ -31,9 +31,9 @@ public final class ScheduleKeeper {
 
   /// Creates a loader.
   ///
-  /// @param book receives the loaded schedules
-  public ScheduleKeeper(ScheduleBook book, ScheduleSource source) {
-    this.book = book;
+  /// @param scheduleBook receives the loaded schedules
+  public ScheduleKeeper(ScheduleBook scheduleBook, ScheduleSource source) {
+    this.scheduleBook = scheduleBook;
     this.source = source;
   }
 
@@ -41,27 +41,27 @@ public final class ScheduleKeeper {
   ///
   /// @return the number of schedules loaded
   public int doWork(long slot, long nowNs) {
-    if (isBackingOff && nowNs - notBeforeNs < 0) {
+    if (isBackingOff && nowNs - backoffEndNs < 0) {
       return 0;
     }
-    long epoch = book.epochs().epoch(slot);
-    int loaded = load(epoch, nowNs);
+    long epoch = scheduleBook.epochs().epoch(slot);
+    int loadedCount = loadIfNeeded(epoch, nowNs);
     boolean isNearEpochEnd =
-        slot + Math.min(PREFETCH_SLOTS, book.epochs().slots(epoch) / 2)
-            >= book.epochs().firstSlot(epoch + 1);
-    return loaded + (isNearEpochEnd ? load(epoch + 1, nowNs) : 0);
+        slot + Math.min(PREFETCH_SLOTS, scheduleBook.epochs().slots(epoch) / 2)
+            >= scheduleBook.epochs().firstSlot(epoch + 1);
+    return loadedCount + (isNearEpochEnd ? loadIfNeeded(epoch + 1, nowNs) : 0);
   }
 
   /// Loads an epoch's schedule unless it is already loaded and complete. Returns the number of
   /// schedules loaded, 0 or 1.
-  private int load(long epoch, long nowNs) {
-    if (book.covers(book.epochs().firstSlot(epoch)) && epoch != epochWithGaps) {
+  private int loadIfNeeded(long epoch, long nowNs) {
+    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch)) && epoch != epochWithGaps) {
       return 0;
     }
     try {
       Optional<LeaderSchedule> schedule = source.schedule(epoch);
       if (schedule.isPresent()) {
-        book.add(schedule.get());
+        scheduleBook.add(schedule.get());
         if (hasGaps(schedule.get())) {
           epochWithGaps = epoch;
           recordFailure("the leader schedule of epoch " + epoch + " is incomplete", nowNs);
@@ -83,8 +83,8 @@ public final class ScheduleKeeper {
   /// Returns whether any leader window of the schedule lacks a leader. Some RPC providers return
   /// such a partial schedule; it is used, but requested again.
   private static boolean hasGaps(LeaderSchedule schedule) {
-    long end = schedule.firstSlot() + schedule.slots();
-    for (long slot = schedule.firstSlot(); slot < end; slot += Epochs.LEADER_WINDOW_SLOTS) {
+    long endSlot = schedule.firstSlot() + schedule.slots();
+    for (long slot = schedule.firstSlot(); slot < endSlot; slot += Epochs.LEADER_WINDOW_SLOTS) {
       if (schedule.leader(slot).isEmpty()) {
         return true;
       }
@@ -92,10 +92,10 @@ public final class ScheduleKeeper {
     return false;
   }
 
-  private void recordFailure(String why, long nowNs) {
-    trouble = Optional.of(why);
+  private void recordFailure(String reason, long nowNs) {
+    trouble = Optional.of(reason);
     isBackingOff = true;
-    notBeforeNs = nowNs + backoffNs;
+    backoffEndNs = nowNs + backoffNs;
     backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
   }
 

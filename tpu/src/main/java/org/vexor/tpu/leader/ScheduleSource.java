@@ -27,20 +27,23 @@ public interface ScheduleSource {
   /// Returns a source that computes schedules from each epoch's stakes, as validators do.
   static ScheduleSource stakes(StakesOfEpoch stakes, Epochs epochs) {
     return epoch -> {
-      List<StakedLeader> staked = stakes.stakes(epoch);
-      return staked.stream().allMatch(leader -> leader.lamports() == 0)
+      List<StakedLeader> stakedLeaders = stakes.stakes(epoch);
+      return stakedLeaders.stream().allMatch(leader -> leader.lamports() == 0)
           ? Optional.empty()
           : Optional.of(
               LeaderSchedule.compute(
-                  epoch, staked, epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch))));
+                  epoch,
+                  stakedLeaders,
+                  epochs.firstSlot(epoch),
+                  Math.toIntExact(epochs.slots(epoch))));
     };
   }
 
   /// Returns a source that reads the schedule of `fileEpoch` from a file, and has no schedule for
   /// any other epoch. See [LeaderScheduleJson] for the format.
-  static ScheduleSource file(Path file, long ofEpoch, Epochs epochs) {
+  static ScheduleSource file(Path file, long fileEpoch, Epochs epochs) {
     return epoch ->
-        epoch == ofEpoch
+        epoch == fileEpoch
             ? Optional.of(
                 LeaderScheduleJson.read(
                     file, epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch))))

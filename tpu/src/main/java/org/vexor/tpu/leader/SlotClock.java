@@ -31,21 +31,21 @@ public final class SlotClock {
   /// be useless for selecting leaders.
   private static final long MAX_UNCERTAINTY_SLOTS = 64;
 
-  private final SlotTrack shreds;
-  private final SlotTrack rpc;
+  private final SlotTrack shredTrack;
+  private final SlotTrack rpcTrack;
 
   /// Creates a clock without an estimate.
   ///
   /// @param assumedSlotNs the slot duration until it is measured
   public SlotClock(long assumedSlotNs) {
-    shreds = new SlotTrack(new SlotDuration(assumedSlotNs));
-    rpc = new SlotTrack(new SlotDuration(assumedSlotNs));
+    shredTrack = new SlotTrack(new SlotDuration(assumedSlotNs));
+    rpcTrack = new SlotTrack(new SlotDuration(assumedSlotNs));
   }
 
   /// Sets the slot duration to assume until it is measured.
   public synchronized void assume(long slotNs) {
-    shreds.assume(slotNs);
-    rpc.assume(slotNs);
+    shredTrack.assume(slotNs);
+    rpcTrack.assume(slotNs);
   }
 
   /// Reports that a source has seen `slot` begin. A slot far from the expected one is ignored until
@@ -59,18 +59,20 @@ public final class SlotClock {
 
   /// The current slot; empty until a source has reported one.
   public synchronized Optional<SlotEstimate> estimate(long nowNs) {
-    boolean shredsLive = isLive(shreds, nowNs);
-    boolean rpcLive = isLive(rpc, nowNs);
-    if (shredsLive) {
-      SlotEstimate shredEstimate = estimate(shreds, SHREDS_MARGIN_SLOTS, Basis.SHREDS, nowNs);
-      return Optional.of(rpcLive ? widened(shredEstimate, rpc.slotAt(nowNs)) : shredEstimate);
+    boolean areShredsActive = isActive(shredTrack, nowNs);
+    boolean isRpcActive = isActive(rpcTrack, nowNs);
+    if (areShredsActive) {
+      SlotEstimate shredEstimate = estimate(shredTrack, SHREDS_MARGIN_SLOTS, Basis.SHREDS, nowNs);
+      return Optional.of(
+          isRpcActive ? widened(shredEstimate, rpcTrack.slotAt(nowNs)) : shredEstimate);
     }
-    if (rpcLive) {
-      return Optional.of(estimate(rpc, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
+    if (isRpcActive) {
+      return Optional.of(estimate(rpcTrack, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
     }
-    SlotTrack mostRecentTrack = shreds;
-    if (!shreds.hasSlot() || (rpc.hasSlot() && rpc.ageNs(nowNs) < shreds.ageNs(nowNs))) {
-      mostRecentTrack = rpc;
+    SlotTrack mostRecentTrack = shredTrack;
+    if (!shredTrack.hasSlot()
+        || (rpcTrack.hasSlot() && rpcTrack.ageNs(nowNs) < shredTrack.ageNs(nowNs))) {
+      mostRecentTrack = rpcTrack;
     }
     return mostRecentTrack.hasSlot()
         ? Optional.of(extrapolate(mostRecentTrack, nowNs))
@@ -80,23 +82,23 @@ public final class SlotClock {
   /// Returns the slot duration in nanoseconds. It is measured from shreds while they arrive, and
   /// otherwise from the RPC node's slots. Until there is a measurement, it is the assumed duration.
   public synchronized long slotNs(long nowNs) {
-    return (isLive(shreds, nowNs) || !rpc.hasSlot() ? shreds : rpc).slotNs();
+    return (isActive(shredTrack, nowNs) || !rpcTrack.hasSlot() ? shredTrack : rpcTrack).slotNs();
   }
 
   private SlotTrack track(SlotSource source) {
     return switch (source) {
-      case SHREDS -> shreds;
-      case RPC -> rpc;
+      case SHREDS -> shredTrack;
+      case RPC -> rpcTrack;
     };
   }
 
-  private static boolean isLive(SlotTrack track, long nowNs) {
+  private static boolean isActive(SlotTrack track, long nowNs) {
     return track.hasSlot() && track.ageNs(nowNs) <= TIMEOUT_SLOTS * track.slotNs();
   }
 
-  private static SlotEstimate estimate(SlotTrack track, long margin, Basis basis, long nowNs) {
+  private static SlotEstimate estimate(SlotTrack track, long marginSlots, Basis basis, long nowNs) {
     long slot = track.slotAt(nowNs);
-    return new SlotEstimate(slot, track.slot(), slot + margin, basis, track.ageNs(nowNs));
+    return new SlotEstimate(slot, track.slot(), slot + marginSlots, basis, track.ageNs(nowNs));
   }
 
   /// Widens the estimate's range to include the slot from the other source, since either source may
@@ -113,8 +115,9 @@ public final class SlotClock {
 
   private static SlotEstimate extrapolate(SlotTrack track, long nowNs) {
     long slot = track.slotAt(nowNs);
-    long drift = (slot - track.slot()) / DRIFT_DIVISOR;
-    long margin = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN_SLOTS + drift);
-    return new SlotEstimate(slot, slot - margin, slot + margin, Basis.COASTING, track.ageNs(nowNs));
+    long driftSlots = (slot - track.slot()) / DRIFT_DIVISOR;
+    long marginSlots = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN_SLOTS + driftSlots);
+    return new SlotEstimate(
+        slot, slot - marginSlots, slot + marginSlots, Basis.COASTING, track.ageNs(nowNs));
   }
 }

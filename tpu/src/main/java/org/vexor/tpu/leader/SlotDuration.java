@@ -7,19 +7,19 @@ final class SlotDuration {
 
   /// The minimum number of slots that a measurement must span. With fewer, the assumed duration is
   /// more accurate than the measured one.
-  private static final int MIN_SLOTS = 16;
+  private static final int MIN_SPAN_SLOTS = 16;
 
   /// The bounds of the slot duration. Clusters use 200 to 400 ms (SIMD-0525), so a measurement
   /// outside the bounds indicates an outage and is clamped.
-  private static final long MIN_NS = 100_000_000L;
+  private static final long MIN_SLOT_NS = 100_000_000L;
 
-  private static final long MAX_NS = 1_000_000_000L;
+  private static final long MAX_SLOT_NS = 1_000_000_000L;
 
   /// A ring buffer of the sampled slots; `sampleTimesNs` has the time at which each was reported.
-  private final long[] slots = new long[MAX_SAMPLES];
+  private final long[] sampleSlots = new long[MAX_SAMPLES];
 
-  private final long[] timesNs = new long[MAX_SAMPLES];
-  private int count;
+  private final long[] sampleTimesNs = new long[MAX_SAMPLES];
+  private int sampleCount;
   private long slotNs;
   private boolean isMeasured;
 
@@ -28,28 +28,29 @@ final class SlotDuration {
   }
 
   void addSample(long slot, long nowNs) {
-    slots[count % MAX_SAMPLES] = slot;
-    timesNs[count % MAX_SAMPLES] = nowNs;
-    count++;
-    int first = count > MAX_SAMPLES ? count % MAX_SAMPLES : 0;
-    long span = slot - slots[first];
-    if (span >= MIN_SLOTS) {
+    sampleSlots[sampleCount % MAX_SAMPLES] = slot;
+    sampleTimesNs[sampleCount % MAX_SAMPLES] = nowNs;
+    sampleCount++;
+    int oldestIndex = sampleCount > MAX_SAMPLES ? sampleCount % MAX_SAMPLES : 0;
+    long spanSlots = slot - sampleSlots[oldestIndex];
+    if (spanSlots >= MIN_SPAN_SLOTS) {
       isMeasured = true;
-      slotNs = Math.clamp((nowNs - timesNs[first]) / span, MIN_NS, MAX_NS);
+      slotNs =
+          Math.clamp((nowNs - sampleTimesNs[oldestIndex]) / spanSlots, MIN_SLOT_NS, MAX_SLOT_NS);
     }
   }
 
   /// Sets the duration, unless it has been measured.
   void assume(long assumedNs) {
     if (!isMeasured) {
-      slotNs = Math.clamp(assumedNs, MIN_NS, MAX_NS);
+      slotNs = Math.clamp(assumedNs, MIN_SLOT_NS, MAX_SLOT_NS);
     }
   }
 
   /// Discards the samples. Call it when the slot number has jumped, so that no measurement spans
   /// the jump.
   void clearSamples() {
-    count = 0;
+    sampleCount = 0;
   }
 
   long slotNs() {

@@ -9,7 +9,7 @@ final class SlotTrack {
 
   /// The number of consecutive, mutually consistent outliers after which the last one is accepted
   /// as a correction of the current slot.
-  static final int CONFIRMATIONS = 3;
+  static final int OUTLIERS_FOR_CORRECTION = 3;
 
   /// The tolerance grows by one slot for every `DRIFT_DIVISOR` slots elapsed, because leaders'
   /// clocks differ by a few percent.
@@ -21,8 +21,8 @@ final class SlotTrack {
   private long slotReportedNs;
   private int consistentOutliers;
   private long firstOutlierNs;
-  private long outlierSlot;
-  private long outlierNs;
+  private long lastOutlierSlot;
+  private long lastOutlierNs;
 
   SlotTrack(SlotDuration duration) {
     this.duration = duration;
@@ -39,33 +39,34 @@ final class SlotTrack {
   }
 
   /// Processes a slot that the source reported at `nowNs`, and returns its effect.
-  Change observe(long observed, long nowNs) {
+  Change observe(long reportedSlot, long nowNs) {
     if (!hasSlot) {
-      return set(observed, nowNs);
+      return resetTo(reportedSlot, nowNs);
     }
     long elapsedSlots = (nowNs - slotReportedNs) / duration.slotNs();
-    long deviation = observed - (slot + elapsedSlots);
+    long deviation = reportedSlot - (slot + elapsedSlots);
     if (Math.abs(deviation) > TOLERATED_SLOTS + elapsedSlots / DRIFT_DIVISOR) {
-      return observeOutlier(observed, nowNs);
+      return observeOutlier(reportedSlot, nowNs);
     }
     consistentOutliers = 0;
-    if (observed <= slot) {
+    if (reportedSlot <= slot) {
       return Change.NONE;
     }
-    slot = observed;
+    slot = reportedSlot;
     slotReportedNs = nowNs;
-    duration.addSample(observed, nowNs);
+    duration.addSample(reportedSlot, nowNs);
     return Change.ADVANCED;
   }
 
-  private Change observeOutlier(long observed, long nowNs) {
+  private Change observeOutlier(long reportedSlot, long nowNs) {
     if (consistentOutliers > 0) {
-      if (observed == outlierSlot) {
+      if (reportedSlot == lastOutlierSlot) {
         return Change.NONE;
       }
-      long deviation = observed - (outlierSlot + (nowNs - outlierNs) / duration.slotNs());
+      long deviation =
+          reportedSlot - (lastOutlierSlot + (nowNs - lastOutlierNs) / duration.slotNs());
       // Outliers are consistent if they advance with time, to within two slots.
-      if (observed < outlierSlot || Math.abs(deviation) > 2) {
+      if (reportedSlot < lastOutlierSlot || Math.abs(deviation) > 2) {
         consistentOutliers = 0;
       }
     }
@@ -73,21 +74,24 @@ final class SlotTrack {
       firstOutlierNs = nowNs;
     }
     consistentOutliers++;
-    outlierSlot = observed;
-    outlierNs = nowNs;
+    lastOutlierSlot = reportedSlot;
+    lastOutlierNs = nowNs;
     // Require the outliers to be spread out in time. Shred repair delivers old slots faster than
     // real time, which must not count as a correction.
-    boolean isRealTime = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
-    return consistentOutliers >= CONFIRMATIONS && isRealTime ? set(observed, nowNs) : Change.NONE;
+    boolean spansEnoughTime =
+        nowNs - firstOutlierNs >= (OUTLIERS_FOR_CORRECTION - 1) * duration.slotNs() / 2;
+    return consistentOutliers >= OUTLIERS_FOR_CORRECTION && spansEnoughTime
+        ? resetTo(reportedSlot, nowNs)
+        : Change.NONE;
   }
 
-  private Change set(long observed, long nowNs) {
+  private Change resetTo(long reportedSlot, long nowNs) {
     hasSlot = true;
     consistentOutliers = 0;
-    slot = observed;
+    slot = reportedSlot;
     slotReportedNs = nowNs;
     duration.clearSamples();
-    duration.addSample(observed, nowNs);
+    duration.addSample(reportedSlot, nowNs);
     return Change.SET;
   }
 

@@ -14,16 +14,16 @@ public final class TroubleLog {
   /// problems of each RPC node are tracked separately.
   private static final Pattern RPC_URL = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
 
-  private static final int MAX_ACTIVE = 1024;
+  private static final int MAX_ACTIVE_PROBLEMS = 1024;
 
-  private final Consumer<String> lines;
-  private final Map<String, String> active = new LinkedHashMap<>();
+  private final Consumer<String> logger;
+  private final Map<String, String> activeMessagesByKey = new LinkedHashMap<>();
 
   /// Creates a log without active problems.
   ///
-  /// @param lines receives one message each time a problem begins or is resolved
-  public TroubleLog(Consumer<String> lines) {
-    this.lines = lines;
+  /// @param logger receives one message each time a problem begins or is resolved
+  public TroubleLog(Consumer<String> logger) {
+    this.logger = logger;
   }
 
   /// Logs the problems that have begun or been resolved since the previous call.
@@ -32,22 +32,23 @@ public final class TroubleLog {
   /// @return the number of messages logged
   public int update(List<Trouble> troubles) {
     Set<String> currentKeys = new HashSet<>();
-    int logged = 0;
+    int loggedCount = 0;
     for (Trouble trouble : troubles) {
       String key = key(trouble);
       currentKeys.add(key);
-      if (active.size() < MAX_ACTIVE && active.putIfAbsent(key, trouble.toString()) == null) {
-        lines.accept(trouble.toString());
-        logged++;
+      if (activeMessagesByKey.size() < MAX_ACTIVE_PROBLEMS
+          && activeMessagesByKey.putIfAbsent(key, trouble.toString()) == null) {
+        logger.accept(trouble.toString());
+        loggedCount++;
       }
     }
-    for (String key : List.copyOf(active.keySet())) {
+    for (String key : List.copyOf(activeMessagesByKey.keySet())) {
       if (!currentKeys.contains(key)) {
-        lines.accept("resolved: " + active.remove(key));
-        logged++;
+        logger.accept("resolved: " + activeMessagesByKey.remove(key));
+        loggedCount++;
       }
     }
-    return logged;
+    return loggedCount;
   }
 
   /// Returns a key that stays the same while a problem lasts, even if its message changes.

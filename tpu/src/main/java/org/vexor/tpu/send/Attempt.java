@@ -5,7 +5,7 @@ package org.vexor.tpu.send;
 /// @param pending the state of the transaction
 /// @param queuedNs when the attempt was queued
 /// @param closedConnections how many connections have closed while the attempt was in flight
-record Attempt(Pending pending, TpuTarget target, long queuedNs, int closedConnections) {
+record Attempt(PendingTransaction pending, TpuTarget target, long queuedNs, int closedConnections) {
   /// Returns a copy of this attempt, to be queued again after its connection closed.
   Attempt retry(long nowNs) {
     return new Attempt(pending, target, nowNs, closedConnections + 1);

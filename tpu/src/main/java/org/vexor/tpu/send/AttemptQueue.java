@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// A bounded queue of send attempts, ordered by their transactions' [Priority] and then by arrival.
 /// Thread-safe.
 final class AttemptQueue {
-  private final int limit;
+  private final int capacity;
   private final AtomicInteger size = new AtomicInteger();
-  private final List<Queue<Attempt>> queues = new ArrayList<>();
+  private final List<Queue<Attempt>> queuesByPriority = new ArrayList<>();
 
-  AttemptQueue(int limit) {
-    this.limit = limit;
+  AttemptQueue(int capacity) {
+    this.capacity = capacity;
     for (Priority _ : Priority.values()) {
-      queues.add(new ConcurrentLinkedQueue<>());
+      queuesByPriority.add(new ConcurrentLinkedQueue<>());
     }
   }
 
@@ -31,11 +31,11 @@ final class AttemptQueue {
 
   /// Adds an attempt. Returns false if the queue is full.
   boolean offer(Attempt attempt) {
-    if (size.incrementAndGet() > limit) {
+    if (size.incrementAndGet() > capacity) {
       size.decrementAndGet();
       return false;
     }
-    return queues.get(attempt.pending().request().priority().ordinal()).add(attempt);
+    return queuesByPriority.get(attempt.pending().request().priority().ordinal()).add(attempt);
   }
 
   /// Removes and returns the oldest attempt of the highest priority, or null if the queue is empty.
@@ -43,11 +43,11 @@ final class AttemptQueue {
     if (size.get() == 0) {
       return null;
     }
-    for (int i = 0; i < queues.size(); i++) {
-      Attempt next = queues.get(i).poll();
-      if (next != null) {
+    for (int i = 0; i < queuesByPriority.size(); i++) {
+      Attempt head = queuesByPriority.get(i).poll();
+      if (head != null) {
         size.decrementAndGet();
-        return next;
+        return head;
       }
     }
     return null;
@@ -56,12 +56,12 @@ final class AttemptQueue {
   /// Removes and returns an attempt of any priority that was queued before `cutoffNs`, or null if
   /// there is none.
   @Nullable Attempt pollOlder(long cutoffNs) {
-    for (int i = 0; i < queues.size(); i++) {
-      Attempt next = queues.get(i).peek();
+    for (int i = 0; i < queuesByPriority.size(); i++) {
+      Attempt head = queuesByPriority.get(i).peek();
       // The removal fails if another thread has polled the attempt meanwhile.
-      if (next != null && next.queuedNs() - cutoffNs < 0 && queues.get(i).remove(next)) {
+      if (head != null && head.queuedNs() - cutoffNs < 0 && queuesByPriority.get(i).remove(head)) {
         size.decrementAndGet();
-        return next;
+        return head;
       }
     }
     return null;

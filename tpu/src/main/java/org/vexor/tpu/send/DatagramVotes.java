@@ -30,25 +30,25 @@ public final class DatagramVotes {
   private @Nullable Vote unsentVote;
 
   @SuppressWarnings("ArrayRecordComponent") // Vote instances are never compared.
-  private record Vote(byte[] transaction, Endpoint to) {}
+  private record Vote(byte[] transaction, Endpoint destination) {}
 
   /// Opens a port on `engine`.
   ///
   /// @throws org.vexor.packet.PortException if the address cannot be bound
-  public DatagramVotes(PacketEngine engine, Endpoint bind) {
+  public DatagramVotes(PacketEngine engine, Endpoint bindAddress) {
     this.engine = engine;
-    this.port = engine.open(PortOptions.bind(bind), (_, _) -> {});
+    this.port = engine.open(PortOptions.bind(bindAddress), (_, _) -> {});
   }
 
   /// Queues a vote for the next [#doWork]. Thread-safe.
   ///
   /// @param transaction must not be modified afterwards
   /// @return false if the transaction is empty or too large, or the queue is full
-  public boolean offer(byte[] transaction, Endpoint to) {
+  public boolean offer(byte[] transaction, Endpoint destination) {
     boolean isQueued =
         transaction.length > 0
             && transaction.length <= MAX_BYTES
-            && queue.offer(new Vote(transaction, to));
+            && queue.offer(new Vote(transaction, destination));
     if (isQueued) {
       engine.wakeup();
     } else {
@@ -61,15 +61,15 @@ public final class DatagramVotes {
   ///
   /// @return the number of votes that were sent, or dropped because the port rejected them
   public int doWork() {
-    int sent = 0;
-    Vote next = unsentVote == null ? queue.poll() : unsentVote;
-    while (next != null && send(next)) {
-      sent++;
-      next = queue.poll();
+    int processedCount = 0;
+    Vote nextVote = unsentVote == null ? queue.poll() : unsentVote;
+    while (nextVote != null && send(nextVote)) {
+      processedCount++;
+      nextVote = queue.poll();
     }
-    unsentVote = next;
+    unsentVote = nextVote;
     int _ = port.flush();
-    return sent;
+    return processedCount;
   }
 
   /// Writes a vote to the port. Returns false if the send buffers are full and the vote must be
@@ -89,7 +89,11 @@ public final class DatagramVotes {
         port.sendSegment(),
         offset,
         vote.transaction().length);
-    port.commit(vote.transaction().length, vote.to().high(), vote.to().low(), vote.to().port());
+    port.commit(
+        vote.transaction().length,
+        vote.destination().high(),
+        vote.destination().low(),
+        vote.destination().port());
     return true;
   }
 

@@ -13,7 +13,7 @@ final class HandshakeLimiter {
   /// The number of handshakes allowed without delay after an idle period.
   private static final int BURST = 4;
 
-  private static final long INTERVAL_NS = Duration.ofSeconds(15).toNanos();
+  private static final long HANDSHAKE_INTERVAL_NS = Duration.ofSeconds(15).toNanos();
 
   /// When this many destinations are tracked, those that have regained their full burst are
   /// removed.
@@ -30,8 +30,9 @@ final class HandshakeLimiter {
       reservedUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);
     }
     long previousUntilNs = reservedUntilNs.getOrDefault(destination, nowNs);
-    long startNs = previousUntilNs - nowNs > 0 ? previousUntilNs : nowNs;
-    reservedUntilNs.put(destination, startNs + INTERVAL_NS);
-    return Duration.ofNanos(Math.max(0, startNs - nowNs - (BURST - 1) * INTERVAL_NS));
+    long reservationStartNs = previousUntilNs - nowNs > 0 ? previousUntilNs : nowNs;
+    reservedUntilNs.put(destination, reservationStartNs + HANDSHAKE_INTERVAL_NS);
+    return Duration.ofNanos(
+        Math.max(0, reservationStartNs - nowNs - (BURST - 1) * HANDSHAKE_INTERVAL_NS));
   }
 }

@@ -32,7 +32,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   private final QuicClient client;
   private final PathSelector selector;
   private final Timer timer;
-  private final HandshakeLimiter handshakes = new HandshakeLimiter();
+  private final HandshakeLimiter handshakeLimiter = new HandshakeLimiter();
   private volatile Runnable onClose = () -> {};
 
   private LeaderPaths(
@@ -50,14 +50,20 @@ public final class LeaderPaths implements Connector, AutoCloseable {
 
   /// Opens direct paths only.
   ///
-  /// @param local the bind address; its port must be 0 if `ports` is more than 1
-  /// @param ports the number of local ports over which connections are spread, each on its own
+  /// @param bindAddress the bind address; its port must be 0 if `portCount` is more than 1
+  /// @param portCount the number of local ports over which connections are spread, each on its own
   ///   event loop
   /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths direct(
-      PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
+      PortLoops loops, InetSocketAddress bindAddress, int portCount, Keypair identity) {
     return routed(
-        loops, local, ports, identity, Optional::empty, _ -> RoutePolicy.DIRECT_ONLY, _ -> {});
+        loops,
+        bindAddress,
+        portCount,
+        identity,
+        Optional::empty,
+        _ -> RoutePolicy.DIRECT_ONLY,
+        _ -> {});
   }
 
   /// Opens direct paths as [#direct] does, and adds a tunnel. A policy chooses between the direct
@@ -70,15 +76,19 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths routed(
       PortLoops loops,
-      InetSocketAddress local,
-      int ports,
+      InetSocketAddress bindAddress,
+      int portCount,
       Keypair identity,
       Supplier<Optional<Route>> tunnel,
       Function<InetSocketAddress, RoutePolicy> policy,
       Consumer<RouteDecision> observer) {
     var client =
         QuicClient.bind(
-            loops.transport(), local, ports, tls(identity), EndpointOptions.SOLANA_CLIENT);
+            loops.transport(),
+            bindAddress,
+            portCount,
+            tls(identity),
+            EndpointOptions.SOLANA_CLIENT);
     return new LeaderPaths(loops, client, tunnel, policy, observer);
   }
 
@@ -91,19 +101,19 @@ public final class LeaderPaths implements Connector, AutoCloseable {
 
   @Override
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
-    Duration pause = handshakes.reserve(request.remote(), timer.nowNs());
-    if (pause.isZero()) {
+    Duration delay = handshakeLimiter.reserve(request.remote(), timer.nowNs());
+    if (delay.isZero()) {
       return selector.connect(request);
     }
-    var delayed = new CompletableFuture<Void>();
-    timer.after(pause, () -> delayed.complete(null));
-    return delayed.thenCompose(_ -> selector.connect(request));
+    var delayElapsed = new CompletableFuture<Void>();
+    timer.after(delay, () -> delayElapsed.complete(null));
+    return delayElapsed.thenCompose(_ -> selector.connect(request));
   }
 
   @Override
   public Optional<CompletionStage<RoutedConnection>> better(
-      RouteDecision present, ConnectRequest request) {
-    return selector.better(present, request);
+      RouteDecision currentRoute, ConnectRequest request) {
+    return selector.better(currentRoute, request);
   }
 
   /// Sets the action to run when these paths close, such as closing their tunnel. It replaces any
@@ -111,8 +121,8 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   ///
   /// @param action runs after the ports are closed
   /// @return this
-  public LeaderPaths closing(Runnable last) {
-    onClose = last;
+  public LeaderPaths closing(Runnable action) {
+    onClose = action;
     return this;
   }
 

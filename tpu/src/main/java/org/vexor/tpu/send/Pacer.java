@@ -21,21 +21,21 @@ final class Pacer {
 
   private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  private final TokenBucket budget;
+  private final TokenBucket byteBudget;
   private double bytesPerSecond;
 
   Pacer(long windowBytes, long rttNs, long nowNs) {
-    bytesPerSecond = rate(windowBytes, rttNs);
-    budget = new TokenBucket(bytesPerSecond, burstBytes(), nowNs);
+    bytesPerSecond = pacingRate(windowBytes, rttNs);
+    byteBudget = new TokenBucket(bytesPerSecond, burstBytes(), nowNs);
   }
 
   /// Adapts the rate to the current congestion window and smoothed round-trip time.
   void update(long windowBytes, long rttNs) {
-    bytesPerSecond = rate(windowBytes, rttNs);
-    budget.setRate(bytesPerSecond, burstBytes());
+    bytesPerSecond = pacingRate(windowBytes, rttNs);
+    byteBudget.setRate(bytesPerSecond, burstBytes());
   }
 
-  private static double rate(long windowBytes, long rttNs) {
+  private static double pacingRate(long windowBytes, long rttNs) {
     return WINDOWS_PER_RTT * windowBytes * NS_PER_SECOND / Math.max(1, rttNs);
   }
 
@@ -45,11 +45,11 @@ final class Pacer {
 
   /// Returns how long the next message must wait, or 0 if it may be sent now.
   long delayNs(long nowNs) {
-    double deficit = -budget.available(nowNs);
-    return deficit <= 0 ? 0 : (long) Math.ceil(deficit * NS_PER_SECOND / bytesPerSecond);
+    double deficitBytes = -byteBudget.available(nowNs);
+    return deficitBytes <= 0 ? 0 : (long) Math.ceil(deficitBytes * NS_PER_SECOND / bytesPerSecond);
   }
 
   void onSent(int bytes, long nowNs) {
-    budget.take(bytes, nowNs);
+    byteBudget.take(bytes, nowNs);
   }
 }

@@ -10,8 +10,8 @@ import org.vexor.solana.Signature;
 /// also keeps the signatures of recently delivered or landed transactions, to detect duplicates.
 /// Thread-safe.
 final class PendingTable {
-  private final ConcurrentMap<Signature, Pending> pending = new ConcurrentHashMap<>();
-  private final RecentSignatures recent;
+  private final ConcurrentMap<Signature, PendingTransaction> pending = new ConcurrentHashMap<>();
+  private final RecentSignatures recentSignatures;
   private final SenderCounters counters = new SenderCounters();
   private final SendListener listener;
   private final int capacity;
@@ -25,7 +25,7 @@ final class PendingTable {
   ///   that are kept to detect duplicates
   PendingTable(int capacity, SendListener listener) {
     this.capacity = capacity;
-    this.recent = new RecentSignatures(capacity);
+    this.recentSignatures = new RecentSignatures(capacity);
     this.listener = listener;
   }
 
@@ -38,17 +38,17 @@ final class PendingTable {
   }
 
   /// Adds a transaction, unless the table is full or it is a duplicate.
-  Submission add(Pending transaction) {
+  Submission add(PendingTransaction transaction) {
     if (pending.size() >= capacity) {
       return Submission.FULL;
     }
     boolean isDuplicate =
-        recent.contains(transaction.signature())
+        recentSignatures.contains(transaction.signature())
             || pending.putIfAbsent(transaction.signature(), transaction) != null;
     return isDuplicate ? Submission.DUPLICATE : Submission.ACCEPTED;
   }
 
-  Optional<Pending> find(Signature signature) {
+  Optional<PendingTransaction> find(Signature signature) {
     return Optional.ofNullable(pending.get(signature));
   }
 
@@ -63,7 +63,7 @@ final class PendingTable {
       return;
     }
     slot = currentSlot;
-    for (Pending transaction : pending.values()) {
+    for (PendingTransaction transaction : pending.values()) {
       if (transaction.request().lastValidSlot() < currentSlot) {
         end(transaction, Ending.EXPIRED);
       }
@@ -71,13 +71,13 @@ final class PendingTable {
   }
 
   /// Ends a transaction. Returns false if it had already ended.
-  boolean end(Pending transaction, Ending ending) {
+  boolean end(PendingTransaction transaction, Ending ending) {
     if (!transaction.end()) {
       return false;
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
     if (ending == Ending.LANDED || (ending == Ending.DELIVERED && !transaction.isOneShot())) {
-      recent.add(transaction.signature());
+      recentSignatures.add(transaction.signature());
     }
     counters.add(ending);
     listener.ended(transaction.signature(), ending);
@@ -85,29 +85,29 @@ final class PendingTable {
   }
 
   void endAll(Ending ending) {
-    Iterator<Pending> all = pending.values().iterator();
-    while (all.hasNext()) {
-      end(all.next(), ending);
+    Iterator<PendingTransaction> iterator = pending.values().iterator();
+    while (iterator.hasNext()) {
+      end(iterator.next(), ending);
     }
   }
 
-  void queued(Attempt attempt) {
+  void onQueued(Attempt attempt) {
     counters.addQueued();
     if (!attempt.pending().hasEnded()) {
       listener.queued(attempt.pending().signature(), attempt.target());
     }
   }
 
-  void sent(Attempt attempt, long nowNs) {
+  void onSent(Attempt attempt, long nowNs) {
     counters.addSent();
     if (!attempt.pending().hasEnded()) {
       listener.sent(attempt.pending().signature(), attempt.target(), nowNs - attempt.queuedNs());
     }
   }
 
-  void acknowledged(Attempt attempt, long elapsedNs) {
+  void onAcknowledged(Attempt attempt, long elapsedNs) {
     counters.addAcknowledged();
-    Pending transaction = attempt.pending();
+    PendingTransaction transaction = attempt.pending();
     if (!transaction.hasEnded()) {
       listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
@@ -116,9 +116,9 @@ final class PendingTable {
         .ifPresent(ending -> end(transaction, ending));
   }
 
-  void lost(Attempt attempt, LossReason reason, String detail) {
+  void onLost(Attempt attempt, LossReason reason, String detail) {
     counters.add(reason);
-    Pending transaction = attempt.pending();
+    PendingTransaction transaction = attempt.pending();
     if (!transaction.isEndedOrPaused()) {
       listener.lost(transaction.signature(), attempt.target(), reason, detail);
     }
@@ -128,7 +128,7 @@ final class PendingTable {
   }
 
   /// Records that an attempt was queued again after its connection closed.
-  void requeued(Attempt attempt, String detail) {
+  void onRequeued(Attempt attempt, String detail) {
     counters.add(LossReason.CONNECTION_LOST);
     counters.addQueued();
     if (!attempt.pending().hasEnded()) {

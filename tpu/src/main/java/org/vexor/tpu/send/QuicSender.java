@@ -17,7 +17,7 @@ import org.vexor.solana.Signature;
 /// A [TransactionSender] over the QUIC connections that a [Connector] opens. Thread-safe.
 public final class QuicSender implements TransactionSender {
   /// The interval of timeout and resend checks.
-  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
   /// While no transaction is pending, the target queues are checked for timeouts only once in this
   /// many ticks. Checking a thousand idle queues on each tick would cost as much CPU time as
@@ -27,19 +27,19 @@ public final class QuicSender implements TransactionSender {
   private final SenderOptions options;
   private final LeaderSource leaders;
   private final Timer timer;
-  private final PendingTable table;
-  private final TargetQueues queues;
+  private final PendingTable pendingTable;
+  private final TargetQueues targetQueues;
   private final ConnectionCache cache;
 
   /// Scheduled resends, earliest first.
   private final Queue<Resend> resends = new ConcurrentLinkedQueue<>();
 
   /// The number of ticks so far. Accessed only by [#tick], which never runs concurrently.
-  private int ticks;
+  private int tickCount;
 
   private volatile boolean closed;
 
-  private record Resend(Pending pending, long atNs) {}
+  private record Resend(PendingTransaction pending, long atNs) {}
 
   private QuicSender(
       Connector connector,
@@ -52,12 +52,12 @@ public final class QuicSender implements TransactionSender {
     this.options = options;
     this.leaders = leaders;
     this.timer = timer;
-    this.table = new PendingTable(options.pending(), listener);
-    this.queues = new TargetQueues(table, options, timer::nowNs);
+    this.pendingTable = new PendingTable(options.pending(), listener);
+    this.targetQueues = new TargetQueues(pendingTable, options, timer::nowNs);
     this.cache =
         new ConnectionCache(
             connector,
-            queues::application,
+            targetQueues::application,
             KeepAlive.asThePeerNeeds(KeepAlive.abandonedStream()),
             options.cache(),
             reason -> CloseCode.of(reason).reconnectDelay(),
@@ -81,21 +81,21 @@ public final class QuicSender implements TransactionSender {
       RandomGenerator random,
       CacheObserver observer) {
     var sender = new QuicSender(connector, options, leaders, listener, timer, random, observer);
-    timer.after(TICK, sender::tick);
+    timer.after(TICK_INTERVAL, sender::tick);
     return sender;
   }
 
   @Override
   public Submission submit(SendRequest request) {
-    return table.counters().add(accept(request, false));
+    return pendingTable.counters().add(validateAndSend(request, false));
   }
 
   @Override
   public Submission submitOnce(SendRequest request) {
-    return table.counters().add(accept(request, true));
+    return pendingTable.counters().add(validateAndSend(request, true));
   }
 
-  private Submission accept(SendRequest request, boolean isOneShot) {
+  private Submission validateAndSend(SendRequest request, boolean isOneShot) {
     if (closed) {
       return Submission.CLOSED;
     }
@@ -105,7 +105,7 @@ public final class QuicSender implements TransactionSender {
     if (request.transaction().length > MAX_TRANSACTION_BYTES) {
       return Submission.TOO_LARGE;
     }
-    if (table.isStale(request)) {
+    if (pendingTable.isStale(request)) {
       return Submission.STALE;
     }
     List<TpuTarget> targets = targets(request);
@@ -113,8 +113,8 @@ public final class QuicSender implements TransactionSender {
       return Submission.NO_TARGET;
     }
     long nowNs = timer.nowNs();
-    var pending = new Pending(request, nowNs, isOneShot);
-    Submission submission = table.add(pending);
+    var pending = new PendingTransaction(request, nowNs, isOneShot);
+    Submission submission = pendingTable.add(pending);
     if (submission == Submission.ACCEPTED) {
       sendRound(pending, targets, nowNs);
     }
@@ -128,19 +128,19 @@ public final class QuicSender implements TransactionSender {
 
   /// Starts a round of attempts, one for each target, and schedules the next round unless this is
   /// the last.
-  private void sendRound(Pending pending, List<TpuTarget> targets, long nowNs) {
+  private void sendRound(PendingTransaction pending, List<TpuTarget> targets, long nowNs) {
     startAttempts(pending, targets, nowNs);
     boolean isLastRound = pending.isOneShot() || options.resendEvery().isZero();
-    pending.roundStarted(isLastRound).ifPresent(ending -> table.end(pending, ending));
+    pending.onRoundStarted(isLastRound).ifPresent(ending -> pendingTable.end(pending, ending));
     if (!isLastRound) {
       resends.add(new Resend(pending, nowNs + options.resendEvery().toNanos()));
     }
   }
 
-  private void startAttempts(Pending pending, List<TpuTarget> targets, long nowNs) {
+  private void startAttempts(PendingTransaction pending, List<TpuTarget> targets, long nowNs) {
     for (TpuTarget target : targets) {
       if (pending.beginAttempt(target)) {
-        queues.of(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
+        targetQueues.queueFor(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
       }
     }
   }
@@ -150,32 +150,32 @@ public final class QuicSender implements TransactionSender {
       return;
     }
     long nowNs = timer.nowNs();
-    Resend next = resends.peek();
-    while (next != null && nowNs - next.atNs() >= 0) {
+    Resend nextResend = resends.peek();
+    while (nextResend != null && nowNs - nextResend.atNs() >= 0) {
       resends.remove();
-      onResendDue(next.pending(), nowNs);
-      next = resends.peek();
+      onResendDue(nextResend.pending(), nowNs);
+      nextResend = resends.peek();
     }
-    ticks++;
-    boolean isScanDue = ticks % IDLE_SCAN_TICKS == 0;
-    if (isScanDue || table.size() > 0) {
-      queues.forEach(queue -> queue.expire(cache, nowNs));
+    tickCount++;
+    boolean isScanDue = tickCount % IDLE_SCAN_TICKS == 0;
+    if (isScanDue || pendingTable.size() > 0) {
+      targetQueues.forEach(queue -> queue.expire(cache, nowNs));
     }
     if (isScanDue) {
-      queues.removeUnused(nowNs);
+      targetQueues.removeUnused(nowNs);
     }
-    timer.after(TICK, this::tick);
+    timer.after(TICK_INTERVAL, this::tick);
   }
 
   /// Handles a resend that is due: ends the transaction if it has timed out, and otherwise starts
   /// the next round of attempts. The round is empty if the transaction is paused or has no retries
   /// left.
-  private void onResendDue(Pending pending, long nowNs) {
+  private void onResendDue(PendingTransaction pending, long nowNs) {
     if (pending.hasEnded()) {
       return;
     }
     if (nowNs - pending.submittedNs() >= options.giveUpAfter().toNanos()) {
-      boolean _ = table.end(pending, Ending.TIMED_OUT);
+      boolean _ = pendingTable.end(pending, Ending.TIMED_OUT);
       return;
     }
     sendRound(
@@ -191,19 +191,20 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean rest(Signature signature) {
-    Optional<Pending> pending = table.find(signature);
-    pending.ifPresent(found -> found.setPaused(true));
+    Optional<PendingTransaction> pending = pendingTable.find(signature);
+    pending.ifPresent(transaction -> transaction.setPaused(true));
     return pending.isPresent();
   }
 
   @Override
   public boolean resume(Signature signature) {
-    Optional<Pending> pending = table.find(signature);
+    Optional<PendingTransaction> pending = pendingTable.find(signature);
     pending.ifPresent(
-        found -> {
-          found.setPaused(false);
-          if (found.takeRetry()) {
-            startAttempts(found, currentLeadersOr(found.request().targets()), timer.nowNs());
+        transaction -> {
+          transaction.setPaused(false);
+          if (transaction.takeRetry()) {
+            startAttempts(
+                transaction, currentLeadersOr(transaction.request().targets()), timer.nowNs());
           }
         });
     return pending.isPresent();
@@ -211,9 +212,12 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean again(Signature signature) {
-    Optional<Pending> pending = table.find(signature).filter(found -> !found.isEndedOrPaused());
+    Optional<PendingTransaction> pending =
+        pendingTable.find(signature).filter(transaction -> !transaction.isEndedOrPaused());
     pending.ifPresent(
-        found -> startAttempts(found, currentLeadersOr(found.request().targets()), timer.nowNs()));
+        transaction ->
+            startAttempts(
+                transaction, currentLeadersOr(transaction.request().targets()), timer.nowNs()));
     return pending.isPresent();
   }
 
@@ -233,34 +237,34 @@ public final class QuicSender implements TransactionSender {
   }
 
   private boolean end(Signature signature, Ending ending) {
-    Optional<Pending> pending = table.find(signature);
-    return pending.isPresent() && table.end(pending.get(), ending);
+    Optional<PendingTransaction> pending = pendingTable.find(signature);
+    return pending.isPresent() && pendingTable.end(pending.get(), ending);
   }
 
   @Override
   public void slot(long slot) {
-    table.advance(slot);
+    pendingTable.advance(slot);
   }
 
   @Override
   public void warm(Collection<TpuTarget> targets) {
     long nowNs = timer.nowNs();
-    targets.forEach(target -> queues.of(target).touch(cache, nowNs));
+    targets.forEach(target -> targetQueues.queueFor(target).touch(cache, nowNs));
   }
 
   @Override
   public boolean isConnected(TpuTarget target) {
-    return queues.isConnected(target);
+    return targetQueues.isConnected(target);
   }
 
   @Override
   public int pending() {
-    return table.size();
+    return pendingTable.size();
   }
 
   /// The sender's counters.
   public SenderCounters counters() {
-    return table.counters();
+    return pendingTable.counters();
   }
 
   /// The connection cache.
@@ -271,8 +275,8 @@ public final class QuicSender implements TransactionSender {
   @Override
   public void close() {
     closed = true;
-    table.endAll(Ending.CLOSED);
+    pendingTable.endAll(Ending.CLOSED);
     cache.close();
-    queues.forEach(TargetQueue::close);
+    targetQueues.forEach(TargetQueue::close);
   }
 }

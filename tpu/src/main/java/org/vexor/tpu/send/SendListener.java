@@ -14,13 +14,13 @@ public interface SendListener {
   /// The transaction was written to a QUIC stream.
   ///
   /// @param queueTimeNs the time since it was queued
-  default void sent(Signature signature, TpuTarget target, long waitedNs) {}
+  default void sent(Signature signature, TpuTarget target, long queueTimeNs) {}
 
   /// The target's QUIC stack acknowledged the whole transaction. The leader may still drop it.
   ///
-  /// @param tookNs the time since the transaction was sent. Acknowledgements are reported in send
-  ///   order, so this includes any wait for the retransmission of an earlier stream.
-  default void acknowledged(Signature signature, TpuTarget target, long tookNs) {}
+  /// @param latencyNs the time since the transaction was sent. Acknowledgements are reported in
+  ///   send order, so this includes any wait for the retransmission of an earlier stream.
+  default void acknowledged(Signature signature, TpuTarget target, long latencyNs) {}
 
   /// The attempt failed.
   ///

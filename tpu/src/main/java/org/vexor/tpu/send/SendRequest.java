@@ -48,15 +48,15 @@ public record SendRequest(
     return new SendRequest(signature, transaction, lastValidSlot, Priority.NORMAL, List.of());
   }
 
-  public SendRequest withPriority(Priority other) {
-    return new SendRequest(signature, transaction, lastValidSlot, other, targets, retries);
+  public SendRequest withPriority(Priority newPriority) {
+    return new SendRequest(signature, transaction, lastValidSlot, newPriority, targets, retries);
   }
 
-  public SendRequest withTargets(List<TpuTarget> others) {
-    return new SendRequest(signature, transaction, lastValidSlot, priority, others, retries);
+  public SendRequest withTargets(List<TpuTarget> newTargets) {
+    return new SendRequest(signature, transaction, lastValidSlot, priority, newTargets, retries);
   }
 
-  public SendRequest withRetries(int times) {
-    return new SendRequest(signature, transaction, lastValidSlot, priority, targets, times);
+  public SendRequest withRetries(int maxRetries) {
+    return new SendRequest(signature, transaction, lastValidSlot, priority, targets, maxRetries);
   }
 }

@@ -17,20 +17,20 @@ public final class SenderCounters {
   private final LongAdder acknowledged = new LongAdder();
 
   SenderCounters() {
-    for (Submission each : Submission.values()) {
-      submissions.put(each, new LongAdder());
+    for (Submission key : Submission.values()) {
+      submissions.put(key, new LongAdder());
     }
-    for (Ending each : Ending.values()) {
-      endings.put(each, new LongAdder());
+    for (Ending key : Ending.values()) {
+      endings.put(key, new LongAdder());
     }
-    for (LossReason each : LossReason.values()) {
-      losses.put(each, new LongAdder());
+    for (LossReason key : LossReason.values()) {
+      losses.put(key, new LongAdder());
     }
   }
 
   @SuppressWarnings("NullAway") // The constructor adds a counter for every key.
-  private static <K> LongAdder counterFor(Map<K, LongAdder> adders, K key) {
-    return adders.get(key);
+  private static <K> LongAdder counterFor(Map<K, LongAdder> counters, K key) {
+    return counters.get(key);
   }
 
   /// Counts a submission result, and returns it.

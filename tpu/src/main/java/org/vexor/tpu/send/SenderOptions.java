@@ -59,9 +59,9 @@ public record SenderOptions(
   }
 
   /// Returns a copy with this maximum number of pending transactions.
-  public SenderOptions withPending(int transactions) {
+  public SenderOptions withPending(int maxTransactions) {
     return new SenderOptions(
-        transactions,
+        maxTransactions,
         waiting,
         underWay,
         resendEvery,
@@ -73,10 +73,10 @@ public record SenderOptions(
   }
 
   /// Returns a copy with this queue capacity per target.
-  public SenderOptions withWaiting(int transactions) {
+  public SenderOptions withWaiting(int maxTransactions) {
     return new SenderOptions(
         pending,
-        transactions,
+        maxTransactions,
         underWay,
         resendEvery,
         giveUpAfter,
@@ -87,15 +87,23 @@ public record SenderOptions(
   }
 
   /// Returns a copy with this retry interval; zero disables retries.
-  public SenderOptions withResendEvery(Duration pause) {
+  public SenderOptions withResendEvery(Duration interval) {
     return new SenderOptions(
-        pending, waiting, underWay, pause, giveUpAfter, patience, silence, anyCertificate, cache);
+        pending,
+        waiting,
+        underWay,
+        interval,
+        giveUpAfter,
+        patience,
+        silence,
+        anyCertificate,
+        cache);
   }
 
   /// Returns a copy with this transaction timeout.
-  public SenderOptions withGiveUpAfter(Duration time) {
+  public SenderOptions withGiveUpAfter(Duration timeout) {
     return new SenderOptions(
-        pending, waiting, underWay, resendEvery, time, patience, silence, anyCertificate, cache);
+        pending, waiting, underWay, resendEvery, timeout, patience, silence, anyCertificate, cache);
   }
 
   /// Calls [#withUnreachableTimeout].
@@ -103,14 +111,22 @@ public record SenderOptions(
   /// @deprecated renamed to [#withUnreachableTimeout]
   @Deprecated(since = "0.2.0")
   @SuppressWarnings("InlineMeSuggester")
-  public SenderOptions withPatience(Duration time) {
-    return withUnreachableTimeout(time);
+  public SenderOptions withPatience(Duration timeout) {
+    return withUnreachableTimeout(timeout);
   }
 
   /// Returns a copy in which a queued transaction waits at most this long for a connection.
-  public SenderOptions withUnreachableTimeout(Duration time) {
+  public SenderOptions withUnreachableTimeout(Duration timeout) {
     return new SenderOptions(
-        pending, waiting, underWay, resendEvery, giveUpAfter, time, silence, anyCertificate, cache);
+        pending,
+        waiting,
+        underWay,
+        resendEvery,
+        giveUpAfter,
+        timeout,
+        silence,
+        anyCertificate,
+        cache);
   }
 
   /// Calls [#withAckTimeout].
@@ -118,12 +134,12 @@ public record SenderOptions(
   /// @deprecated renamed to [#withAckTimeout]
   @Deprecated(since = "0.2.0")
   @SuppressWarnings("InlineMeSuggester")
-  public SenderOptions withSilence(Duration time) {
-    return withAckTimeout(time);
+  public SenderOptions withSilence(Duration timeout) {
+    return withAckTimeout(timeout);
   }
 
   /// Returns a copy with this acknowledgement timeout.
-  public SenderOptions withAckTimeout(Duration time) {
+  public SenderOptions withAckTimeout(Duration timeout) {
     return new SenderOptions(
         pending,
         waiting,
@@ -131,18 +147,18 @@ public record SenderOptions(
         resendEvery,
         giveUpAfter,
         patience,
-        time,
+        timeout,
         anyCertificate,
         cache);
   }
 
   /// Returns a copy that accepts any TLS key from the targets that match the predicate.
-  public SenderOptions withAnyCertificate(Predicate<TpuTarget> targets) {
+  public SenderOptions withAnyCertificate(Predicate<TpuTarget> predicate) {
     return new SenderOptions(
-        pending, waiting, underWay, resendEvery, giveUpAfter, patience, silence, targets, cache);
+        pending, waiting, underWay, resendEvery, giveUpAfter, patience, silence, predicate, cache);
   }
 
-  public SenderOptions withCache(CacheOptions options) {
+  public SenderOptions withCache(CacheOptions cacheOptions) {
     return new SenderOptions(
         pending,
         waiting,
@@ -152,6 +168,6 @@ public record SenderOptions(
         patience,
         silence,
         anyCertificate,
-        options);
+        cacheOptions);
   }
 }

@@ -77,14 +77,14 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private void reportSent() {
     for (int i = 0; i < unreported.size(); i++) {
-      table.sent(unreported.get(i), offeredNs);
+      table.onSent(unreported.get(i), offeredNs);
     }
     unreported.clear();
   }
 
   private void endProbation() {
     onProbation = false;
-    provisionalAcks.forEach(ack -> table.acknowledged(ack.attempt(), ack.elapsedNs()));
+    provisionalAcks.forEach(ack -> table.onAcknowledged(ack.attempt(), ack.elapsedNs()));
     provisionalAcks.clear();
   }
 
@@ -190,11 +190,11 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Returns whether the attempt should still be sent. If not, reports it as lost.
   private boolean checkSendable(Attempt attempt) {
     if (attempt.pending().isEndedOrPaused()) {
-      table.lost(attempt, LossReason.NO_LONGER_WANTED, "");
+      table.onLost(attempt, LossReason.NO_LONGER_WANTED, "");
       return false;
     }
     if (table.isStale(attempt.pending().request())) {
-      table.lost(attempt, LossReason.STALE, "");
+      table.onLost(attempt, LossReason.STALE, "");
       return false;
     }
     return true;
@@ -209,13 +209,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       }
       provisionalAcks.add(new ProvisionalAck(attempt, elapsedNs));
     } else {
-      table.acknowledged(attempt, elapsedNs);
+      table.onAcknowledged(attempt, elapsedNs);
     }
   }
 
   @Override
   public void stopped(Attempt attempt, long takenNs) {
-    table.lost(attempt, LossReason.STOPPED, "");
+    table.onLost(attempt, LossReason.STOPPED, "");
   }
 
   @Override
@@ -255,12 +255,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private void requeueOrFail(Attempt attempt, CloseReason reason, CloseCode code, long nowNs) {
     if (!code.isRetryable()) {
-      table.lost(attempt, LossReason.INVALID, reason.toString());
+      table.onLost(attempt, LossReason.INVALID, reason.toString());
     } else if (attempt.closedConnections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
         || attempt.pending().hasEnded()) {
-      table.lost(attempt, LossReason.CONNECTION_LOST, reason.toString());
+      table.onLost(attempt, LossReason.CONNECTION_LOST, reason.toString());
     } else {
-      table.requeued(attempt, reason.toString());
+      table.onRequeued(attempt, reason.toString());
       requeue(attempt.retry(nowNs));
     }
   }
@@ -269,7 +269,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (queue.waiting().offer(attempt)) {
       queue.wake();
     } else {
-      table.lost(attempt, LossReason.QUEUE_FULL, "");
+      table.onLost(attempt, LossReason.QUEUE_FULL, "");
     }
   }
 }

@@ -50,9 +50,9 @@ final class TargetQueue {
 
   /// Queues an attempt, or reports it as lost if the queue is full.
   void put(Attempt attempt, ConnectionCache cache, long nowNs) {
-    table.queued(attempt);
+    table.onQueued(attempt);
     if (!waiting.offer(attempt)) {
-      table.lost(attempt, LossReason.QUEUE_FULL, "");
+      table.onLost(attempt, LossReason.QUEUE_FULL, "");
       return;
     }
     touch(cache, nowNs);
@@ -128,7 +128,7 @@ final class TargetQueue {
     long cutoffNs = nowNs - options.patience().toNanos();
     Attempt timedOut = waiting.pollOlder(cutoffNs);
     while (timedOut != null) {
-      table.lost(timedOut, LossReason.NO_CONNECTION, lastFailure);
+      table.onLost(timedOut, LossReason.NO_CONNECTION, lastFailure);
       timedOut = waiting.pollOlder(cutoffNs);
     }
   }
@@ -143,7 +143,7 @@ final class TargetQueue {
   void close() {
     Attempt next = waiting.poll();
     while (next != null) {
-      table.lost(next, LossReason.CLOSED, "");
+      table.onLost(next, LossReason.CLOSED, "");
       next = waiting.poll();
     }
   }

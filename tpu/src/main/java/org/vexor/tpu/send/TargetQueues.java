@@ -17,7 +17,7 @@ final class TargetQueues {
   /// connections sooner.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
-  private final Map<TpuTarget, Target> targets = new ConcurrentHashMap<>();
+  private final Map<TpuTarget, Target> connectionTargets = new ConcurrentHashMap<>();
   private final Map<Target, TargetQueue> queues = new ConcurrentHashMap<>();
   private final PendingTable table;
   private final SenderOptions options;
@@ -29,24 +29,24 @@ final class TargetQueues {
     this.clockNs = clockNs;
   }
 
-  TargetQueue of(TpuTarget target) {
-    return of(targets.computeIfAbsent(target, this::connectionTarget));
+  TargetQueue queueFor(TpuTarget target) {
+    return queueFor(connectionTargets.computeIfAbsent(target, this::toConnectionTarget));
   }
 
   boolean isConnected(TpuTarget target) {
-    Target cachedTarget = targets.get(target);
-    TargetQueue queue = cachedTarget == null ? null : queues.get(cachedTarget);
+    Target connectionTarget = connectionTargets.get(target);
+    TargetQueue queue = connectionTarget == null ? null : queues.get(connectionTarget);
     return queue != null && queue.isConnected();
   }
 
-  private TargetQueue of(Target target) {
+  private TargetQueue queueFor(Target target) {
     return queues.computeIfAbsent(
         target, _ -> new TargetQueue(target, table, options, clockNs.getAsLong()));
   }
 
   /// Returns the connection cache's key for a leader: its address and, unless any certificate is
   /// accepted, the TLS key that it must present.
-  private Target connectionTarget(TpuTarget target) {
+  private Target toConnectionTarget(TpuTarget target) {
     return new Target(
         target.address(),
         options.anyCertificate().test(target)
@@ -56,7 +56,7 @@ final class TargetQueues {
 
   /// Returns the QUIC application that creates a [Session] for each new connection to `target`.
   Application application(Target target) {
-    return new Application.Callbacks(_ -> new Session(of(target)));
+    return new Application.Callbacks(_ -> new Session(queueFor(target)));
   }
 
   void forEach(Consumer<TargetQueue> action) {
@@ -65,6 +65,6 @@ final class TargetQueues {
 
   void removeUnused(long nowNs) {
     queues.values().removeIf(queue -> queue.isUnused(nowNs, IDLE_TIMEOUT_NS));
-    targets.values().removeIf(target -> !queues.containsKey(target));
+    connectionTargets.values().removeIf(target -> !queues.containsKey(target));
   }
 }

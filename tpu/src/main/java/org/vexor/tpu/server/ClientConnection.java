@@ -11,7 +11,7 @@ import org.vexor.quic.message.MessageReceiver;
 import org.vexor.solana.Pubkey;
 
 /// The TPU server's state for one client connection. Confined to the connection's event loop,
-/// except where noted. [#stake], [#isStaked] and [#key] may be read from any thread once the
+/// except where noted. [#stake], [#isStaked] and [#peerKey] may be read from any thread once the
 /// connection is open.
 final class ClientConnection implements MessageHandler {
   private final TpuServer server;
@@ -36,21 +36,21 @@ final class ClientConnection implements MessageHandler {
 
   /// Returns the key under which connections are counted for the per-peer limit: the identity of a
   /// staked client, or the IP address of an unstaked one.
-  Object key() {
+  Object peerKey() {
     return isStaked() ? origin.identity().orElseThrow() : origin.remote().getAddress();
   }
 
   @Override
-  public void opened(QuicConnection newConnection, MessageReceiver reader) {
+  public void opened(QuicConnection newConnection, MessageReceiver messageReceiver) {
     Optional<Pubkey> identity =
         newConnection.peer().ed25519().map(publicKey -> Pubkey.of(publicKey.bytes()));
     long stake = identity.map(server::effectiveStake).orElse(0L);
     origin = new TransactionOrigin(newConnection.remoteAddress(), identity, stake);
     connection = Optional.of(newConnection);
-    receiver = Optional.of(reader);
+    receiver = Optional.of(messageReceiver);
     if (server.admit(this, newConnection)) {
-      quota = Optional.of(server.quota(stake));
-      boolean _ = reader.read(System.nanoTime());
+      quota = Optional.of(server.newQuota(stake));
+      boolean _ = messageReceiver.read(System.nanoTime());
     }
   }
 
@@ -66,12 +66,12 @@ final class ClientConnection implements MessageHandler {
     if (!isResumeScheduled && quota.isPresent() && connection.isPresent()) {
       isResumeScheduled = true;
       server.counters().add(ServerEvent.THROTTLED);
-      long pauseNs = quota.get().pauseNs(System.nanoTime());
-      connection.get().schedule(this::resume, Duration.ofNanos(pauseNs));
+      long delayNs = quota.get().timeToNextWindowNs(System.nanoTime());
+      connection.get().schedule(this::resumeReading, Duration.ofNanos(delayNs));
     }
   }
 
-  private void resume() {
+  private void resumeReading() {
     isResumeScheduled = false;
     if (receiver.isPresent()) {
       boolean hasMoreStreams = receiver.get().read(System.nanoTime());
@@ -84,15 +84,15 @@ final class ClientConnection implements MessageHandler {
 
   @Override
   public void message(ByteBuffer bytes) {
-    quota.ifPresent(Quota::use);
+    quota.ifPresent(Quota::recordStream);
     server.counters().addReceived(bytes.remaining());
     server.receiver().received(bytes, origin);
   }
 
   @Override
-  public void refused(Refusal why) {
-    quota.ifPresent(Quota::use);
-    switch (why) {
+  public void refused(Refusal reason) {
+    quota.ifPresent(Quota::recordStream);
+    switch (reason) {
       case EMPTY -> closeForInvalidStream(ServerEvent.EMPTY);
       case TOO_LARGE -> closeForInvalidStream(ServerEvent.TOO_LARGE);
       case RESET -> server.counters().add(ServerEvent.RESET);
@@ -106,27 +106,28 @@ final class ClientConnection implements MessageHandler {
   }
 
   /// Closes the connection. Thread-safe once the connection is open.
-  void close(ServerClose why) {
-    connection.ifPresent(open -> open.close(why.code(), why.text()));
+  void close(ServerClose reason) {
+    connection.ifPresent(
+        openConnection -> openConnection.close(reason.code(), reason.reasonPhrase()));
   }
 
   /// Closes the connection, and returns a stage that completes when it has closed. Thread-safe once
   /// the connection is open.
-  CompletionStage<CloseReason> closeAsync(ServerClose why) {
-    close(why);
+  CompletionStage<CloseReason> closeAsync(ServerClose reason) {
+    close(reason);
     return connection.orElseThrow().closed();
   }
 
   /// Schedules a task on the event loop that stops the streams that have timed out. Thread-safe
   /// once the connection is open.
-  void scheduleExpiry() {
+  void scheduleStreamExpiry() {
     if (connection.isPresent()) {
-      boolean _ = connection.get().execute(this::expire);
+      boolean _ = connection.get().execute(this::expireStreams);
     }
   }
 
-  private void expire() {
-    receiver.ifPresent(reader -> reader.expire(System.nanoTime()));
+  private void expireStreams() {
+    receiver.ifPresent(messageReceiver -> messageReceiver.expire(System.nanoTime()));
   }
 
   @Override

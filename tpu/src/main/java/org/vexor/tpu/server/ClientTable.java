@@ -32,51 +32,51 @@ final class ClientTable {
   /// @param refusal why the connection is refused; empty if it is admitted
   /// @param evicted the connections that the caller must close to make space for it
   record Admission(Optional<ServerEvent> refusal, List<ClientConnection> evicted) {
-    private static Admission refused(ServerEvent why) {
-      return new Admission(Optional.of(why), List.of());
+    private static Admission refused(ServerEvent reason) {
+      return new Admission(Optional.of(reason), List.of());
     }
   }
 
   /// Admits or refuses a connection. If the staked table is full and has no connection with less
   /// stake to evict, a staked client goes into the unstaked table.
   synchronized Admission admit(ClientConnection client) {
-    if (countsByPeer.getOrDefault(client.key(), 0) >= peerLimit(client)) {
+    if (countsByPeer.getOrDefault(client.peerKey(), 0) >= maxConnectionsPerPeer(client)) {
       return Admission.refused(ServerEvent.TOO_MANY);
     }
     var evicted = new ArrayList<ClientConnection>();
-    boolean asStaked = client.isStaked() && evictLowerStake(client, evicted);
-    if (!asStaked && limits.unstakedConnections() == 0) {
+    boolean usesStakedTable = client.isStaked() && tryFreeStakedSpace(client, evicted);
+    if (!usesStakedTable && limits.unstakedConnections() == 0) {
       return Admission.refused(ServerEvent.DISALLOWED);
     }
-    if (!asStaked) {
-      evictUnstaked(evicted);
+    if (!usesStakedTable) {
+      evictUnstakedIfFull(evicted);
     }
-    (asStaked ? staked : unstaked).add(client);
-    countsByPeer.merge(client.key(), 1, Integer::sum);
+    (usesStakedTable ? staked : unstaked).add(client);
+    countsByPeer.merge(client.peerKey(), 1, Integer::sum);
     return new Admission(Optional.empty(), evicted);
   }
 
-  private int peerLimit(ClientConnection client) {
+  private int maxConnectionsPerPeer(ClientConnection client) {
     return client.isStaked() ? limits.perIdentity() : limits.perAddress();
   }
 
   /// Returns whether the staked table has space for `client`. If the table is full, first evicts
   /// the connection with the lowest stake, provided that its stake is less than the client's.
-  private boolean evictLowerStake(ClientConnection client, List<ClientConnection> evicted) {
+  private boolean tryFreeStakedSpace(ClientConnection client, List<ClientConnection> evicted) {
     if (staked.size() < limits.stakedConnections()) {
       return true;
     }
-    Optional<ClientConnection> lowestStake =
+    Optional<ClientConnection> lowestStakeConnection =
         staked.stream().min((a, b) -> Long.compare(a.stake(), b.stake()));
-    if (lowestStake.isEmpty() || lowestStake.get().stake() >= client.stake()) {
+    if (lowestStakeConnection.isEmpty() || lowestStakeConnection.get().stake() >= client.stake()) {
       return false;
     }
-    remove(lowestStake.get());
-    evicted.add(lowestStake.get());
+    remove(lowestStakeConnection.get());
+    evicted.add(lowestStakeConnection.get());
     return true;
   }
 
-  private void evictUnstaked(List<ClientConnection> evicted) {
+  private void evictUnstakedIfFull(List<ClientConnection> evicted) {
     if (unstaked.size() < limits.unstakedConnections()) {
       return;
     }
@@ -95,7 +95,7 @@ final class ClientTable {
   synchronized boolean remove(ClientConnection client) {
     boolean removed = staked.remove(client) || unstaked.remove(client);
     if (removed) {
-      countsByPeer.computeIfPresent(client.key(), (_, count) -> count == 1 ? null : count - 1);
+      countsByPeer.computeIfPresent(client.peerKey(), (_, count) -> count == 1 ? null : count - 1);
     }
     return removed;
   }

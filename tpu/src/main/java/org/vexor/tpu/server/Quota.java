@@ -10,7 +10,7 @@ final class Quota {
 
   private static final int WINDOWS_PER_SECOND = 10;
 
-  private final StakedLoad load;
+  private final StakedLoad stakedLoad;
   private final boolean staked;
   private final int unstakedPerWindow;
   private final double stakeFraction;
@@ -19,8 +19,8 @@ final class Quota {
   /// Creates a quota whose first window starts at `nowNs`.
   ///
   /// @param stakeFraction the client's fraction of the total stake; 0 if it is unstaked
-  Quota(StakedLoad load, ServerLimits limits, double stakeFraction, long nowNs) {
-    this.load = load;
+  Quota(StakedLoad stakedLoad, ServerLimits limits, double stakeFraction, long nowNs) {
+    this.stakedLoad = stakedLoad;
     this.staked = stakeFraction > 0;
     this.stakeFraction = stakeFraction;
     this.unstakedPerWindow = Math.max(1, limits.unstakedPerSecond() / WINDOWS_PER_SECOND);
@@ -34,21 +34,21 @@ final class Quota {
     if (!staked) {
       return unstakedPerWindow - used;
     }
-    return load.isSaturated(nowNs)
-        ? load.share(stakeFraction, WINDOW_NS) - used
+    return stakedLoad.isSaturated(nowNs)
+        ? stakedLoad.share(stakeFraction, WINDOW_NS) - used
         : Integer.MAX_VALUE;
   }
 
   /// Counts one stream against this quota and, for a staked client, against the server's load.
-  void use() {
+  void recordStream() {
     window.add(1);
     if (staked) {
-      load.add(1);
+      stakedLoad.add(1);
     }
   }
 
   /// Returns the time until the next window.
-  long pauseNs(long nowNs) {
+  long timeToNextWindowNs(long nowNs) {
     return window.remainingNs(nowNs);
   }
 }

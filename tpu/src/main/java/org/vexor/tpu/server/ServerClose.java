@@ -9,18 +9,18 @@ enum ServerClose {
   INVALID_STREAM(5, "invalid_stream");
 
   private final int code;
-  private final String text;
+  private final String reasonPhrase;
 
-  ServerClose(int code, String text) {
+  ServerClose(int code, String reasonPhrase) {
     this.code = code;
-    this.text = text;
+    this.reasonPhrase = reasonPhrase;
   }
 
   int code() {
     return code;
   }
 
-  String text() {
-    return text;
+  String reasonPhrase() {
+    return reasonPhrase;
   }
 }

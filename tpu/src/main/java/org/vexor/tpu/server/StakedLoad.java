@@ -13,7 +13,7 @@ final class StakedLoad {
   private static final int INTERVALS_PER_SECOND = 200;
 
   /// The weight of the newest interval in an exponential moving average over 40 intervals.
-  private static final double SMOOTHING = 2.0 / (40 + 1);
+  private static final double SMOOTHING_FACTOR = 2.0 / (40 + 1);
 
   /// The fraction of the server's capacity that is reserved for unstaked clients.
   private static final double UNSTAKED_FRACTION = 0.2;
@@ -24,10 +24,11 @@ final class StakedLoad {
   private final double capacityPerInterval;
   private final LongAdder transactionsSinceUpdate = new LongAdder();
   private final AtomicLong updatedNs;
-  private volatile double average;
+  private volatile double averagePerInterval;
 
-  StakedLoad(int perSecond, long nowNs) {
-    this.capacityPerInterval = perSecond * (1 - UNSTAKED_FRACTION) / INTERVALS_PER_SECOND;
+  StakedLoad(int maxTransactionsPerSecond, long nowNs) {
+    this.capacityPerInterval =
+        maxTransactionsPerSecond * (1 - UNSTAKED_FRACTION) / INTERVALS_PER_SECOND;
     this.updatedNs = new AtomicLong(nowNs);
   }
 
@@ -38,19 +39,21 @@ final class StakedLoad {
   /// Returns whether staked clients must be limited to their shares.
   boolean isSaturated(long nowNs) {
     update(nowNs);
-    return average >= SATURATION_THRESHOLD * capacityPerInterval;
+    return averagePerInterval >= SATURATION_THRESHOLD * capacityPerInterval;
   }
 
   private void update(long nowNs) {
     long lastUpdateNs = updatedNs.get();
-    long intervals = (nowNs - lastUpdateNs) / INTERVAL_NS;
-    if (intervals < 1
-        || !updatedNs.compareAndSet(lastUpdateNs, lastUpdateNs + intervals * INTERVAL_NS)) {
+    long elapsedIntervals = (nowNs - lastUpdateNs) / INTERVAL_NS;
+    if (elapsedIntervals < 1
+        || !updatedNs.compareAndSet(lastUpdateNs, lastUpdateNs + elapsedIntervals * INTERVAL_NS)) {
       return;
     }
     double averageAfterOneInterval =
-        transactionsSinceUpdate.sumThenReset() * SMOOTHING + average * (1 - SMOOTHING);
-    average = averageAfterOneInterval * Math.pow(1 - SMOOTHING, (double) intervals - 1);
+        transactionsSinceUpdate.sumThenReset() * SMOOTHING_FACTOR
+            + averagePerInterval * (1 - SMOOTHING_FACTOR);
+    averagePerInterval =
+        averageAfterOneInterval * Math.pow(1 - SMOOTHING_FACTOR, (double) elapsedIntervals - 1);
   }
 
   /// Returns how many transactions a client with this fraction of the total stake may send in

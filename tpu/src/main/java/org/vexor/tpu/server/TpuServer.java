@@ -32,16 +32,16 @@ public final class TpuServer implements AutoCloseable {
   private final Stakes stakes;
   private final TransactionReceiver receiver;
   private final ServerCounters counters = new ServerCounters();
-  private final ClientTable table;
-  private final StakedLoad load;
+  private final ClientTable clientTable;
+  private final StakedLoad stakedLoad;
   private final Timer timer;
   private final QuicServer endpoint;
   private volatile boolean closed;
 
   private TpuServer(
       PortLoops loops,
-      InetSocketAddress bind,
-      int ports,
+      InetSocketAddress bindAddress,
+      int loopCount,
       Keypair identity,
       ServerLimits limits,
       Stakes stakes,
@@ -49,15 +49,15 @@ public final class TpuServer implements AutoCloseable {
     this.limits = limits;
     this.stakes = stakes;
     this.receiver = receiver;
-    this.table = new ClientTable(limits);
+    this.clientTable = new ClientTable(limits);
     this.timer = Timer.on(loops.executor(), System::nanoTime);
-    this.load = new StakedLoad(limits.perSecond(), timer.nowNs());
+    this.stakedLoad = new StakedLoad(limits.perSecond(), timer.nowNs());
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
     this.endpoint =
         QuicServer.bind(
             loops.transport(),
-            bind,
-            ports,
+            bindAddress,
+            loopCount,
             TlsOptions.solana(TlsIdentity.solana(identity.privateKey(), key)),
             EndpointOptions.DEFAULT
                 .withIdleTimeout(limits.idleTimeout())
@@ -77,14 +77,14 @@ public final class TpuServer implements AutoCloseable {
   /// @throws IllegalStateException if the address cannot be bound
   public static TpuServer start(
       PortLoops loops,
-      InetSocketAddress bind,
-      int ports,
+      InetSocketAddress bindAddress,
+      int loopCount,
       Keypair identity,
       ServerLimits limits,
       Stakes stakes,
       TransactionReceiver receiver) {
-    var server = new TpuServer(loops, bind, ports, identity, limits, stakes, receiver);
-    server.timer.after(EXPIRY_CHECK_INTERVAL, server::tick);
+    var server = new TpuServer(loops, bindAddress, loopCount, identity, limits, stakes, receiver);
+    server.timer.after(EXPIRY_CHECK_INTERVAL, server::checkStreamTimeouts);
     return server;
   }
 
@@ -93,10 +93,10 @@ public final class TpuServer implements AutoCloseable {
         this, new TransactionOrigin(connection.remoteAddress(), Optional.empty(), 0));
   }
 
-  private void tick() {
+  private void checkStreamTimeouts() {
     if (!closed) {
-      table.all().forEach(ClientConnection::scheduleExpiry);
-      timer.after(EXPIRY_CHECK_INTERVAL, this::tick);
+      clientTable.all().forEach(ClientConnection::scheduleStreamExpiry);
+      timer.after(EXPIRY_CHECK_INTERVAL, this::checkStreamTimeouts);
     }
   }
 
@@ -104,19 +104,19 @@ public final class TpuServer implements AutoCloseable {
   /// share of the total rate would be less than one transaction per 100 ms throttling window.
   long effectiveStake(Pubkey identity) {
     long stake = stakes.of(identity);
-    long perWindow = limits.perSecond() / 10;
-    return stake > 0 && (double) stake / stakes.total() * perWindow >= 1 ? stake : 0;
+    long transactionsPerWindow = limits.perSecond() / 10;
+    return stake > 0 && (double) stake / stakes.total() * transactionsPerWindow >= 1 ? stake : 0;
   }
 
-  Quota quota(long stake) {
+  Quota newQuota(long stake) {
     double stakeFraction = stake == 0 ? 0 : (double) stake / stakes.total();
-    return new Quota(load, limits, stakeFraction, System.nanoTime());
+    return new Quota(stakedLoad, limits, stakeFraction, System.nanoTime());
   }
 
   /// Returns whether a new connection is admitted. Closes it if it is refused, and closes the
   /// connections that are evicted for it.
   boolean admit(ClientConnection client, QuicConnection connection) {
-    ClientTable.Admission admission = table.admit(client);
+    ClientTable.Admission admission = clientTable.admit(client);
     admission
         .evicted()
         .forEach(
@@ -131,14 +131,14 @@ public final class TpuServer implements AutoCloseable {
     }
     ServerEvent refusal = admission.refusal().get();
     counters.add(refusal);
-    ServerClose why =
+    ServerClose closeCode =
         refusal == ServerEvent.DISALLOWED ? ServerClose.DISALLOWED : ServerClose.TOO_MANY;
-    connection.close(why.code(), why.text());
+    connection.close(closeCode.code(), closeCode.reasonPhrase());
     return false;
   }
 
   void onConnectionClosed(ClientConnection client) {
-    if (table.remove(client)) {
+    if (clientTable.remove(client)) {
       counters.add(ServerEvent.ENDED);
     }
   }
@@ -153,7 +153,7 @@ public final class TpuServer implements AutoCloseable {
 
   /// Returns the number of admitted connections.
   public int connections() {
-    return table.size();
+    return clientTable.size();
   }
 
   /// Returns the underlying QUIC server.
@@ -171,7 +171,7 @@ public final class TpuServer implements AutoCloseable {
   public void close() {
     closed = true;
     CompletableFuture<?>[] closeFutures =
-        table.all().stream()
+        clientTable.all().stream()
             .map(client -> client.closeAsync(ServerClose.DROPPED).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     var _ =

@@ -8,5 +8,5 @@ public interface VoteDatagrams {
   /// Sends one datagram.
   ///
   /// @return false if it cannot be sent now
-  boolean send(byte[] transaction, InetSocketAddress to);
+  boolean send(byte[] transaction, InetSocketAddress destination);
 }

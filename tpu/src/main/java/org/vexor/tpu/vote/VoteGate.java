@@ -24,9 +24,9 @@ public interface VoteGate {
     if (last.isEmpty()) {
       return GuardVerdict.ADMITTED;
     }
-    int order = Long.compareUnsigned(tower.lockouts().getLast().slot(), last.get().slot());
-    if (order <= 0) {
-      return order < 0 ? GuardVerdict.LOWER_SLOT : GuardVerdict.SAME_SLOT;
+    int slotComparison = Long.compareUnsigned(tower.lockouts().getLast().slot(), last.get().slot());
+    if (slotComparison <= 0) {
+      return slotComparison < 0 ? GuardVerdict.LOWER_SLOT : GuardVerdict.SAME_SLOT;
     }
     OptionalLong root = tower.root();
     OptionalLong lastRoot = last.get().root();

@@ -27,12 +27,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   private Optional<LastVote> last;
 
   private VoteGuard(
-      Path file, FileChannel channel, Pubkey voteAccount, Optional<GuardCell> newest) {
+      Path file, FileChannel channel, Pubkey voteAccount, Optional<GuardCell> newestCell) {
     this.file = file;
     this.channel = channel;
     this.voteAccount = voteAccount;
-    this.sequence = newest.map(GuardCell::sequence).orElse(0L);
-    this.last = newest.map(GuardCell::vote);
+    this.sequence = newestCell.map(GuardCell::sequence).orElse(0L);
+    this.last = newestCell.map(GuardCell::vote);
   }
 
   /// Opens the vote history of a vote account. The history is empty if the directory has no file
@@ -49,9 +49,9 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       lock(channel, file);
-      Optional<GuardCell> newest = read(channel, file, voteAccount);
+      Optional<GuardCell> newestCell = readNewestCell(channel, file, voteAccount);
       DurableFile.syncDirectory(directory);
-      return new VoteGuard(file, channel, voteAccount, newest);
+      return new VoteGuard(file, channel, voteAccount, newestCell);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -74,10 +74,10 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
             + " is locked by another process; only one process may vote for an account");
   }
 
-  private static Optional<GuardCell> read(FileChannel channel, Path file, Pubkey voteAccount)
-      throws IOException {
-    Optional<GuardCell> newest = Optional.empty();
-    boolean isWritten = false;
+  private static Optional<GuardCell> readNewestCell(
+      FileChannel channel, Path file, Pubkey voteAccount) throws IOException {
+    Optional<GuardCell> newestCell = Optional.empty();
+    boolean hasNonZeroBytes = false;
     for (int index = 0; index < GuardCell.CELLS; index++) {
       ByteBuffer bytes = ByteBuffer.allocate(GuardCell.LENGTH);
       long fileOffset = (long) index * GuardCell.LENGTH;
@@ -85,14 +85,14 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
         // Read until the buffer is full or the file ends. A short file leaves zeros, which are not
         // a valid cell.
       }
-      isWritten |= !Arrays.equals(bytes.array(), new byte[GuardCell.LENGTH]);
+      hasNonZeroBytes |= !Arrays.equals(bytes.array(), new byte[GuardCell.LENGTH]);
       Optional<GuardCell> cell = GuardCell.parse(bytes.array(), voteAccount);
       if (cell.isPresent()
-          && (newest.isEmpty() || cell.get().sequence() > newest.get().sequence())) {
-        newest = cell;
+          && (newestCell.isEmpty() || cell.get().sequence() > newestCell.get().sequence())) {
+        newestCell = cell;
       }
     }
-    if (newest.isEmpty() && isWritten) {
+    if (newestCell.isEmpty() && hasNonZeroBytes) {
       throw new IOException(
           "vote history "
               + file
@@ -101,7 +101,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
               + ": it is corrupt or belongs to another account; remove it only if you know"
               + " the last voted slot");
     }
-    return newest;
+    return newestCell;
   }
 
   /// Checks a vote, and syncs it to disk if it is admitted.
@@ -112,12 +112,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   public GuardVerdict admit(TowerSync tower) throws IOException {
     GuardVerdict verdict = VoteGate.judge(tower, last);
     if (verdict == GuardVerdict.ADMITTED) {
-      record(LastVote.of(tower));
+      writeVote(LastVote.of(tower));
     }
     return verdict;
   }
 
-  private void record(LastVote vote) throws IOException {
+  private void writeVote(LastVote vote) throws IOException {
     // Update the last vote before the write, because a failed write may still have reached the
     // disk.
     last = Optional.of(vote);

@@ -51,22 +51,22 @@ final class LeaderChangesTest {
   private static final FanOut CURRENT_LEADER_ONLY = new FanOut(1, 0, 0);
 
   private final TpuLab lab = new TpuLab();
-  private final Keypair first = Keypair.generate();
-  private final Keypair second = Keypair.generate();
+  private final Keypair firstLeader = Keypair.generate();
+  private final Keypair secondLeader = Keypair.generate();
   private final Map<Pubkey, TpuLab.Received> received = new ConcurrentHashMap<>();
   private final Map<Pubkey, LeaderContact> contacts = new ConcurrentHashMap<>();
   private final AtomicLong nowNs = new AtomicLong();
   private final SlotClock clock = new SlotClock(SLOT_NS);
-  private final ScheduleBook book = new ScheduleBook(EPOCHS);
+  private final ScheduleBook scheduleBook = new ScheduleBook(EPOCHS);
   private final LeaderTracker tracker =
       new LeaderTracker(
-          clock, book, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
+          clock, scheduleBook, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
   private final TransactionHistory history =
       new TransactionHistory(
           64,
           nowNs::get,
           () -> clock.estimate(nowNs.get()).orElseThrow().slot(),
-          book::leader,
+          scheduleBook::leader,
           HistoryListener.NONE);
   private final LeaderPaths paths =
       LeaderPaths.direct(lab.loops(), TpuLab.anyPort(), 1, lab.clientKey);
@@ -109,13 +109,13 @@ final class LeaderChangesTest {
   }
 
   /// Adds a schedule in which the two leaders alternate by window.
-  private void schedule(long epoch, Keypair evenWindowLeader, Keypair oddWindowLeader) {
+  private void addSchedule(long epoch, Keypair evenWindowLeader, Keypair oddWindowLeader) {
     List<Pubkey> leaders = new ArrayList<>();
     for (int slot = 0; slot < 64; slot++) {
-      boolean isFirst = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
-      leaders.add((isFirst ? evenWindowLeader : oddWindowLeader).publicKey());
+      boolean isEvenWindow = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
+      leaders.add((isEvenWindow ? evenWindowLeader : oddWindowLeader).publicKey());
     }
-    book.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
+    scheduleBook.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
   }
 
   private void setSlot(long slot) {
@@ -139,71 +139,73 @@ final class LeaderChangesTest {
                 && received.get(leader.publicKey()).transactions.containsKey(signature));
   }
 
-  private void land(Signature signature, long slot) {
+  private void reportLanded(Signature signature, long slot) {
     assertTrue(
         client.seen(
             signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs.get(), Optional.empty())));
   }
 
   @Test
-  void aTransactionLostWithItsLeaderGoesToTheNext() {
-    TpuServer firstServer = startServer(first);
-    TpuServer next = startServer(second);
-    schedule(0, first, second);
+  void resendsToTheNextLeaderWhenTheCurrentOneStops() {
+    TpuServer firstServer = startServer(firstLeader);
+    TpuServer secondServer = startServer(secondLeader);
+    addSchedule(0, firstLeader, secondLeader);
     setSlot(8);
-    awaitArrival(submit(), first);
+    awaitArrival(submit(), firstLeader);
     firstServer.close();
-    Signature lost = submit();
+    Signature pendingSignature = submit();
     setSlot(9);
     assertEquals(
-        0, next.connections(), "the second leader must get no connection before its window");
+        0,
+        secondServer.connections(),
+        "the second leader must get no connection before its window");
     setSlot(12);
-    awaitArrival(lost, second);
-    land(lost, 12);
-    List<Attempt> attempts = history.find(lost).orElseThrow().attempts();
-    assertEquals(first.publicKey(), attempts.getFirst().target().identity());
-    assertEquals(Stage.SEEN, history.find(lost).orElseThrow().stage());
+    awaitArrival(pendingSignature, secondLeader);
+    reportLanded(pendingSignature, 12);
+    List<Attempt> attempts = history.find(pendingSignature).orElseThrow().attempts();
+    assertEquals(firstLeader.publicKey(), attempts.getFirst().target().identity());
+    assertEquals(Stage.SEEN, history.find(pendingSignature).orElseThrow().stage());
   }
 
   @Test
   void aPendingTransactionFollowsALeaderToItsNewAddress() {
-    TpuServer before = startServer(first);
-    startServer(second);
-    schedule(0, first, second);
+    TpuServer oldServer = startServer(firstLeader);
+    startServer(secondLeader);
+    addSchedule(0, firstLeader, secondLeader);
     setSlot(8);
-    awaitArrival(submit(), first);
-    before.close();
-    Signature lost = submit();
-    TpuServer after = startServer(first);
-    awaitArrival(lost, first);
-    assertEquals(1, after.connections());
-    land(lost, 9);
+    awaitArrival(submit(), firstLeader);
+    oldServer.close();
+    Signature pendingSignature = submit();
+    TpuServer newServer = startServer(firstLeader);
+    awaitArrival(pendingSignature, firstLeader);
+    assertEquals(1, newServer.connections());
+    reportLanded(pendingSignature, 9);
     assertEquals(
-        after.localAddress(),
-        history.find(lost).orElseThrow().attempts().getLast().target().address());
+        newServer.localAddress(),
+        history.find(pendingSignature).orElseThrow().attempts().getLast().target().address());
   }
 
   @Test
   void theLeaderChangesWithTheEpoch() {
-    startServer(first);
-    TpuServer next = startServer(second);
-    schedule(0, first, first);
+    startServer(firstLeader);
+    TpuServer secondServer = startServer(secondLeader);
+    addSchedule(0, firstLeader, firstLeader);
     setSlot(62);
-    awaitArrival(submit(), first);
-    assertEquals(0, next.connections());
-    schedule(1, second, second);
+    awaitArrival(submit(), firstLeader);
+    assertEquals(0, secondServer.connections());
+    addSchedule(1, secondLeader, secondLeader);
     setSlot(64);
-    awaitArrival(submit(), second);
+    awaitArrival(submit(), secondLeader);
   }
 
   @Test
   void aCorrectedSlotClockRedirectsPendingTransactions() {
-    startServer(first);
-    startServer(second);
-    schedule(0, first, second);
+    startServer(firstLeader);
+    startServer(secondLeader);
+    addSchedule(0, firstLeader, secondLeader);
     setSlot(44); // The second leader has slots 44 to 47.
-    Signature early = submit();
-    awaitArrival(early, second);
+    Signature pendingSignature = submit();
+    awaitArrival(pendingSignature, secondLeader);
     // Three consecutive slot reports correct the clock to slot 10. The first leader has slots 8 to
     // 11.
     for (long slot = 8; slot <= 10; slot++) {
@@ -211,7 +213,7 @@ final class LeaderChangesTest {
       boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());
     }
     assertEquals(10, clock.estimate(nowNs.get()).orElseThrow().slot());
-    awaitArrival(early, first);
-    land(early, 10);
+    awaitArrival(pendingSignature, firstLeader);
+    reportLanded(pendingSignature, 10);
   }
 }

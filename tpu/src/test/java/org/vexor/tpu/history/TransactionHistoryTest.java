@@ -18,9 +18,9 @@ import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.TpuTarget;
 
 final class TransactionHistoryTest {
-  private static final long MS = 1_000_000;
-  private static final TpuTarget FIRST = target(1);
-  private static final TpuTarget SECOND = target(2);
+  private static final long NS_PER_MS = 1_000_000;
+  private static final TpuTarget FIRST_LEADER = target(1);
+  private static final TpuTarget SECOND_LEADER = target(2);
 
   private final List<Step> steps = new ArrayList<>();
   private long nowNs;
@@ -33,7 +33,8 @@ final class TransactionHistoryTest {
           64,
           () -> nowNs,
           () -> slot,
-          leaderSlot -> Optional.of((leaderSlot / 4 % 2 == 1 ? FIRST : SECOND).identity()),
+          leaderSlot ->
+              Optional.of((leaderSlot / 4 % 2 == 1 ? FIRST_LEADER : SECOND_LEADER).identity()),
           (signature, step, detail) -> steps.add(step));
 
   private static TpuTarget target(int number) {
@@ -63,12 +64,12 @@ final class TransactionHistoryTest {
   void recordsEveryStep() {
     Signature signature = signature(1);
     assertTrue(history.accepted(signature));
-    history.queued(signature, FIRST);
-    nowNs = 2 * MS;
-    history.sent(signature, FIRST, 2 * MS);
-    nowNs = 5 * MS;
-    history.acknowledged(signature, FIRST, 3 * MS);
-    assertTrue(history.seen(signature, sighting(101, 400 * MS)));
+    history.queued(signature, FIRST_LEADER);
+    nowNs = 2 * NS_PER_MS;
+    history.sent(signature, FIRST_LEADER, 2 * NS_PER_MS);
+    nowNs = 5 * NS_PER_MS;
+    history.acknowledged(signature, FIRST_LEADER, 3 * NS_PER_MS);
+    assertTrue(history.seen(signature, sighting(101, 400 * NS_PER_MS)));
     history.ended(signature, Ending.LANDED);
     assertEquals(
         List.of(Step.ACCEPTED, Step.QUEUED, Step.SENT, Step.ACKNOWLEDGED, Step.SEEN), steps);
@@ -77,24 +78,24 @@ final class TransactionHistoryTest {
     assertEquals(101, story.seen().orElseThrow().slot());
     Attempt attempt = story.attempts().getFirst();
     assertEquals(100, attempt.slot());
-    assertEquals(2 * MS, attempt.sentNs().orElseThrow());
-    assertEquals(5 * MS, attempt.acknowledgedNs().orElseThrow());
+    assertEquals(2 * NS_PER_MS, attempt.sentNs().orElseThrow());
+    assertEquals(5 * NS_PER_MS, attempt.acknowledgedNs().orElseThrow());
     LeaderStatistics leader = history.leaders().getFirst();
     assertEquals(1, leader.sent());
     assertEquals(1, leader.acknowledged());
     assertEquals(1, leader.landed());
     assertEquals(1.0, leader.landingRate());
-    assertEquals(5, leader.acknowledgeP50Ns() / MS);
-    assertEquals(400.0, leader.landP99Ns() / (double) MS, 4);
+    assertEquals(5, leader.acknowledgeP50Ns() / NS_PER_MS);
+    assertEquals(400.0, leader.landP99Ns() / (double) NS_PER_MS, 4);
   }
 
   @Test
   void aLeaderIsCreditedForItsOwnBlocksOnly() {
     Signature signature = signature(1);
     history.accepted(signature);
-    history.queued(signature, FIRST);
-    history.sent(signature, FIRST, 0);
-    history.seen(signature, sighting(104, MS));
+    history.queued(signature, FIRST_LEADER);
+    history.sent(signature, FIRST_LEADER, 0);
+    history.seen(signature, sighting(104, NS_PER_MS));
     assertEquals(0, history.leaders().getFirst().landed());
     assertEquals(Stage.SEEN, story(1).stage());
   }
@@ -103,9 +104,9 @@ final class TransactionHistoryTest {
   void recordsTheReasonForEnding() {
     assertTrue(history.refused(signature(1), "signature of account 0 is wrong"));
     history.accepted(signature(2));
-    history.queued(signature(2), FIRST);
-    history.lost(signature(2), FIRST, LossReason.CONNECTION_LOST, "close code 2");
-    history.queued(signature(2), SECOND);
+    history.queued(signature(2), FIRST_LEADER);
+    history.lost(signature(2), FIRST_LEADER, LossReason.CONNECTION_LOST, "close code 2");
+    history.queued(signature(2), SECOND_LEADER);
     history.ended(signature(2), Ending.EXPIRED);
     history.accepted(signature(3));
     history.rejected(signature(3), "FULL");
@@ -121,18 +122,19 @@ final class TransactionHistoryTest {
   void aSightingOverridesAnExpiry() {
     history.accepted(signature(1));
     history.ended(signature(1), Ending.EXPIRED);
-    assertTrue(history.seen(signature(1), sighting(150, MS)));
+    assertTrue(history.seen(signature(1), sighting(150, NS_PER_MS)));
     assertEquals(Stage.SEEN, story(1).stage());
-    assertFalse(history.seen(signature(1), sighting(151, MS)), "a second sighting must be ignored");
+    assertFalse(
+        history.seen(signature(1), sighting(151, NS_PER_MS)), "a second sighting must be ignored");
     assertEquals(150, story(1).seen().orElseThrow().slot());
   }
 
   @Test
   void aQueuedRetryDoesNotLowerTheStage() {
     history.accepted(signature(1));
-    history.queued(signature(1), FIRST);
-    history.sent(signature(1), FIRST, 0);
-    history.queued(signature(1), SECOND);
+    history.queued(signature(1), FIRST_LEADER);
+    history.sent(signature(1), FIRST_LEADER, 0);
+    history.queued(signature(1), SECOND_LEADER);
     assertEquals(Stage.SENT, story(1).stage());
   }
 
@@ -155,7 +157,7 @@ final class TransactionHistoryTest {
     assertEquals(7, counts.forgotten());
     assertEquals(7, counts.forgottenOpen());
     assertEquals(11L, counts.of(Step.ACCEPTED));
-    long ended = counts.of(Step.EXPIRED);
-    assertEquals(11L, ended + counts.open() + counts.forgottenOpen());
+    long expiredCount = counts.of(Step.EXPIRED);
+    assertEquals(11L, expiredCount + counts.open() + counts.forgottenOpen());
   }
 }

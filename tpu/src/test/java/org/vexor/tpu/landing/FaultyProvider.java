@@ -78,11 +78,11 @@ final class FaultyProvider implements AutoCloseable {
   }
 
   /// Records the transaction as included in the current slot.
-  void landed(Signature signature) {
+  void markLanded(Signature signature) {
     slotBySignature.putIfAbsent(signature, currentSlot());
   }
 
-  synchronized boolean hasInjectedAll() {
+  synchronized boolean hasInjectedEveryFault() {
     return injectedFaults.size() == Fault.values().length;
   }
 
@@ -147,7 +147,7 @@ final class FaultyProvider implements AutoCloseable {
 
   private JsonNode correctResult(String method, JsonNode params) throws IOException {
     long currentSlot = currentSlot();
-    String context = "{\"context\":{\"slot\":" + currentSlot + "},\"value\":%s}";
+    String responseTemplate = "{\"context\":{\"slot\":" + currentSlot + "},\"value\":%s}";
     return switch (method) {
       case "getEpochSchedule" ->
           mapper.readTree("{\"slotsPerEpoch\":" + SLOTS_PER_EPOCH + ",\"warmup\":false}");
@@ -159,14 +159,14 @@ final class FaultyProvider implements AutoCloseable {
                   .formatted(leader.identity(), leader.address().getPort()));
       case "getLatestBlockhash" ->
           mapper.readTree(
-              context.formatted(
+              responseTemplate.formatted(
                   "{\"blockhash\":\"%s\",\"lastValidBlockHeight\":%d}"
                       .formatted(Hash.ZERO, currentSlot + 150)));
-      case "isBlockhashValid" -> mapper.readTree(context.formatted("true"));
+      case "isBlockhashValid" -> mapper.readTree(responseTemplate.formatted("true"));
       case "getSignatureStatuses" -> {
         ArrayNode statuses = mapper.createArrayNode();
-        params.path(0).forEach(each -> statuses.add(status(each.asText(), currentSlot)));
-        yield mapper.readTree(context.formatted(statuses));
+        params.path(0).forEach(signature -> statuses.add(status(signature.asText(), currentSlot)));
+        yield mapper.readTree(responseTemplate.formatted(statuses));
       }
       default -> mapper.nullNode();
     };

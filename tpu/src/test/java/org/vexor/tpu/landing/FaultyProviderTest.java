@@ -88,26 +88,28 @@ final class FaultyProviderTest {
       landing.start();
       await("a leader is known", () -> !landing.plan().targets().isEmpty());
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
-      while (!provider.hasInjectedAll() || received.size() < 50) {
+      while (!provider.hasInjectedEveryFault() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
         assertEquals(Submission.ACCEPTED, landing.submit(signature, transfer.toByteArray(), 9_999));
         await("the transaction reaches the leader", () -> received.contains(signature));
-        provider.landed(signature);
+        provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);
       }
       await("the provider reports that the transactions landed", () -> landing.open() == 0);
       received.forEach(
-          each -> assertEquals(Stage.SEEN, landing.history().find(each).orElseThrow().stage()));
+          receivedSignature ->
+              assertEquals(
+                  Stage.SEEN, landing.history().find(receivedSignature).orElseThrow().stage()));
     }
   }
 
   @Test
-  void theDeathOfAThreadFailsEveryPendingFuture() throws Exception {
-    var unreachable = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+  void anUncaughtExceptionFailsEveryPendingFuture() throws Exception {
+    var unreachableAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     Set<Thread> existingThreads = Thread.getAllStackTraces().keySet();
     try (var provider =
-            new FaultyProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
+            new FaultyProvider(new TpuTarget(Keypair.generate().publicKey(), unreachableAddress));
         var sender = ClusterSender.connect(provider.url().toString())) {
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));

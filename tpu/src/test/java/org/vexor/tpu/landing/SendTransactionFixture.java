@@ -56,14 +56,14 @@ abstract class SendTransactionFixture {
   static final String EXECUTION_ERROR = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
 
   private final SlotClock clock = new SlotClock(SLOT_NS);
-  private final PriorityQueue<Task> tasks =
-      new PriorityQueue<>(Comparator.comparingLong(Task::atNs));
+  private final PriorityQueue<ScheduledTask> timerTasks =
+      new PriorityQueue<>(Comparator.comparingLong(ScheduledTask::atNs));
   final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
 
   /// The history events of all transactions, except `QUEUED` and `LOST`.
   final List<Step> steps = new ArrayList<>();
 
-  final List<String> requests = new ArrayList<>();
+  final List<String> requestedMethods = new ArrayList<>();
 
   /// The statuses that the RPC node returns for any status request.
   final Map<Signature, Map<String, Object>> recentStatuses = new HashMap<>();
@@ -72,10 +72,10 @@ abstract class SendTransactionFixture {
   final Map<Signature, Map<String, Object>> archivedStatuses = new HashMap<>();
 
   Predicate<Hash> isBlockhashValid = _ -> true;
-  boolean hasHistory = true;
+  boolean rpcHasHistory = true;
   boolean isRpcDown;
-  long balance = 1;
-  long lagSlots;
+  long payerBalance = 1;
+  long rpcLagSlots;
 
   /// The difference between the RPC node's slot and its block height.
   long skippedSlots;
@@ -99,18 +99,18 @@ abstract class SendTransactionFixture {
                           Optional.empty())),
               () -> nowNs,
               false),
-          this::sender,
+          this::startSender,
           LandingRules.DEFAULT,
           this::onStep,
           POOL_SIZE);
 
-  private record Task(long atNs, Runnable action) {}
+  private record ScheduledTask(long atNs, Runnable action) {}
 
   SendTransactionFixture() {
     advanceSlots(1);
   }
 
-  private TransactionSender sender(
+  private TransactionSender startSender(
       SenderOptions options, LeaderSource leaders, SendListener listener) {
     var timer =
         new Timer() {
@@ -121,7 +121,7 @@ abstract class SendTransactionFixture {
 
           @Override
           public void after(Duration delay, Runnable task) {
-            tasks.add(new Task(nowNs + delay.toNanos(), task));
+            timerTasks.add(new ScheduledTask(nowNs + delay.toNanos(), task));
           }
         };
     return QuicSender.start(
@@ -143,10 +143,10 @@ abstract class SendTransactionFixture {
   }
 
   private JsonNode respond(String method, JsonNode params) throws RpcException {
-    requests.add(method);
-    long rpcSlot = slot - lagSlots;
+    requestedMethods.add(method);
+    long rpcSlot = slot - rpcLagSlots;
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
-    if (isRpcDown || (searchesHistory && !hasHistory)) {
+    if (isRpcDown || (searchesHistory && !rpcHasHistory)) {
       // -32011 is the RPC error "transaction history is not available".
       throw new RpcException("refused", isRpcDown ? RpcException.NO_ANSWER : -32011);
     }
@@ -158,14 +158,14 @@ abstract class SendTransactionFixture {
         switch (method) {
           case "isBlockhashValid" ->
               isBlockhashValid.test(Hash.fromBase58(params.path(0).asText()));
-          case "getBalance" -> balance;
+          case "getBalance" -> payerBalance;
           default ->
               StreamSupport.stream(params.path(0).spliterator(), false)
                   .map(text -> Signature.fromBase58(text.asText()))
                   .map(
-                      each ->
+                      signature ->
                           recentStatuses.getOrDefault(
-                              each, searchesHistory ? archivedStatuses.get(each) : null))
+                              signature, searchesHistory ? archivedStatuses.get(signature) : null))
                   .toList();
         };
     return JSON.valueToTree(Map.of("context", Map.of("slot", rpcSlot), "value", value));
@@ -179,8 +179,8 @@ abstract class SendTransactionFixture {
       nowNs += SLOT_NS;
       boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs);
       service.doWork();
-      while (tasks.element().atNs() <= nowNs) {
-        tasks.remove().action().run();
+      while (timerTasks.element().atNs() <= nowNs) {
+        timerTasks.remove().action().run();
       }
       try {
         service.poll();
@@ -222,7 +222,7 @@ abstract class SendTransactionFixture {
   }
 
   /// Returns the slots in which the transaction was sent.
-  List<Long> sent(Signature signature) {
+  List<Long> sendSlots(Signature signature) {
     return sentInSlots.getOrDefault(signature, List.of());
   }
 }

@@ -29,18 +29,18 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     recentStatuses.put(signature, status(slot - 21, "finalized"));
     advanceSlots(5);
     assertEquals(List.of(Step.ACCEPTED, Step.SEEN, Step.CONFIRMED, Step.FINALIZED), steps);
-    assertEquals(1, sent(signature).size());
+    assertEquals(1, sendSlots(signature).size());
     assertFalse(service.isTracked(signature));
   }
 
   @Test
-  void aReceivedBlockPausesRetriesButHasNoResult() throws Exception {
-    lagSlots = 30;
+  void aReceivedBlockPausesRetriesButGivesNoExecutionResult() throws Exception {
+    rpcLagSlots = 30;
     Signature signature = submit(newRequest());
     long includedSlot = slot;
     service.onBlock(includedSlot, List.of(signature));
     advanceSlots(20);
-    assertEquals(1, sent(signature).size());
+    assertEquals(1, sendSlots(signature).size());
     assertEquals(1, service.open());
     assertEquals(List.of(Optional.empty()), service.statuses(List.of(signature), false).each());
     recentStatuses.put(
@@ -63,16 +63,16 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     recentStatuses.put(signature, status(slot, "processed"));
     advanceSlots(1);
     recentStatuses.clear();
-    lagSlots = 10;
+    rpcLagSlots = 10;
     advanceSlots(5);
     assertEquals(
         Stage.SEEN,
         story(signature).stage(),
         "the inclusion must be kept while the RPC node has not reached the block");
-    lagSlots = 0;
+    rpcLagSlots = 0;
     advanceSlots(1);
     assertEquals(Step.DROPPED, steps.getLast());
-    assertEquals(2, sent(signature).size());
+    assertEquals(2, sendSlots(signature).size());
   }
 
   @Test
@@ -82,7 +82,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     recentStatuses.put(signature, status(deadSlot, "processed"));
     advanceSlots(2);
     service.onFinalized(deadSlot + 1, deadSlot - 1);
-    assertEquals(2, sent(signature).size());
+    assertEquals(2, sendSlots(signature).size());
     advanceSlots(2);
     assertEquals(Optional.empty(), story(signature).seen());
     assertEquals(Optional.empty(), service.cachedStatus(signature));
@@ -100,14 +100,17 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void expiresManyBlockhashesByBlockHeightInOnePass() {
-    List<Signature> all = Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE).toList();
+    List<Signature> signatures =
+        Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE).toList();
     long submittedSlot = slot;
     advanceSlots(150);
     assertEquals(POOL_SIZE, service.open());
     advanceSlots(12);
-    for (Signature signature : all) {
+    for (Signature signature : signatures) {
       assertEquals(Stage.EXPIRED, story(signature).stage());
-      assertTrue(sent(signature).size() > 15 && sent(signature).getLast() <= submittedSlot + 150);
+      assertTrue(
+          sendSlots(signature).size() > 15
+              && sendSlots(signature).getLast() <= submittedSlot + 150);
     }
   }
 
@@ -119,20 +122,20 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
       advanceSlots(2);
       skippedSlots++;
     }
-    assertTrue(sent(signature).getLast() > submittedSlot + 170);
+    assertTrue(sendSlots(signature).getLast() > submittedSlot + 170);
     assertEquals(1, service.open());
   }
 
   @Test
   void aKnownBlockhashEndsRetriesOnTimeDuringAnOutage() {
     service.onBlockhash(slot - 100, hash(1));
-    long lastValid = slot + 50;
+    long lastValidSlot = slot + 50;
     isRpcDown = true;
     Signature signature = submit(newRequest());
     advanceSlots(100);
     assertTrue(
-        sent(signature).size() > 5 && sent(signature).getLast() <= lastValid,
-        sent(signature).toString());
+        sendSlots(signature).size() > 5 && sendSlots(signature).getLast() <= lastValidSlot,
+        sendSlots(signature).toString());
     assertEquals(
         1, service.open(), "the transaction must stay pending until an RPC node proves its expiry");
   }
@@ -143,14 +146,14 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     SendRequest request = newRequest();
     Signature signature = submit(request);
     advanceSlots(20);
-    assertEquals(1, sent(signature).size());
+    assertEquals(1, sendSlots(signature).size());
     assertEquals(Submission.DUPLICATE, service.submit(request));
-    assertEquals(2, sent(signature).size());
+    assertEquals(2, sendSlots(signature).size());
   }
 
   @Test
   void aLaggingNodeCannotExpireABlockhashThatItHasNotReached() {
-    lagSlots = 60;
+    rpcLagSlots = 60;
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
     advanceSlots(55);
@@ -169,10 +172,10 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   }
 
   @Test
-  void anExpiryNamesAnUnfundedPayerAndAMissingHistory() {
+  void theExpiryReasonMentionsAnUnfundedPayerAndAMissingHistory() {
     isBlockhashValid = _ -> false;
-    balance = 0;
-    hasHistory = false;
+    payerBalance = 0;
+    rpcHasHistory = false;
     Signature signature = submit(newRequest());
     advanceSlots(20);
     assertEquals(
@@ -214,22 +217,22 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     advanceSlots(2);
     List<Signature> retried =
         Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE / 2).toList();
-    SendRequest overflow = newRequest();
-    submit(overflow);
+    SendRequest overflowRequest = newRequest();
+    submit(overflowRequest);
     advanceSlots(20);
-    assertTrue(retried.stream().allMatch(signature -> sent(signature).size() > 1));
-    assertEquals(1, sent(overflow.signature()).size());
+    assertTrue(retried.stream().allMatch(signature -> sendSlots(signature).size() > 1));
+    assertEquals(1, sendSlots(overflowRequest.signature()).size());
     assertEquals(1, service.poolOverflows());
-    submit(overflow);
-    assertEquals(2, sent(overflow.signature()).size());
+    submit(overflowRequest);
+    assertEquals(2, sendSlots(overflowRequest.signature()).size());
   }
 
   @Test
-  void clientsShareTheStatusRequestsOfTheRetryLoop() throws RpcException {
+  void statusQueriesReuseTheStatusesThatThePollFetched() throws RpcException {
     Signature signature = submit(newRequest());
     advanceSlots(1);
     assertEquals(slot, service.statuses(List.of(signature, signature), false).slot());
-    assertEquals(List.of("getSignatureStatuses"), requests);
+    assertEquals(List.of("getSignatureStatuses"), requestedMethods);
   }
 
   @Test

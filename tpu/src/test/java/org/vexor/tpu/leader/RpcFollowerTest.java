@@ -21,7 +21,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 
 final class RpcFollowerTest {
-  private static final Pattern METHOD = Pattern.compile("\"method\":\"([^\"]*)\"");
+  private static final Pattern METHOD_PATTERN = Pattern.compile("\"method\":\"([^\"]*)\"");
 
   /// A `getMultipleAccounts` result for the feature gates that set the slot duration. Only the gate
   /// for 250 ms slots is active, since slot 64.
@@ -41,13 +41,13 @@ final class RpcFollowerTest {
     server.createContext(
         "/",
         exchange -> {
-          Matcher method =
-              METHOD.matcher(
+          Matcher matcher =
+              METHOD_PATTERN.matcher(
                   new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-          String name = method.find() ? method.group(1) : "";
-          requestedMethods.add(name);
+          String methodName = matcher.find() ? matcher.group(1) : "";
+          requestedMethods.add(methodName);
           String result =
-              switch (name) {
+              switch (methodName) {
                 case "getSlot" -> "130";
                 case "getClusterNodes" -> "[]";
                 case "getMultipleAccounts" -> FEATURE_GATE_ACCOUNTS;

@@ -17,16 +17,16 @@ final class SlotClockTest {
     return clock.estimate(nowNs).orElseThrow();
   }
 
-  private void observeShreds(long first, long last) {
-    for (long slot = first; slot <= last; slot++) {
+  private void observeShreds(long firstSlot, long lastSlot) {
+    for (long slot = firstSlot; slot <= lastSlot; slot++) {
       clock.observe(SlotSource.SHREDS, slot, slot * SLOT_NS);
     }
   }
 
   /// At the start of each slot in the range, reports that slot plus `slotOffset` from the RPC
   /// source.
-  private void observeRpc(long first, long last, long slotOffset) {
-    for (long slot = first; slot <= last; slot++) {
+  private void observeRpc(long firstSlot, long lastSlot, long slotOffset) {
+    for (long slot = firstSlot; slot <= lastSlot; slot++) {
       clock.observe(SlotSource.RPC, slot + slotOffset, slot * SLOT_NS);
     }
   }
@@ -58,16 +58,18 @@ final class SlotClockTest {
   @Test
   void extrapolatesWithGrowingUncertaintyWithoutReports() {
     observeShreds(100, 120);
-    SlotEstimate soon = estimateAt(140 * SLOT_NS);
-    SlotEstimate late = estimateAt(520 * SLOT_NS);
-    assertEquals(Basis.COASTING, soon.basis());
-    assertEquals(520, late.slot());
-    assertTrue(late.latest() - late.slot() > soon.latest() - soon.slot());
-    assertEquals(400 * SLOT_NS, late.ageNs());
+    SlotEstimate after20Slots = estimateAt(140 * SLOT_NS);
+    SlotEstimate after400Slots = estimateAt(520 * SLOT_NS);
+    assertEquals(Basis.COASTING, after20Slots.basis());
+    assertEquals(520, after400Slots.slot());
+    assertTrue(
+        after400Slots.latest() - after400Slots.slot()
+            > after20Slots.latest() - after20Slots.slot());
+    assertEquals(400 * SLOT_NS, after400Slots.ageNs());
   }
 
   @Test
-  void ownShredsCorrectANodeThirtySlotsBehind() {
+  void shredsOverrideAnRpcNodeThirtySlotsBehind() {
     observeRpc(100, 110, -30);
     assertEquals(80, estimateAt(110 * SLOT_NS).slot());
     observeShreds(111, 111);
@@ -128,7 +130,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void measuresTheLengthOfSlots() {
+  void measuresTheSlotDuration() {
     for (long slot = 0; slot < 100; slot++) {
       clock.observe(SlotSource.SHREDS, slot, slot * 200_000_000L);
     }

@@ -21,12 +21,12 @@ final class DatagramVotesTest {
   private static final EngineOptions SMALL_ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(64, 4);
 
   @Test
-  void everyVoteIsADatagram() {
-    try (PacketEngine sending = PacketEngines.local(SMALL_ENGINE_OPTIONS);
-        PacketEngine receiving = PacketEngines.local(SMALL_ENGINE_OPTIONS)) {
+  void sendsEachVoteAsOneDatagram() {
+    try (PacketEngine sendingEngine = PacketEngines.local(SMALL_ENGINE_OPTIONS);
+        PacketEngine receivingEngine = PacketEngines.local(SMALL_ENGINE_OPTIONS)) {
       List<byte[]> received = new ArrayList<>();
-      PacketPort port =
-          receiving.open(
+      PacketPort receivingPort =
+          receivingEngine.open(
               PortOptions.bind(Endpoint.loopback(0)),
               (_, datagram) ->
                   received.add(
@@ -34,17 +34,17 @@ final class DatagramVotesTest {
                           .segment()
                           .asSlice(datagram.offset(), datagram.length())
                           .toArray(ValueLayout.JAVA_BYTE)));
-      var votes = new DatagramVotes(sending, Endpoint.loopback(0));
+      var votes = new DatagramVotes(sendingEngine, Endpoint.loopback(0));
       // The sending engine has only four send buffers, so ten votes need several `doWork` calls.
       for (int i = 0; i < 10; i++) {
-        assertTrue(votes.offer(new byte[] {1, (byte) i}, port.localEndpoint()));
+        assertTrue(votes.offer(new byte[] {1, (byte) i}, receivingPort.localEndpoint()));
       }
       TpuLab.await(
           "the arrival of all 10 votes",
           () -> {
             int _ = votes.doWork();
-            int _ = sending.doWork();
-            int _ = receiving.doWork();
+            int _ = sendingEngine.doWork();
+            int _ = receivingEngine.doWork();
             return received.size() == 10;
           });
       assertArrayEquals(new byte[] {1, 9}, received.getLast());

@@ -14,39 +14,40 @@ import net.jqwik.api.constraints.Size;
 
 /// Tests that [HandshakeLimiter] stays within a leader's limit of 8 handshakes per minute.
 final class HandshakeLimiterTest {
-  private static final InetSocketAddress DESTINATION = port(9);
+  private static final InetSocketAddress DESTINATION = loopbackAddress(9);
   private static final long MINUTE_NS = 60_000_000_000L;
   private static final int LEADER_LIMIT_PER_MINUTE = 8;
 
-  private static InetSocketAddress port(int number) {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), number);
+  private static InetSocketAddress loopbackAddress(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
   @Property
   void neverExceedsALeadersRateLimit(
       @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 20_000_000_000L) Long> pausesNs) {
-    HandshakeLimiter handshakes = new HandshakeLimiter();
+    HandshakeLimiter limiter = new HandshakeLimiter();
     List<Long> startsNs = new ArrayList<>();
     // Start below zero, because System.nanoTime() can be negative.
     long nowNs = -5;
-    for (long pause : pausesNs) {
-      nowNs += pause;
-      long atNs = nowNs + handshakes.reserve(DESTINATION, nowNs).toNanos();
-      startsNs.add(atNs);
-      long withinMinute = startsNs.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
+    for (long pauseNs : pausesNs) {
+      nowNs += pauseNs;
+      long startNs = nowNs + limiter.reserve(DESTINATION, nowNs).toNanos();
+      startsNs.add(startNs);
+      long handshakesInLastMinute =
+          startsNs.stream().filter(earlierStartNs -> startNs - earlierStartNs < MINUTE_NS).count();
       assertTrue(
-          withinMinute <= LEADER_LIMIT_PER_MINUTE,
-          () -> "too many handshakes within one minute: " + withinMinute);
+          handshakesInLastMinute <= LEADER_LIMIT_PER_MINUTE,
+          () -> "too many handshakes within one minute: " + handshakesInLastMinute);
     }
   }
 
   @Property
   void aBurstIsNotDelayed(@ForAll long nowNs) {
-    HandshakeLimiter handshakes = new HandshakeLimiter();
+    HandshakeLimiter limiter = new HandshakeLimiter();
     for (int i = 0; i < 4; i++) {
-      assertEquals(0, handshakes.reserve(DESTINATION, nowNs).toNanos());
+      assertEquals(0, limiter.reserve(DESTINATION, nowNs).toNanos());
     }
-    assertTrue(handshakes.reserve(DESTINATION, nowNs).toNanos() > 0);
-    assertEquals(0, handshakes.reserve(port(10), nowNs).toNanos());
+    assertTrue(limiter.reserve(DESTINATION, nowNs).toNanos() > 0);
+    assertEquals(0, limiter.reserve(loopbackAddress(10), nowNs).toNanos());
   }
 }

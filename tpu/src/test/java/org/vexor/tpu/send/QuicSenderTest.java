@@ -29,8 +29,8 @@ final class QuicSenderTest {
     lab.close();
   }
 
-  private static long sum(Stream<Long> parts) {
-    return parts.mapToLong(Long::longValue).sum();
+  private static long sum(Stream<Long> counts) {
+    return counts.mapToLong(Long::longValue).sum();
   }
 
   /// Waits until no transaction is pending, and asserts that the counters account for every
@@ -57,13 +57,13 @@ final class QuicSenderTest {
     for (int i = 0; i < 3_000; i++) {
       requests.add(lab.transfer(lab.target(server)));
     }
-    requests.forEach(each -> assertEquals(Submission.ACCEPTED, sender.submit(each)));
+    requests.forEach(request -> assertEquals(Submission.ACCEPTED, sender.submit(request)));
     TpuLab.await(
         "the delivery of all transactions",
         () -> lab.events.endings(Ending.DELIVERED) == requests.size());
     assertEquals(requests.size(), lab.received.count.get());
-    for (SendRequest each : requests) {
-      assertArrayEquals(each.transaction(), lab.received.transactions.get(each.signature()));
+    for (SendRequest request : requests) {
+      assertArrayEquals(request.transaction(), lab.received.transactions.get(request.signature()));
     }
     assertEquals(lab.clientKey.publicKey(), lab.received.origins.peek().identity().orElseThrow());
     assertEquals(requests.size(), lab.events.sent.get());
@@ -85,14 +85,16 @@ final class QuicSenderTest {
         "a delivered transaction must still count as a duplicate");
     assertEquals(Submission.NO_TARGET, sender.submit(lab.transfer()));
     sender.slot(100);
-    SendRequest old = lab.transfer(lab.target(server));
+    SendRequest otherRequest = lab.transfer(lab.target(server));
     assertEquals(
-        Submission.STALE, sender.submit(SendRequest.of(old.signature(), old.transaction(), 99)));
+        Submission.STALE,
+        sender.submit(SendRequest.of(otherRequest.signature(), otherRequest.transaction(), 99)));
     assertEquals(
         Submission.TOO_LARGE,
-        sender.submit(SendRequest.of(old.signature(), new byte[4_097], 1_000)));
+        sender.submit(SendRequest.of(otherRequest.signature(), new byte[4_097], 1_000)));
     assertEquals(
-        Submission.EMPTY, sender.submit(SendRequest.of(old.signature(), new byte[0], 1_000)));
+        Submission.EMPTY,
+        sender.submit(SendRequest.of(otherRequest.signature(), new byte[0], 1_000)));
     sender.close();
     assertEquals(Submission.CLOSED, sender.submit(lab.transfer(lab.target(server))));
     assertCountersBalance(sender);
@@ -163,13 +165,14 @@ final class QuicSenderTest {
   void strictCertificateCheckingRejectsAnotherKey() {
     TpuServer server = lab.server();
     var wrongIdentityTarget = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
-    SenderOptions strict =
+    SenderOptions strictOptions =
         NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
-    QuicSender sender = lab.sender(strict, LeaderSource.NONE);
+    QuicSender sender = lab.sender(strictOptions, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrongIdentityTarget)));
     TpuLab.await("the connection failure", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
     assertEquals(0, lab.received.count.get());
-    assertTrue(lab.events.details.peek().contains("HANDSHAKE_FAILED"), lab.events.details::peek);
+    assertTrue(
+        lab.events.lossDetails.peek().contains("HANDSHAKE_FAILED"), lab.events.lossDetails::peek);
   }
 
   @Test
@@ -212,18 +215,18 @@ final class QuicSenderTest {
   @Test
   void reconnectsWhenALeaderRestarts() throws Exception {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
-    TpuServer first = lab.server(address, ServerLimits.DEFAULT, true);
+    TpuServer originalServer = lab.server(address, ServerLimits.DEFAULT, true);
     QuicSender sender =
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
-    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
+    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(originalServer))));
     TpuLab.await(
         "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
-    first.close();
-    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
-    TpuServer second = lab.server(address, ServerLimits.DEFAULT, true);
+    originalServer.close();
+    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(originalServer))));
+    TpuServer restartedServer = lab.server(address, ServerLimits.DEFAULT, true);
     TpuLab.await(
         "the delivery to the restarted server", () -> lab.events.endings(Ending.DELIVERED) == 2);
-    assertEquals(1, second.connections());
+    assertEquals(1, restartedServer.connections());
     assertEquals(2, lab.received.count.get());
     assertCountersBalance(sender);
   }

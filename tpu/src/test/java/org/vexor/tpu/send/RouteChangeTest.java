@@ -35,7 +35,7 @@ final class RouteChangeTest {
   /// A connector that offers a replacement connection on the first three calls of [#better].
   private static final class SwitchingConnector implements Connector {
     private final LeaderPaths paths;
-    private final AtomicInteger remaining = new AtomicInteger(3);
+    private final AtomicInteger remainingSwitches = new AtomicInteger(3);
 
     private SwitchingConnector(LeaderPaths paths) {
       this.paths = paths;
@@ -48,8 +48,10 @@ final class RouteChangeTest {
 
     @Override
     public Optional<CompletionStage<RoutedConnection>> better(
-        RouteDecision present, ConnectRequest request) {
-      return remaining.getAndDecrement() > 0 ? Optional.of(connect(request)) : Optional.empty();
+        RouteDecision currentRoute, ConnectRequest request) {
+      return remainingSwitches.getAndDecrement() > 0
+          ? Optional.of(connect(request))
+          : Optional.empty();
     }
   }
 
@@ -88,7 +90,7 @@ final class RouteChangeTest {
               "no attempt must be lost: "
                   + lab.events.lost
                   + " "
-                  + List.copyOf(lab.events.details));
+                  + List.copyOf(lab.events.lossDetails));
     }
   }
 }

@@ -57,22 +57,22 @@ final class TpuServerTest {
   @Test
   void limitsConnectionsPerAddress() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnectionsOfOne(1, 1), false);
-    QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
-    first.warm(List.of(lab.target(server)));
+    QuicSender firstSender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    firstSender.warm(List.of(lab.target(server)));
     TpuLab.await("the server to admit the connection", () -> server.connections() == 1);
-    QuicSender second =
+    QuicSender secondSender =
         lab.sender(
             Keypair.generate(),
             NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)),
             LeaderSource.NONE);
-    assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
+    assertEquals(Submission.ACCEPTED, secondSender.submit(lab.transfer(lab.target(server))));
     TpuLab.await(
         "the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
     TpuLab.await("the transaction to end as undelivered", () -> lab.events.ended.size() == 1);
     assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
     assertTrue(
-        lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
-        lab.events.details::toString);
+        lab.events.lossDetails.stream().anyMatch(detail -> detail.contains("too_many")),
+        lab.events.lossDetails::toString);
     assertEquals(
         1,
         server.counters().count(ServerEvent.TOO_MANY),
@@ -96,14 +96,14 @@ final class TpuServerTest {
   void aTransactionThatIsTooLargeEndsItsConnection() {
     TpuServer server = server(ServerLimits.DEFAULT, true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
-    SendRequest small = lab.transfer(lab.target(server));
+    SendRequest transfer = lab.transfer(lab.target(server));
     var oversizedRequest =
         new SendRequest(
-            small.signature(),
+            transfer.signature(),
             new byte[ServerLimits.DEFAULT.transactionBytes() + 1],
             SendRequest.NO_LIMIT,
-            small.priority(),
-            small.targets());
+            transfer.priority(),
+            transfer.targets());
     assertEquals(Submission.ACCEPTED, sender.submit(oversizedRequest));
     TpuLab.await("the transaction to end", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.TOO_LARGE));
@@ -123,18 +123,18 @@ final class TpuServerTest {
   void acceptsLargeTransactionsIfConfigured() {
     TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(4_096), true);
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
-    SendRequest small = lab.transfer(lab.target(server));
+    SendRequest transfer = lab.transfer(lab.target(server));
     byte[] largeTransaction = new byte[4_096];
     largeTransaction[4_095] = 1;
     assertEquals(
         Submission.ACCEPTED,
         sender.submit(
             new SendRequest(
-                small.signature(),
+                transfer.signature(),
                 largeTransaction,
                 SendRequest.NO_LIMIT,
-                small.priority(),
-                small.targets())));
+                transfer.priority(),
+                transfer.targets())));
     TpuLab.await(
         "the delivery of the transaction", () -> lab.events.endings(Ending.DELIVERED) == 1);
     assertEquals(4_096, server.counters().bytes());

@@ -46,8 +46,8 @@ final class VoteGuardTest {
 
   /// The main class of a child process that records a vote for slot 7, and then waits until the
   /// test kills it. This simulates a crash between recording a vote and sending it.
-  static final class Victim {
-    private Victim() {}
+  static final class ChildVoter {
+    private ChildVoter() {}
 
     public static void main(String[] arguments) throws IOException {
       try (VoteGuard guard = VoteGuard.open(Path.of(arguments[0]), ACCOUNT)) {
@@ -59,7 +59,7 @@ final class VoteGuardTest {
   }
 
   @Test
-  void admitsRisingSlotsOnceEach() throws IOException {
+  void admitsOnlyIncreasingSlotsAndNonDecreasingRoots() throws IOException {
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, 5)));
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(-1, 5)));
@@ -77,7 +77,7 @@ final class VoteGuardTest {
   }
 
   @Test
-  void remembersAcrossRestarts() throws IOException {
+  void keepsTheLastVoteAcrossRestarts() throws IOException {
     for (long slot = 1; slot <= 5; slot++) {
       try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, slot)));
@@ -97,14 +97,15 @@ final class VoteGuardTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Victim.class.getName(),
+                ChildVoter.class.getName(),
                 directory.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    try (BufferedReader out = childProcess.inputReader(StandardCharsets.UTF_8)) {
-      assertEquals("ADMITTED", out.readLine());
-      IOException inUse = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
-      assertTrue(String.valueOf(inUse.getMessage()).contains("another process"));
+    try (BufferedReader childOutput = childProcess.inputReader(StandardCharsets.UTF_8)) {
+      assertEquals("ADMITTED", childOutput.readLine());
+      IOException lockFailure =
+          assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
+      assertTrue(String.valueOf(lockFailure.getMessage()).contains("another process"));
     } finally {
       childProcess.destroyForcibly();
     }
@@ -119,7 +120,7 @@ final class VoteGuardTest {
   }
 
   @Test
-  void aTornWriteLeavesTheVoteBefore() throws IOException {
+  void aTornWriteKeepsThePreviousVote() throws IOException {
     Path file;
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       file = guard.file();
@@ -135,10 +136,10 @@ final class VoteGuardTest {
       Arrays.fill(tornFile, writtenBytes, GuardCell.LENGTH, (byte) 0x5a);
       System.arraycopy(intactFile, 0, tornFile, 0, writtenBytes);
       Files.write(file, tornFile);
-      long expected = writtenBytes > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
+      long expectedSlot = writtenBytes > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
       try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(
-            Optional.of(expected),
+            Optional.of(expectedSlot),
             guard.last().map(LastVote::slot),
             "last vote after a write of only " + writtenBytes + " bytes");
       }
@@ -146,11 +147,13 @@ final class VoteGuardTest {
   }
 
   @Test
-  void refusesToVoteOverADamagedFile() throws IOException {
+  void refusesToOpenACorruptFile() throws IOException {
     Path file = directory.resolve(ACCOUNT + ".vote-guard");
     Files.writeString(file, "something else");
-    IOException refused = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
-    assertTrue(String.valueOf(refused.getMessage()).contains("corrupt"), refused.toString());
+    IOException openFailure =
+        assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
+    assertTrue(
+        String.valueOf(openFailure.getMessage()).contains("corrupt"), openFailure.toString());
     assertNotNull(Files.readString(file), "the corrupt file must not be deleted");
   }
 }

@@ -37,10 +37,10 @@ final class VoteSenderTest {
   private static final Pubkey VOTE_ACCOUNT = Keypair.generate().publicKey();
 
   private final Keypair identity = Keypair.generate();
-  private final Keypair voter = Keypair.generate();
-  private final List<byte[]> datagrams = new ArrayList<>();
-  private final List<byte[]> streams = new ArrayList<>();
-  private final List<byte[]> gossiped = new ArrayList<>();
+  private final Keypair authorizedVoter = Keypair.generate();
+  private final List<byte[]> sentOverUdp = new ArrayList<>();
+  private final List<byte[]> sentOverQuic = new ArrayList<>();
+  private final List<byte[]> sentOverGossip = new ArrayList<>();
   private List<PlannedLeader> targets = List.of();
 
   @TempDir private Path directory;
@@ -60,17 +60,17 @@ final class VoteSenderTest {
   }
 
   private VoteWays udpAndGossip() {
-    return VoteWays.udp((transaction, to) -> datagrams.add(transaction))
-        .withGossip((transaction, slot) -> gossiped.add(transaction));
+    return VoteWays.udp((transaction, destination) -> sentOverUdp.add(transaction))
+        .withGossip((transaction, slot) -> sentOverGossip.add(transaction));
   }
 
-  private VoteSender sender(VoteWays ways) {
+  private VoteSender sender(VoteWays transports) {
     return new VoteSender(
         new VoteSender.Voter(
-            TransactionSigner.of(identity), TransactionSigner.of(voter), VOTE_ACCOUNT),
+            TransactionSigner.of(identity), TransactionSigner.of(authorizedVoter), VOTE_ACCOUNT),
         guard,
         nowNs -> new LeaderPlan(Optional.empty(), targets, List.of(), List.of()),
-        ways);
+        transports);
   }
 
   /// Returns a leader whose QUIC vote port is `udpVotePort + 100`.
@@ -90,16 +90,16 @@ final class VoteSenderTest {
   }
 
   @Test
-  void sendsTheSameSignedVoteToEachLeaderAndIntoGossip() throws IOException {
+  void sendsTheSameSignedVoteToEachLeaderAndToGossip() throws IOException {
     VoteInstruction.Vote vote = vote(3, 6, 7);
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote, BLOCKHASH, 0));
     assertEquals(7, sent.slot());
-    assertEquals(2, datagrams.size());
+    assertEquals(2, sentOverUdp.size());
     assertEquals(2, sent.deliveries().size());
     assertTrue(sent.gossiped());
-    assertArrayEquals(datagrams.getFirst(), gossiped.getFirst());
+    assertArrayEquals(sentOverUdp.getFirst(), sentOverGossip.getFirst());
     TransactionView view = new TransactionView();
-    byte[] bytes = datagrams.getFirst();
+    byte[] bytes = sentOverUdp.getFirst();
     assertEquals(TransactionRefusal.NONE, view.parseExact(bytes, 0, bytes.length));
     Ed25519Verifier verifier = new Ed25519Verifier();
     assertTrue(
@@ -107,10 +107,10 @@ final class VoteSenderTest {
             (buffer, key, signature, message, length) ->
                 verifier.verify(buffer, message, length, buffer, signature, buffer, key)));
     assertTrue(view.isSimpleVote());
-    var read = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
-    assertEquals(vote, read.vote());
-    assertEquals(VOTE_ACCOUNT, read.voteAccount());
-    assertEquals(voter.publicKey(), read.authorizedVoter());
+    var parsedVote = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
+    assertEquals(vote, parsedVote.vote());
+    assertEquals(VOTE_ACCOUNT, parsedVote.voteAccount());
+    assertEquals(authorizedVoter.publicKey(), parsedVote.authorizedVoter());
   }
 
   @Test
@@ -122,12 +122,12 @@ final class VoteSenderTest {
                 .withStreams(
                     (signature, transaction, voteTargets) -> {
                       quicTargets.addAll(voteTargets);
-                      return streams.add(transaction);
+                      return sentOverQuic.add(transaction);
                     }));
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(4, sent.deliveries().size());
-    assertEquals(2, datagrams.size());
-    assertEquals(1, streams.size());
+    assertEquals(2, sentOverUdp.size());
+    assertEquals(1, sentOverQuic.size());
     assertEquals(
         List.of(9_101, 9_102),
         quicTargets.stream().map(target -> target.address().getPort()).toList());
@@ -141,11 +141,11 @@ final class VoteSenderTest {
             new VoteWays(
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of((transaction, slot) -> gossiped.add(transaction))));
+                Optional.of((transaction, slot) -> sentOverGossip.add(transaction))));
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertTrue(sent.gossiped());
     assertEquals(List.of(), sent.deliveries());
-    assertEquals(1, gossiped.size());
+    assertEquals(1, sentOverGossip.size());
   }
 
   @Test
@@ -158,22 +158,22 @@ final class VoteSenderTest {
   @Test
   void sendsNothingIfTheGuardRefuses() throws IOException {
     sender.send(vote(-1, 7), BLOCKHASH, 0);
-    datagrams.clear();
-    gossiped.clear();
+    sentOverUdp.clear();
+    sentOverGossip.clear();
     var refused =
         assertInstanceOf(VoteOutcome.Refused.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(GuardVerdict.SAME_SLOT, refused.why());
     assertEquals(7, refused.last().orElseThrow().slot());
     assertInstanceOf(VoteOutcome.Refused.class, sender.send(vote(-1, 6), BLOCKHASH, 0));
-    assertEquals(List.of(), datagrams);
-    assertEquals(List.of(), gossiped);
+    assertEquals(List.of(), sentOverUdp);
+    assertEquals(List.of(), sentOverGossip);
   }
 
   @Test
   void recordsNothingWithoutALeader() throws IOException {
     List<PlannedLeader> savedTargets = targets;
     targets = List.of();
-    sender = sender(VoteWays.udp((transaction, to) -> datagrams.add(transaction)));
+    sender = sender(VoteWays.udp((transaction, destination) -> sentOverUdp.add(transaction)));
     assertInstanceOf(VoteOutcome.NobodyKnown.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(Optional.empty(), guard.last());
     targets = savedTargets;

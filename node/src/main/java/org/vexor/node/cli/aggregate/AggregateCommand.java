@@ -101,28 +101,30 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException, ConfigException {
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
-    Optional<TcpTlsContext> tls = certificate().map(initial -> reloadingTlsContext(initial, log));
-    if (tls.isEmpty() && !isLoopback()) {
+    Optional<TcpTlsContext> tls =
+        certificate().map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
+    if (tls.isEmpty() && !listensOnLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
     var registry = new NodeRegistry(Optional.ofNullable(state), log, System::nanoTime);
     var components = new Components();
     components.add(registry);
     var termination = new CompletableFuture<Optional<NodeFailure>>();
-    StopSignal stop =
+    StopSignal stopSignal =
         StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
     try (var feed = MetricsOption.feed("aggregate", components)) {
       var aggregator = new Aggregator(authenticator, registry, feed);
-      try (var port = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
+      try (var httpPort = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
           var supervisor = new Supervisor(System::nanoTime, log)) {
         components.add(supervisor);
-        supervisor.watch("vexor-http", port.executor());
+        supervisor.watch("vexor-http", httpPort.executor());
         supervisor.everySecond(registry::tick);
-        HealthMonitor.attach(aggregator.self(), supervisor, log);
+        HealthMonitor.attach(aggregator.ownSources(), supervisor, log);
         var _ =
             supervisor.failure().thenAccept(failure -> termination.complete(Optional.of(failure)));
         supervisor.start();
-        printUrls((tls.isPresent() ? "https://" : "http://") + advertisedAddress(port.address()));
+        printUrls(
+            (tls.isPresent() ? "https://" : "http://") + advertisedAddress(httpPort.address()));
         termination
             .join()
             .ifPresent(
@@ -133,17 +135,17 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     } catch (IOException e) {
       throw new UserException("--listen " + listen + ": " + e.getMessage(), e);
     } finally {
-      stop.finished();
+      stopSignal.markFinished();
     }
     return 0;
   }
 
   /// Returns the address that nodes should report to. If `boundAddress` is a wildcard address, to
   /// which nodes cannot connect, the host name is used instead.
-  private static String advertisedAddress(InetSocketAddress bound) throws UserException {
-    return bound.getAddress().isAnyLocalAddress()
-        ? ReportOptions.hostName() + ":" + bound.getPort()
-        : Endpoint.of(bound).toString();
+  private static String advertisedAddress(InetSocketAddress boundAddress) throws UserException {
+    return boundAddress.getAddress().isAnyLocalAddress()
+        ? ReportOptions.hostName() + ":" + boundAddress.getPort()
+        : Endpoint.of(boundAddress).toString();
   }
 
   private void printUrls(String url) {
@@ -154,24 +156,26 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     out.flush();
   }
 
-  private boolean isLoopback() throws UserException {
+  private boolean listensOnLoopback() throws UserException {
     return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
   }
 
   /// Returns the authenticator for the configured tokens, or empty if there is none, which is
   /// allowed only on loopback.
   private Optional<TokenAuthenticator> authenticator() throws UserException {
-    Optional<String> report = ReportOptions.secret("--token", token);
-    String read = ReportOptions.secret("--read-token", readToken).or(() -> report).orElse("");
-    if (report.isEmpty() && readToken != null) {
+    Optional<String> reportSecret = ReportOptions.readToken("--token", token);
+    String readSecret =
+        ReportOptions.readToken("--read-token", readToken).or(() -> reportSecret).orElse("");
+    if (reportSecret.isEmpty() && readToken != null) {
       throw new UserException("--read-token requires --token FILE for the nodes");
     }
-    if (!isLoopback() && Math.min(report.orElse("").length(), read.length()) < MIN_TOKEN_LENGTH) {
+    if (!listensOnLoopback()
+        && Math.min(reportSecret.orElse("").length(), readSecret.length()) < MIN_TOKEN_LENGTH) {
       throw new UserException(
           "--listen %s requires authentication: set --token FILE. Tokens need at least %d characters; create one with 'openssl rand -hex 32'"
               .formatted(listen, MIN_TOKEN_LENGTH));
     }
-    return report.map(secret -> new TokenAuthenticator(secret, read));
+    return reportSecret.map(secret -> new TokenAuthenticator(secret, readSecret));
   }
 
   private Optional<TlsIdentity> certificate() throws UserException {
@@ -189,12 +193,12 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   }
 
   /// Creates a TLS context whose certificate is reloaded on SIGHUP.
-  private TcpTlsContext reloadingTlsContext(TlsIdentity initial, NodeLog log) {
-    var current = new AtomicReference<>(initial);
+  private TcpTlsContext reloadingTlsContext(TlsIdentity initialIdentity, NodeLog log) {
+    var currentIdentity = new AtomicReference<>(initialIdentity);
     HangupSignal.on(
         () -> {
           try {
-            certificate().ifPresent(current::set);
+            certificate().ifPresent(currentIdentity::set);
             log.info("certificate reloaded");
           } catch (UserException e) {
             log.warn("keeping the old certificate: " + e.getMessage());
@@ -202,6 +206,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         });
     return TcpTlsContext.server(
         TlsOptions.of("http/1.1")
-            .withIdentity(TlsIdentity.following(() -> Objects.requireNonNull(current.get()))));
+            .withIdentity(
+                TlsIdentity.following(() -> Objects.requireNonNull(currentIdentity.get()))));
   }
 }

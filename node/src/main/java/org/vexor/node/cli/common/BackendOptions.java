@@ -72,14 +72,14 @@ public final class BackendOptions {
   }
 
   /// Returns the backend selection that these options specify, for a port that is bound to `bind`.
-  public Selection selection(Endpoint bind, EngineOptions engine) throws UserException {
+  public Selection selection(Endpoint bind, EngineOptions engineOptions) throws UserException {
     Selection selection =
         Selection.automatic(bind)
-            .withWanted(word("--backend", backend, Wanted.values(), Wanted::word))
-            .withXdpMode(word("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
+            .withWanted(parseChoice("--backend", backend, Wanted.values(), Wanted::word))
+            .withXdpMode(parseChoice("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
             .withQueues(parseQueues())
             .withConfirmation(validatedConfirmSeconds())
-            .withEngine(engine);
+            .withEngine(engineOptions);
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
   }
 
@@ -111,8 +111,8 @@ public final class BackendOptions {
   ///
   /// @param option the option's name, for the error message
   /// @param nameOf returns the name by which the user selects a choice
-  public static <T> T word(String option, String text, T[] values, Function<T, String> nameOf)
-      throws UserException {
+  public static <T> T parseChoice(
+      String option, String text, T[] values, Function<T, String> nameOf) throws UserException {
     try {
       return Choice.of(option, text, values, nameOf);
     } catch (IllegalArgumentException e) {

@@ -31,7 +31,7 @@ public final class GossipNodeOptions {
 
   /// Returns the keypair of `--identity`, or empty if that option is not set.
   public Optional<Keypair> configuredKeypair() throws UserException {
-    return identity.isGiven() ? Optional.of(identity.keypair()) : Optional.empty();
+    return identity.isSet() ? Optional.of(identity.keypair()) : Optional.empty();
   }
 
   public Optional<Path> contactFile() {
@@ -42,10 +42,10 @@ public final class GossipNodeOptions {
   /// with a logged warning.
   ///
   /// @throws UserException if an entrypoint is malformed or none resolves
-  public static List<Endpoint> entrypoints(List<String> texts) throws UserException {
+  public static List<Endpoint> resolveEntrypoints(List<String> hostPorts) throws UserException {
     var endpoints = new ArrayList<Endpoint>();
     var failures = new ArrayList<UserException>();
-    for (String text : entrypointNames(texts).names()) {
+    for (String text : parseEntrypoints(hostPorts).names()) {
       try {
         endpoints.add(endpoint("--entrypoint", text));
       } catch (UserException e) {
@@ -60,9 +60,9 @@ public final class GossipNodeOptions {
   }
 
   /// Checks the syntax of the values of `--entrypoint`, without resolving them.
-  public static Entrypoints entrypointNames(List<String> texts) throws UserException {
+  public static Entrypoints parseEntrypoints(List<String> hostPorts) throws UserException {
     try {
-      return new Entrypoints(texts);
+      return new Entrypoints(hostPorts);
     } catch (IllegalArgumentException e) {
       throw new UserException("--entrypoint: " + e.getMessage(), e);
     }

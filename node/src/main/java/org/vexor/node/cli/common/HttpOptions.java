@@ -25,9 +25,9 @@ public final class HttpOptions extends MetricsOption {
 
   @Override
   public StatusOptions.ServiceHandle serve(
-      MonitoringSources program, PrintWriter messages, Supervisor supervisor) throws UserException {
-    StatusOptions.ServiceHandle server = super.serve(program, messages, supervisor);
-    StatusOptions.ServiceHandle reporter = reportOptions.start(program, messages);
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
+    StatusOptions.ServiceHandle server = super.serve(sources, messages, supervisor);
+    StatusOptions.ServiceHandle reporter = reportOptions.start(sources, messages);
     return () -> {
       reporter.close();
       server.close();
@@ -35,17 +35,17 @@ public final class HttpOptions extends MetricsOption {
   }
 
   @Override
-  public Map<String, String> given() {
-    var all = new TreeMap<>(super.given());
+  public Map<String, String> listenAddresses() {
+    var addresses = new TreeMap<>(super.listenAddresses());
     if (http != null) {
-      all.put("--http", http);
+      addresses.put("--http", http);
     }
-    return all;
+    return addresses;
   }
 
   @Override
   public List<?> validate() throws UserException {
     var _ = super.validate();
-    return List.of(reportOptions.target());
+    return List.of(reportOptions.aggregator());
   }
 }

@@ -17,7 +17,7 @@ public final class IdentityOption implements Validated {
       description = "Identity keypair file (default: a new identity at every start)")
   private @Nullable Path file;
 
-  boolean isGiven() {
+  boolean isSet() {
     return file != null;
   }
 

@@ -43,7 +43,7 @@ public final class LeaderOptions implements Validated {
   private @Nullable Long epochStart;
 
   /// Whether `--leader` or `--leader-schedule` is set.
-  public boolean areGiven() {
+  public boolean isSet() {
     return leaders != null;
   }
 

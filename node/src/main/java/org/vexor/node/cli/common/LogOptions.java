@@ -26,7 +26,7 @@ public final class LogOptions {
   private static final String MIXIN_NAME = "log";
 
   /// Commands that typically run as a system service.
-  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+  private static final Set<String> SERVICE_COMMANDS = Set.of("run", "proxy", "aggregate");
 
   /// Commands whose output is not escaped, because they use control characters to color or redraw
   /// the terminal.
@@ -112,29 +112,30 @@ public final class LogOptions {
   /// unless the command is one of [#UNESCAPED_COMMANDS].
   ///
   /// @throws UserException if the log file cannot be opened
-  public static void redirectOutput(CommandLine program, CommandSpec command) throws UserException {
+  public static void redirectOutput(CommandLine rootCommandLine, CommandSpec command)
+      throws UserException {
     Optional<LogOptions> options = of(command);
     if (options.isPresent()) {
-      options.get().install(program, command.name());
+      options.get().install(rootCommandLine, command.name());
     } else if (!UNESCAPED_COMMANDS.contains(command.name())) {
-      program
-          .setOut(EscapingWriter.to(program.getOut()))
-          .setErr(EscapingWriter.to(program.getErr()));
+      rootCommandLine
+          .setOut(EscapingWriter.to(rootCommandLine.getOut()))
+          .setErr(EscapingWriter.to(rootCommandLine.getErr()));
     }
   }
 
-  private void install(CommandLine line, String commandName) throws UserException {
+  private void install(CommandLine commandLine, String commandName) throws UserException {
     Optional<Path> path =
         file == null || file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
     try {
-      line.setErr(
+      commandLine.setErr(
           ProcessLog.install(
               path,
               Objects.requireNonNullElse(
                   format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
               Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
       if (LOGS_TO_STDOUT.contains(commandName)) {
-        line.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
+        commandLine.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
       }
     } catch (IOException e) {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
@@ -143,7 +144,7 @@ public final class LogOptions {
     // Make SIGHUP reopen the outputs instead of ending the process. Without a log file, this
     // applies only to services that are not attached to a terminal, because closing the terminal
     // must still stop a command.
-    if (path.isPresent() || (SERVICES.contains(commandName) && !Progress.isTerminal())) {
+    if (path.isPresent() || (SERVICE_COMMANDS.contains(commandName) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }
   }

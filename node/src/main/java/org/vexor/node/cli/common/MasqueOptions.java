@@ -32,11 +32,11 @@ import picocli.CommandLine.Spec;
 public final class MasqueOptions implements Validated {
   /// How long to wait for an optional proxy. This is long enough for most handshakes and the first
   /// health check.
-  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+  private static final Duration OPTIONAL_PROXY_TIMEOUT = Duration.ofSeconds(6);
 
   /// How long to wait for a required proxy. It exceeds the handshake timeout, so that the cause of
   /// a failure can be reported.
-  private static final Duration TIMEOUT_IF_REQUIRED = Duration.ofSeconds(12);
+  private static final Duration REQUIRED_PROXY_TIMEOUT = Duration.ofSeconds(12);
 
   @Option(
       names = "--enable-masque",
@@ -132,7 +132,7 @@ public final class MasqueOptions implements Validated {
   /// @throws UserException if a setting is invalid, or a required proxy is unavailable
   public Outbound open(PrintWriter messages) throws UserException {
     requireNoBypass();
-    warn(messages);
+    printWarnings(messages);
     Optional<MasqueConfig> enabledConfig = enabledConfig();
     if (enabledConfig.isEmpty()) {
       return new Outbound(Egress.DIRECT, Optional.empty());
@@ -141,16 +141,18 @@ public final class MasqueOptions implements Validated {
       messages.println("warning: --masque-bind has no effect on this command");
     }
     MasqueConfig config = enabledConfig.get();
-    var isStarting = new AtomicBoolean(config.isRequired());
-    ProxyUse proxy = start(config, Optional.empty(), messages, isStarting::get);
-    ProxyStart.route(config, CompletableFuture.completedFuture(proxy));
+    var isAwaitingRequiredProxy = new AtomicBoolean(config.isRequired());
+    ProxyUse proxy = start(config, Optional.empty(), messages, isAwaitingRequiredProxy::get);
+    MasqueClientStarter.registerRoute(config, CompletableFuture.completedFuture(proxy));
     ProxyVerdict verdict =
-        proxy.node().awaitVerdict(config.isRequired() ? TIMEOUT_IF_REQUIRED : TIMEOUT);
+        proxy
+            .node()
+            .awaitVerdict(config.isRequired() ? REQUIRED_PROXY_TIMEOUT : OPTIONAL_PROXY_TIMEOUT);
     if (config.isRequired() && !verdict.isUsable()) {
       proxy.close();
       throw new UserException("cannot use the required MASQUE proxy: " + verdict);
     }
-    isStarting.set(false);
+    isAwaitingRequiredProxy.set(false);
     return new Outbound(proxy.egress(), Optional.of(proxy));
   }
 
@@ -162,33 +164,34 @@ public final class MasqueOptions implements Validated {
     if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
       return;
     }
-    if (!command.name().equals("run") && !values("--entrypoint").isEmpty()) {
-      throw bypass("--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
+    if (!command.name().equals("run") && !optionValues("--entrypoint").isEmpty()) {
+      throw bypassError(
+          "--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
     }
-    if (!values("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
-      throw bypass("--forward", "forward only to loopback");
+    if (!optionValues("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
+      throw bypassError("--forward", "forward only to loopback");
     }
-    if (!values("--report-proxy").stream()
+    if (!optionValues("--report-proxy").stream()
         .map(url -> url.replaceFirst(".*[@/](?=.)", ""))
         .allMatch(Target::isLoopbackAuthority)) {
-      throw bypass(
+      throw bypassError(
           "--report-proxy",
           "remove it, and set HTTPS_PROXY if the MASQUE proxy is behind an HTTP proxy");
     }
   }
 
-  private List<String> values(String option) {
-    OptionSpec found = command.findOption(option);
-    return found == null ? List.of() : found.stringValues();
+  private List<String> optionValues(String option) {
+    OptionSpec optionSpec = command.findOption(option);
+    return optionSpec == null ? List.of() : optionSpec.stringValues();
   }
 
-  private static UserException bypass(String option, String fix) {
+  private static UserException bypassError(String option, String fix) {
     return new UserException(
         option + " would bypass the proxy, which --masque-policy require forbids; " + fix);
   }
 
   /// Prints a warning for each setting that has no effect.
-  public void warn(PrintWriter messages) throws UserException {
+  public void printWarnings(PrintWriter messages) throws UserException {
     try {
       config().warnings().forEach(warning -> messages.println("warning: " + warning));
       messages.flush();
@@ -220,7 +223,7 @@ public final class MasqueOptions implements Validated {
       PrintWriter messages,
       BooleanSupplier callerReportsFailure)
       throws UserException {
-    Consumer<String> lines = ProcessLog.of(messages).named("masque")::info;
+    Consumer<String> logLine = ProcessLog.of(messages).named("masque")::info;
     try {
       MasqueNode node =
           MasqueNode.start(
@@ -228,10 +231,10 @@ public final class MasqueOptions implements Validated {
               identity,
               (verdict, line) -> {
                 if (verdict.isUsable() || !callerReportsFailure.getAsBoolean()) {
-                  lines.accept(line);
+                  logLine.accept(line);
                 }
               });
-      return new ProxyUse(node, lines);
+      return new ProxyUse(node, logLine);
     } catch (ConfigException | PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -29,13 +29,13 @@ public class MetricsOption implements Validated {
   private @Nullable String metrics;
 
   /// Returns the configured HTTP listen addresses, keyed by option name.
-  public Map<String, String> given() {
+  public Map<String, String> listenAddresses() {
     return metrics == null ? Map.of() : Map.of("--metrics", metrics);
   }
 
   @Override
   public List<?> validate() throws UserException {
-    for (Map.Entry<String, String> entry : given().entrySet()) {
+    for (Map.Entry<String, String> entry : listenAddresses().entrySet()) {
       var _ = address(entry.getKey(), entry.getValue());
     }
     return List.of();
@@ -43,9 +43,9 @@ public class MetricsOption implements Validated {
 
   /// Starts monitoring a command that has no event loops to supervise. See
   /// [#serve(MonitoringSources, PrintWriter, Components, Map)].
-  public final StatusOptions.ServiceHandle serve(MonitoringSources program, PrintWriter messages)
+  public final StatusOptions.ServiceHandle serve(MonitoringSources sources, PrintWriter messages)
       throws UserException {
-    return serve(program, messages, new Components(), Map.of());
+    return serve(sources, messages, new Components(), Map.of());
   }
 
   /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
@@ -55,7 +55,7 @@ public class MetricsOption implements Validated {
   /// @param components the status registry, to which the supervisor is added
   /// @param loops the event loop groups to supervise, by name
   public final StatusOptions.ServiceHandle serve(
-      MonitoringSources program,
+      MonitoringSources sources,
       PrintWriter messages,
       Components components,
       Map<String, EventLoopGroup> loops)
@@ -71,18 +71,18 @@ public class MetricsOption implements Validated {
                     Thread.currentThread()
                         .getThreadGroup()
                         .uncaughtException(Thread.currentThread(), failure));
-    StatusOptions.ServiceHandle served =
+    StatusOptions.ServiceHandle handle =
         serve(
             new MonitoringSources(
-                program.feed(),
-                program.metrics(),
-                () -> supervisor.obstacle().or(program.notReadyReason())),
+                sources.feed(),
+                sources.metrics(),
+                () -> supervisor.obstacle().or(sources.notReadyReason())),
             messages,
             supervisor);
     supervisor.start();
     return () -> {
       supervisor.close();
-      served.close();
+      handle.close();
     };
   }
 
@@ -92,19 +92,19 @@ public class MetricsOption implements Validated {
   /// @param messages receives the URLs of the dashboard and the metrics, and health warnings
   /// @param supervisor must be closed before the returned handle
   public StatusOptions.ServiceHandle serve(
-      MonitoringSources program, PrintWriter messages, Supervisor supervisor) throws UserException {
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
     var _ = validate();
     List<HttpPort> ports = new ArrayList<>();
-    StatusOptions.ServiceHandle served =
+    StatusOptions.ServiceHandle handle =
         () -> {
           ports.forEach(HttpPort::close);
-          program.feed().close();
+          sources.feed().close();
         };
-    for (Map.Entry<String, String> entry : given().entrySet()) {
+    for (Map.Entry<String, String> entry : listenAddresses().entrySet()) {
       try {
-        ports.add(HttpPort.start(program.site(), address(entry.getValue())));
+        ports.add(HttpPort.start(sources.site(), address(entry.getValue())));
       } catch (IOException e) {
-        served.close();
+        handle.close();
         throw new UserException(entry.getKey() + " " + entry.getValue() + ": " + e.getMessage(), e);
       }
       supervisor.watch("vexor-http", ports.getLast().executor());
@@ -113,8 +113,8 @@ public class MetricsOption implements Validated {
       messages.println("  metrics       http://%s/metrics".formatted(endpoint));
       messages.flush();
     }
-    HealthMonitor.attach(program, supervisor, ProcessLog.of(messages));
-    return served;
+    HealthMonitor.attach(sources, supervisor, ProcessLog.of(messages));
+    return handle;
   }
 
   /// Creates the dashboard feed, and adds the status of the process's log and event outputs to

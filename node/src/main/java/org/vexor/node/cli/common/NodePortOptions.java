@@ -70,7 +70,7 @@ public final class NodePortOptions {
             ? Optional.empty()
             : Optional.of(GossipNodeOptions.endpoint("--public-tvu-address", publicTvu));
     if (host.filter(Endpoint::isAnyLocal).isPresent()
-        || tvu.filter(at -> at.isAnyLocal() || at.port() == 0).isPresent()) {
+        || tvu.filter(endpoint -> endpoint.isAnyLocal() || endpoint.port() == 0).isPresent()) {
       throw new UserException(
           "--public-address, --public-tvu-address: peers cannot reach a wildcard address or port 0");
     }
@@ -86,9 +86,9 @@ public final class NodePortOptions {
       return GossipNodeOptions.endpoint("--tvu-bind", tvuBind);
     }
     Endpoint host = parseHost("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
-    int gossip =
+    int configuredGossipPort =
         gossipPort != null ? gossipPort : cluster.gossipBind().map(Endpoint::port).orElse(0);
-    return firstFree(host, gossip).orElse(host.withPort(DEFAULT_TVU_PORT));
+    return firstFreePort(host, configuredGossipPort).orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
   /// Returns `cluster` with the gossip bind address that these options select.
@@ -108,18 +108,20 @@ public final class NodePortOptions {
         cluster.entrypoints(),
         cluster.rpc(),
         cluster.genesis(),
-        gossipPort == null ? firstFree(tvu, tvu.port()) : Optional.of(tvu.withPort(gossipPort)));
+        gossipPort == null
+            ? firstFreePort(tvu, tvu.port())
+            : Optional.of(tvu.withPort(gossipPort)));
   }
 
   /// Returns `host` with the first free port of `--dynamic-port-range` other than `reservedPort`,
   /// or empty if no range is set. If no port is free, the first port of the range is used, so that
   /// the attempt to bind it reports the error.
-  private Optional<Endpoint> firstFree(Endpoint host, int reserved) throws UserException {
+  private Optional<Endpoint> firstFreePort(Endpoint host, int reservedPort) throws UserException {
     return range()
         .map(
             ports ->
                 IntStream.range(ports.min(), ports.max())
-                    .filter(port -> port != reserved)
+                    .filter(port -> port != reservedPort)
                     .mapToObj(host::withPort)
                     .filter(PortCheck::isFree)
                     .findFirst()

@@ -47,18 +47,18 @@ public final class ReportOptions {
   private @Nullable String proxy;
 
   /// Starts reporting if `--report-to` is set. Closing the returned handle stops reporting.
-  StatusOptions.ServiceHandle start(MonitoringSources program, PrintWriter messages)
+  StatusOptions.ServiceHandle start(MonitoringSources sources, PrintWriter messages)
       throws UserException {
     Optional<Uplink> uplink =
-        target()
+        aggregator()
             .map(
                 destination ->
-                    Uplink.start(destination, program, ProcessLog.of(messages).named("report")));
+                    Uplink.start(destination, sources, ProcessLog.of(messages).named("report")));
     return () -> uplink.ifPresent(Uplink::close);
   }
 
   /// Returns the aggregator to report to, or empty if `--report-to` is not set.
-  Optional<Uplink.Destination> target() throws UserException {
+  Optional<Uplink.Destination> aggregator() throws UserException {
     if (url == null) {
       return Optional.empty();
     }
@@ -71,19 +71,19 @@ public final class ReportOptions {
           new Uplink.Destination(
               URI.create(url),
               validatedName(),
-              secret("--report-token", token),
-              Optional.ofNullable(proxy).map(ReportOptions::httpProxy)));
+              readToken("--report-token", token),
+              Optional.ofNullable(proxy).map(ReportOptions::parseHttpProxy)));
     } catch (IllegalArgumentException e) {
       throw new UserException("--report-to " + url + ": " + e.getMessage(), e);
     }
   }
 
   private String validatedName() throws UserException {
-    String chosen = name == null ? hostName() : name;
+    String nodeName = name == null ? hostName() : name;
     try {
-      return NodeRegistry.requireValidName(chosen);
+      return NodeRegistry.requireValidName(nodeName);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--report-as '" + chosen + "': " + e.getMessage(), e);
+      throw new UserException("--report-as '" + nodeName + "': " + e.getMessage(), e);
     }
   }
 
@@ -101,7 +101,7 @@ public final class ReportOptions {
     }
   }
 
-  private static HttpProxy httpProxy(String text) {
+  private static HttpProxy parseHttpProxy(String text) {
     try {
       return HttpProxy.parse(text.replaceFirst("^https://", ""));
     } catch (IllegalArgumentException e) {
@@ -112,7 +112,8 @@ public final class ReportOptions {
   /// Reads the token in `file`. Returns empty if `file` is null.
   ///
   /// @param option the name of the option that specifies the file, for the error message
-  public static Optional<String> secret(String option, @Nullable Path file) throws UserException {
+  public static Optional<String> readToken(String option, @Nullable Path file)
+      throws UserException {
     if (file == null) {
       return Optional.empty();
     }

@@ -11,13 +11,13 @@ public final class RpcUrls {
   private RpcUrls() {}
 
   /// Creates a client that fails over between the URLs in the order in which they are listed.
-  public static RpcClient client(List<String> texts, Duration timeout) throws UserException {
-    return new RpcClient(read(texts), timeout);
+  public static RpcClient client(List<String> urlStrings, Duration timeout) throws UserException {
+    return new RpcClient(parse(urlStrings), timeout);
   }
 
-  public static List<RpcUrl> read(List<String> texts) throws UserException {
+  public static List<RpcUrl> parse(List<String> urlStrings) throws UserException {
     List<RpcUrl> urls = new ArrayList<>();
-    for (String text : texts) {
+    for (String text : urlStrings) {
       try {
         urls.add(RpcUrl.parse(text));
       } catch (IllegalArgumentException e) {

@@ -32,33 +32,35 @@ public final class TcpListeners {
   /// @param fixedAddresses listen addresses that the caller has already determined, by option name;
   ///   used for values that the command line does not hold
   public static void requireDistinct(
-      CommandSpec command, Map<String, InetSocketAddress> resolved, String... options)
+      CommandSpec command, Map<String, InetSocketAddress> fixedAddresses, String... options)
       throws UserException {
     List<Listener> listeners = new ArrayList<>();
-    resolved.forEach((option, address) -> listeners.add(new Listener(option, address)));
+    fixedAddresses.forEach((option, address) -> listeners.add(new Listener(option, address)));
     for (String option : options) {
       if (command.findOption(option).getValue() instanceof String text) {
         InetSocketAddress address = MetricsOption.address(option, text);
         if (address.getPort() != 0) {
-          add(listeners, new Listener(option, address));
+          addIfDistinct(listeners, new Listener(option, address));
           // As in Agave, the RPC WebSocket listens on the port after the RPC port.
           if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
-            var next = new InetSocketAddress(address.getAddress(), address.getPort() + 1);
-            add(listeners, new Listener("the WebSocket of --rpc-bind", next));
+            var webSocketAddress =
+                new InetSocketAddress(address.getAddress(), address.getPort() + 1);
+            addIfDistinct(listeners, new Listener("the WebSocket of --rpc-bind", webSocketAddress));
           }
         }
       }
     }
   }
 
-  private static void add(List<Listener> listeners, Listener added) throws UserException {
+  private static void addIfDistinct(List<Listener> listeners, Listener listener)
+      throws UserException {
     for (Listener other : listeners) {
-      if (added.conflictsWith(other)) {
+      if (listener.conflictsWith(other)) {
         throw new UserException(
             "%s and %s both use TCP port %d; change one"
-                .formatted(other.option, added.option, added.address.getPort()));
+                .formatted(other.option, listener.option, listener.address.getPort()));
       }
     }
-    listeners.add(added);
+    listeners.add(listener);
   }
 }

@@ -2,7 +2,8 @@
 /// [MetricsOption]. They report invalid input by throwing [UserException], and implement
 /// [Validated] if `vexor config check` can validate them.
 ///
-/// Option groups are not thread-safe. [ProxyStart] starts the MASQUE client on a background thread.
+/// Option groups are not thread-safe. [MasqueClientStarter] starts the MASQUE client on a
+/// background thread.
 @NullMarked
 package org.vexor.node.cli.common;
 

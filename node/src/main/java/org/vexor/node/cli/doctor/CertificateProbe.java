@@ -21,20 +21,20 @@ import org.vexor.turbine.block.BlockSummary;
 /// Blocks must be delivered by a single thread; [#isVerified] and [#report] may be called from any
 /// thread.
 final class CertificateProbe implements BlockListener {
-  private final LongFunction<Optional<RankMap>> ranks;
+  private final LongFunction<Optional<RankMap>> validatorSetBySlot;
   private final int shredVersion;
   private volatile OptionalLong verifiedSlot = OptionalLong.empty();
-  private volatile Optional<String> rejection = Optional.empty();
-  private final LongAdder blocks = new LongAdder();
+  private volatile Optional<String> lastRejection = Optional.empty();
+  private final LongAdder completeBlockCount = new LongAdder();
 
-  CertificateProbe(LongFunction<Optional<RankMap>> ranks, int shredVersion) {
-    this.ranks = ranks;
+  CertificateProbe(LongFunction<Optional<RankMap>> validatorSetBySlot, int shredVersion) {
+    this.validatorSetBySlot = validatorSetBySlot;
     this.shredVersion = shredVersion;
   }
 
   @Override
   public void finished(BlockSummary block) {
-    blocks.increment();
+    completeBlockCount.increment();
     for (BlockComponent component : block.content().components()) {
       if (!isVerified() && component instanceof BlockComponent.Footer footer) {
         footer.finality().ifPresent(this::verify);
@@ -58,7 +58,7 @@ final class CertificateProbe implements BlockListener {
                         .flatMap(
                             votes ->
                                 rejectionReason(CertificateKind.NOTARIZE, certificate, votes)));
-    rejection =
+    lastRejection =
         rejectionReason.map(
             reason ->
                 "the certificate for slot " + certificate.slot() + " was rejected: " + reason);
@@ -71,7 +71,7 @@ final class CertificateProbe implements BlockListener {
   /// is valid.
   private Optional<String> rejectionReason(
       CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
-    Optional<RankMap> validators = ranks.apply(certificate.slot());
+    Optional<RankMap> validators = validatorSetBySlot.apply(certificate.slot());
     if (validators.isEmpty()) {
       return Optional.of("no validator set for its epoch");
     }
@@ -102,7 +102,8 @@ final class CertificateProbe implements BlockListener {
     } else {
       report.problem(
           "certificate",
-          rejection.orElse("no certificate in " + blocks.sum() + " complete blocks"),
+          lastRejection.orElse(
+              "no certificate in " + completeBlockCount.sum() + " complete blocks"),
           "fix the problems above, and check that --rpc and --entrypoint belong to the same cluster");
     }
   }

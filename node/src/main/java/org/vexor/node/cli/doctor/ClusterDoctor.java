@@ -29,11 +29,11 @@ import org.vexor.solana.rpc.RpcUrl;
 /// joins the cluster with a temporary identity, and its report contains no secrets. Not
 /// thread-safe.
 public final class ClusterDoctor {
-  private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
 
   private final ClusterConfig config;
-  private final Endpoint tvu;
+  private final Endpoint tvuAddress;
   private final InstantSource wallClock;
   private final LongSupplier clockNs;
   private final ClusterReport report;
@@ -51,12 +51,12 @@ public final class ClusterDoctor {
   /// @param report receives the result of each check
   public ClusterDoctor(
       ClusterConfig config,
-      Endpoint tvu,
+      Endpoint tvuAddress,
       InstantSource wallClock,
       LongSupplier clockNs,
       ClusterReport report) {
     this.config = config;
-    this.tvu = tvu;
+    this.tvuAddress = tvuAddress;
     this.wallClock = wallClock;
     this.clockNs = clockNs;
     this.report = report;
@@ -72,7 +72,7 @@ public final class ClusterDoctor {
       if (plan.isEmpty()) {
         report.skipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
       } else {
-        new TrialNode(plan.get(), follower, clockNs).run(tvu, timeout, report);
+        new TrialNode(plan.get(), follower, clockNs).run(tvuAddress, timeout, report);
       }
     } catch (PortException e) {
       report.problem(
@@ -95,14 +95,14 @@ public final class ClusterDoctor {
       report.skipped("needs an entrypoint", "gossip_port", "tvu_port");
       return Optional.empty();
     }
-    int version = survey.shredVersion().getAsInt();
+    int shredVersion = survey.shredVersion().getAsInt();
     Endpoint publicAddress = survey.addresses().getFirst();
     String summary =
         "%d of %d report shred version %d; this host is seen as %s"
             .formatted(
-                Collections.frequency(survey.versions(), version),
+                Collections.frequency(survey.versions(), shredVersion),
                 survey.answers().size() + survey.failures().size(),
-                version,
+                shredVersion,
                 publicAddress.address().getHostAddress());
     if (survey.failures().isEmpty()) {
       report.ok("entrypoint", summary);
@@ -112,21 +112,22 @@ public final class ClusterDoctor {
           summary + "; no response from " + String.join(", ", survey.failures()),
           fix);
     }
-    checkPort("gossip_port", config.gossip(tvu), survey);
-    checkPort("tvu_port", tvu, survey);
+    checkPort("gossip_port", config.gossip(tvuAddress), survey);
+    checkPort("tvu_port", tvuAddress, survey);
     return Optional.of(
         new JoinPlan(
             Keypair.generate(),
-            version,
-            config.gossip(tvu),
+            shredVersion,
+            config.gossip(tvuAddress),
             publicAddress,
             survey.resolved(),
             Optional.empty()));
   }
 
-  private void checkPort(String checkName, Endpoint bind, Entrypoints.Survey survey) {
-    String port = bind.port() == 0 ? "an ephemeral UDP port" : "UDP port " + bind.port();
-    switch (PortCheck.of(bind, survey, PORT_TIMEOUT)) {
+  private void checkPort(String checkName, Endpoint bindAddress, Entrypoints.Survey survey) {
+    String port =
+        bindAddress.port() == 0 ? "an ephemeral UDP port" : "UDP port " + bindAddress.port();
+    switch (PortCheck.of(bindAddress, survey, PORT_CHECK_TIMEOUT)) {
       case PortCheck.Reachable _ -> report.ok(checkName, "the entrypoint reaches " + port);
       case PortCheck.Unreachable _ ->
           report.problem(
@@ -143,7 +144,7 @@ public final class ClusterDoctor {
     RpcClients clients = config.rpcClients(wallClock);
     try (RpcClient client = clients.open()) {
       var rpc = new ClusterRpc(client);
-      boolean responds =
+      boolean isResponding =
           check(
               "rpc",
               () ->
@@ -156,7 +157,7 @@ public final class ClusterDoctor {
                           orUnknown(() -> client.call("getVersion").path("solana-core").asText()),
                           orUnknown(() -> rpc.genesisHash().toString())));
       checkClock(client.clockOffset());
-      if (!responds) {
+      if (!isResponding) {
         report.skipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
         return Optional.empty();
       }
@@ -185,9 +186,9 @@ public final class ClusterDoctor {
 
   /// Returns the result of an optional RPC query, or `unknown` with the error code if the query
   /// fails. RPC providers may block methods that a node does not need.
-  private static String orUnknown(RpcCheck detail) {
+  private static String orUnknown(RpcCheck query) {
     try {
-      return detail.run();
+      return query.run();
     } catch (RpcException e) {
       return "unknown (error " + e.code() + ")";
     }
@@ -229,12 +230,12 @@ public final class ClusterDoctor {
   }
 
   private void checkValidatorSet(EpochFollower follower) {
-    Optional<RankMap> ranks = follower.ranks(follower.known().slot());
-    if (ranks.isPresent()) {
+    Optional<RankMap> validatorSet = follower.ranks(follower.known().slot());
+    if (validatorSet.isPresent()) {
       report.ok(
           "validator_set",
           "%d validators in epoch %d"
-              .formatted(ranks.get().validators().size(), ranks.get().epoch()));
+              .formatted(validatorSet.get().validators().size(), validatorSet.get().epoch()));
     } else if (follower.terms().consensus() instanceof Consensus.Tower) {
       report.skipped("the cluster runs Tower consensus", "validator_set");
     } else {

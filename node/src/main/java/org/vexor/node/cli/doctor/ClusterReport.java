@@ -25,9 +25,9 @@ public final class ClusterReport {
   public static ClusterReport printing(PrintWriter out) {
     return new ClusterReport(
         finding -> {
-          String line = "  %-9s%-18s%s%n";
-          out.printf(line, finding.state().word(), finding.topic(), finding.fact());
-          finding.remedies().forEach(remedy -> out.printf(line, "", "  fix", remedy.text()));
+          String lineFormat = "  %-9s%-18s%s%n";
+          out.printf(lineFormat, finding.state().word(), finding.topic(), finding.fact());
+          finding.remedies().forEach(remedy -> out.printf(lineFormat, "", "  fix", remedy.text()));
           out.flush();
         });
   }

@@ -21,8 +21,8 @@ public final class DiagnosisText {
   /// Prints findings without the backend selection.
   ///
   /// @param asRoot how the printed fixes obtain root privileges, such as with `sudo`
-  public static void print(PrintWriter out, AsRoot root, List<Finding> findings) {
-    new FindingLines(out, root).print("process and host", "interface ", findings);
+  public static void print(PrintWriter out, AsRoot asRoot, List<Finding> findings) {
+    new FindingLines(out, asRoot).print("process and host", "interface ", findings);
   }
 
   /// Prints the findings and the backend selection.
@@ -32,18 +32,18 @@ public final class DiagnosisText {
     out.println();
     out.println("backend selection");
     boolean hasChosenBackend = false;
-    for (Prospect prospect : diagnosis.prospects()) {
-      String backend = prospect.backend().label();
-      switch (prospect) {
+    for (Prospect candidate : diagnosis.prospects()) {
+      String backend = candidate.backend().label();
+      switch (candidate) {
         case Prospect.Open(var _, String description) -> {
           // The first available backend is "chosen"; the later ones are fallbacks "behind" it.
-          lines.line(hasChosenBackend ? "behind" : "chosen", backend, description);
+          lines.printRow(hasChosenBackend ? "behind" : "chosen", backend, description);
           hasChosenBackend = true;
         }
         case Prospect.Closed(var _, String outcome, String remedy) -> {
-          lines.line("not used", backend, outcome);
+          lines.printRow("not used", backend, outcome);
           if (!remedy.isEmpty()) {
-            lines.line("", "fix", remedy);
+            lines.printRow("", "fix", remedy);
           }
         }
       }

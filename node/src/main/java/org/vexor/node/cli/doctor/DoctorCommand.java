@@ -66,7 +66,7 @@ import picocli.CommandLine.Spec;
       "Exits with status 1 if AF_XDP or the newest allowed HTTP version is unavailable, or if a cluster check fails."
     })
 public final class DoctorCommand implements Callable<Integer> {
-  private static final int PROBLEMS_FOUND = 1;
+  private static final int EXIT_PROBLEMS_FOUND = 1;
 
   @Mixin private BackendOptions backendOptions = new BackendOptions();
 
@@ -143,24 +143,24 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() throws UserException, InterruptedException {
     RunOnlyOptions.reportIgnored(spec);
     if (proxy == null && masque.isOnCommandLine()) {
-      int status = examineProxyOfNode();
-      return cluster.isGiven() ? Math.max(status, examineCluster()) : status;
+      int proxyExitCode = examineNodeProxy();
+      return cluster.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
     }
     if (cluster.isGiven()) {
       return examineCluster();
     }
     if (proxy != null) {
-      return examine(proxy.access.access(), Optional.ofNullable(proxy.echo));
+      return examineProxy(proxy.access.access(), Optional.ofNullable(proxy.echo));
     }
-    String system = System.getProperty("os.name", "unknown");
-    if (!system.equals("Linux")) {
+    String osName = System.getProperty("os.name", "unknown");
+    if (!osName.equals("Linux")) {
       throw new UserException(
-          "the host check requires Linux; on " + system + " Vexor uses the JDK's UDP sockets");
+          "the host check requires Linux; on " + osName + " Vexor uses the JDK's UDP sockets");
     }
     if (other != null) {
-      return examineFor(other);
+      return examineForOtherValidator(other);
     }
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(selection());
+    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(backendSelection());
     PrintWriter out = spec.commandLine().getOut();
     if (format.json) {
       out.println(DiagnosisJson.of(diagnosis).toPrettyString());
@@ -170,7 +170,7 @@ public final class DoctorCommand implements Callable<Integer> {
       DiagnosisText.print(out, diagnosis);
     }
     out.flush();
-    return diagnosis.isBest() ? 0 : PROBLEMS_FOUND;
+    return diagnosis.isBest() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
   private int examineCluster() throws UserException, InterruptedException {
@@ -188,10 +188,14 @@ public final class DoctorCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
     ClusterConfig config = cluster.config();
-    Endpoint tvu = ports.tvu(config);
+    Endpoint tvuAddress = ports.tvu(config);
     var doctor =
         new ClusterDoctor(
-            ports.withGossip(config, tvu), tvu, InstantSource.system(), System::nanoTime, report);
+            ports.withGossip(config, tvuAddress),
+            tvuAddress,
+            InstantSource.system(),
+            System::nanoTime,
+            report);
     String version;
     try {
       version = BuildVersion.version();
@@ -212,15 +216,17 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /// Checks the host against the AF_XDP requirements of the validator client named by `--for`, and
   /// returns the exit status.
-  private int examineFor(OtherValidator selected) throws UserException {
+  private int examineForOtherValidator(OtherValidator validatorOptions) throws UserException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with --for");
     }
     Validator validator =
-        BackendOptions.word("--for", selected.validator, Validator.values(), Validator::word);
+        BackendOptions.parseChoice(
+            "--for", validatorOptions.validator, Validator.values(), Validator::word);
     List<Finding> findings =
         new Doctor(Surroundings.here())
-            .examineFor(validator, selection(), Optional.ofNullable(selected.program));
+            .examineFor(
+                validator, backendSelection(), Optional.ofNullable(validatorOptions.program));
     PrintWriter out = spec.commandLine().getOut();
     if (format.json) {
       out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());
@@ -232,14 +238,14 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.stream()
             .noneMatch(
                 finding -> finding.state() == State.WARN || finding.state() == State.PROBLEM);
-    return passed ? 0 : PROBLEMS_FOUND;
+    return passed ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
   /// Checks the MASQUE proxy that `vexor run` would use with the same options.
-  private int examineProxyOfNode() throws UserException, InterruptedException {
+  private int examineNodeProxy() throws UserException, InterruptedException {
     try {
       MasqueConfig config = masque.config();
-      return examine(config.access(), config.echo());
+      return examineProxy(config.access(), config.echo());
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -248,7 +254,7 @@ public final class DoctorCommand implements Callable<Integer> {
   /// Checks a MASQUE proxy, prints the result, and returns the exit status.
   ///
   /// @param echo the UDP echo server to test through the proxy, as `HOST:PORT`
-  private int examine(ProxyAccess access, Optional<String> echo)
+  private int examineProxy(ProxyAccess access, Optional<String> echo)
       throws UserException, InterruptedException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with a proxy check");
@@ -266,11 +272,11 @@ public final class DoctorCommand implements Callable<Integer> {
       ProxyDiagnosisText.print(out, diagnosis);
     }
     out.flush();
-    return diagnosis.isOptimal() ? 0 : PROBLEMS_FOUND;
+    return diagnosis.isOptimal() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
   /// Returns the packet backend settings that `vexor run` would use with the same options.
-  private Selection selection() throws UserException {
+  private Selection backendSelection() throws UserException {
     try {
       return backendOptions.selection(
           ports.tvu(cluster.config()), TvuReceiver.engineOptions(new ThreadOptions().threading()));

@@ -14,11 +14,11 @@ final class FindingLines {
   private static final int TOPIC_WIDTH = 27;
 
   private final PrintWriter out;
-  private final AsRoot root;
+  private final AsRoot asRoot;
 
-  FindingLines(PrintWriter out, AsRoot root) {
+  FindingLines(PrintWriter out, AsRoot asRoot) {
     this.out = out;
-    this.root = root;
+    this.asRoot = asRoot;
   }
 
   /// Prints findings, and starts a new group whenever their subject, such as a network interface,
@@ -40,25 +40,25 @@ final class FindingLines {
   }
 
   private void printFinding(Finding finding) {
-    boolean brief = finding.state() == State.OK;
-    line(
+    boolean isOk = finding.state() == State.OK;
+    printRow(
         finding.state().word(),
         finding.topic(),
-        brief ? finding.fact() + ": " + finding.meaning() : finding.fact());
-    if (!brief) {
-      line("", "", finding.meaning());
+        isOk ? finding.fact() + ": " + finding.meaning() : finding.fact());
+    if (!isOk) {
+      printRow("", "", finding.meaning());
     }
     String label = "fix";
     for (Remedy remedy : finding.remedies()) {
       String note = remedy.note().isEmpty() ? "" : "  (" + remedy.note() + ")";
-      line("", label, remedy.paste(root) + note);
+      printRow("", label, remedy.paste(asRoot) + note);
       label = "or";
     }
   }
 
   /// Prints one row of the three columns. A column that does not apply is passed as an empty
   /// string.
-  void line(String state, String topic, String text) {
+  void printRow(String state, String topic, String text) {
     String format = "  %-" + STATE_WIDTH + "s%-" + TOPIC_WIDTH + "s%s";
     out.println(format.formatted(state, topic, text));
   }

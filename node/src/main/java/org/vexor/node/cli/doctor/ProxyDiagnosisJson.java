@@ -21,18 +21,19 @@ public final class ProxyDiagnosisJson {
     json.put("best", diagnosis.isOptimal());
     diagnosis
         .choice()
-        .ifPresentOrElse(used -> json.put("http", used.label()), () -> json.putNull("http"));
+        .ifPresentOrElse(
+            chosenVersion -> json.put("http", chosenVersion.label()), () -> json.putNull("http"));
     ArrayNode findings = json.putArray("findings");
     diagnosis
         .findings()
         .forEach(finding -> findings.add(FindingJson.of(finding, "http", AsRoot.DIRECTLY)));
     ArrayNode versions = json.putArray("versions");
     for (HttpVersion version : diagnosis.versions()) {
-      ObjectNode each = versions.addObject();
-      each.put("http", version.label());
-      each.put("usable", diagnosis.usable().contains(version));
+      ObjectNode versionJson = versions.addObject();
+      versionJson.put("http", version.label());
+      versionJson.put("usable", diagnosis.usable().contains(version));
       // "obstacle" is the topic of the check that failed for this version, or empty.
-      each.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
+      versionJson.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
     }
     return json;
   }

@@ -18,16 +18,17 @@ public final class ProxyDiagnosisText {
     out.println();
     out.println("HTTP version selection");
     for (HttpVersion version : diagnosis.versions()) {
-      boolean chosen = diagnosis.choice().filter(version::equals).isPresent();
+      boolean isChosen = diagnosis.choice().filter(version::equals).isPresent();
       // A usable version that is not chosen is labeled "behind", which means a fallback.
       if (diagnosis.usable().contains(version)) {
-        lines.line(
-            chosen ? "chosen" : "behind",
+        lines.printRow(
+            isChosen ? "chosen" : "behind",
             version.label(),
-            chosen ? "the newest version that works" : "fallback if newer versions fail");
+            isChosen ? "the newest version that works" : "fallback if newer versions fail");
       } else {
-        String why = diagnosis.failureOf(version).map(Finding::fact).orElse("cannot open a tunnel");
-        lines.line("not used", version.label(), why);
+        String reason =
+            diagnosis.failureOf(version).map(Finding::fact).orElse("cannot open a tunnel");
+        lines.printRow("not used", version.label(), reason);
       }
     }
   }

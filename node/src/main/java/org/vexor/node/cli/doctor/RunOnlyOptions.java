@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// lacks is added as a hidden option that has no effect.
 public final class RunOnlyOptions {
   /// The description of each added option, by which [#reportIgnored] recognizes it.
-  private static final String DESCRIPTION = "Ignored";
+  private static final String IGNORED_MARKER = "Ignored";
 
   private RunOnlyOptions() {}
 
@@ -27,7 +27,7 @@ public final class RunOnlyOptions {
                 .arity(option.arity())
                 .type(option.arity().max() == 0 ? boolean.class : String[].class)
                 .hidden(true)
-                .description(DESCRIPTION)
+                .description(IGNORED_MARKER)
                 .build());
       }
     }
@@ -37,7 +37,7 @@ public final class RunOnlyOptions {
   static void reportIgnored(CommandSpec doctor) {
     List<String> ignored =
         doctor.commandLine().getParseResult().matchedOptions().stream()
-            .filter(option -> List.of(option.description()).contains(DESCRIPTION))
+            .filter(option -> List.of(option.description()).contains(IGNORED_MARKER))
             .map(CommandTree::name)
             .distinct()
             .toList();

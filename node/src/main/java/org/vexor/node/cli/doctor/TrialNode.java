@@ -42,36 +42,38 @@ final class TrialNode implements Service {
   private final Optional<EpochFollower> follower;
 
   private final LongSupplier clockNs;
-  private final CertificateProbe certificates;
+  private final CertificateProbe certificateProbe;
   private final boolean hasValidatorSet;
-  private final LongAdder turbineShreds = new LongAdder();
+  private final LongAdder turbineShredCount = new LongAdder();
 
   /// False if the discovery timeout has expired and no known peer serves repair.
-  private boolean hasRepairPeers = true;
+  private boolean mayHaveRepairPeers = true;
 
   TrialNode(JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
     this.plan = plan;
     this.follower = follower;
     this.clockNs = clockNs;
-    certificates =
-        new CertificateProbe(slot -> follower.flatMap(rpc -> rpc.ranks(slot)), plan.shredVersion());
-    hasValidatorSet = follower.flatMap(rpc -> rpc.ranks(rpc.known().slot())).isPresent();
+    certificateProbe =
+        new CertificateProbe(
+            slot -> follower.flatMap(epochs -> epochs.ranks(slot)), plan.shredVersion());
+    hasValidatorSet = follower.flatMap(epochs -> epochs.ranks(epochs.known().slot())).isPresent();
   }
 
   /// Runs the node until nothing remains to wait for or the timeout expires, then adds the results
   /// of the gossip, shreds, repair and certificate checks to `report`.
   ///
   /// @throws org.vexor.packet.PortException if a port cannot be bound
-  void run(Endpoint tvu, Duration timeout, ClusterReport report) throws InterruptedException {
+  void run(Endpoint tvuAddress, Duration timeout, ClusterReport report)
+      throws InterruptedException {
     NodeConfig.Builder config =
         NodeConfig.builder()
             .leaders(follower.map(EpochFollower::leaders).orElse((_, _) -> false))
             .stakes(follower.map(EpochFollower::stakes).orElse(Map.of()))
             .service(this);
-    try (VexorNode node = TemporaryNode.start(config, plan, tvu)) {
+    try (VexorNode node = TemporaryNode.start(config, plan, tvuAddress)) {
       Membership membership = node.context().membership().orElseThrow();
       RepairClient repair = node.context().repairClient().orElseThrow();
-      await(membership, repair, timeout);
+      awaitChecks(membership, repair, timeout);
       node.termination().getNow(null); // Throws if the node has failed.
       report(membership, node.context().receiver(), repair, report);
     }
@@ -79,11 +81,11 @@ final class TrialNode implements Service {
 
   @Override
   public void prepare(NodeContext node) {
-    node.subscribe().blocks(certificates);
-    node.subscribe().turbineShreds((_, _, _) -> turbineShreds.increment());
+    node.subscribe().blocks(certificateProbe);
+    node.subscribe().turbineShreds((_, _, _) -> turbineShredCount.increment());
   }
 
-  private void await(Membership membership, RepairClient repair, Duration timeout)
+  private void awaitChecks(Membership membership, RepairClient repair, Duration timeout)
       throws InterruptedException {
     long startNs = clockNs.getAsLong();
     for (long pollCount = 1; !isDone(membership, repair); pollCount++) {
@@ -91,7 +93,7 @@ final class TrialNode implements Service {
       if (elapsedNs >= timeout.toNanos()) {
         return;
       }
-      hasRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
+      mayHaveRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
       if (follower.isPresent() && repair.answered() == 0) {
         long slot = Math.max(1, follower.get().known().slot() - pollCount % PROBED_SLOTS);
         boolean _ = repair.request(new MissingShred(slot, 0, true));
@@ -105,8 +107,9 @@ final class TrialNode implements Service {
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receiveChecksDone =
         (membership.sharedAddress().isPresent()
-                || (turbineShreds.sum() > 0 && (certificates.isVerified() || !hasValidatorSet)))
-            && (repair.answered() > 0 || !hasRepairPeers);
+                || (turbineShredCount.sum() > 0
+                    && (certificateProbe.isVerified() || !hasValidatorSet)))
+            && (repair.answered() > 0 || !mayHaveRepairPeers);
     return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receiveChecksDone);
   }
 
@@ -131,26 +134,26 @@ final class TrialNode implements Service {
     }
     Map<String, Long> drops = new TreeMap<>(receiver.counters().drops());
     drops.values().removeIf(count -> count == 0);
-    String shreds =
-        turbineShreds.sum()
+    String shredSummary =
+        turbineShredCount.sum()
             + " verified shreds from turbine"
             + (drops.isEmpty() ? "" : "; dropped " + drops);
     Optional<ReceiveHealth.Trouble> addressConflict = membership.sharedAddress();
     if (addressConflict.isPresent()) {
       report.problem("shreds", addressConflict.get().why(), addressConflict.get().action());
-    } else if (turbineShreds.sum() > 0) {
-      report.ok("shreds", shreds);
+    } else if (turbineShredCount.sum() > 0) {
+      report.ok("shreds", shredSummary);
     } else {
       report.problem(
           "shreds",
-          shreds,
+          shredSummary,
           "check the TVU port, and that --rpc and --entrypoint belong to the same cluster");
     }
-    String repairs =
+    String repairSummary =
         "%d of %d requests answered; %d peers serve repair"
             .formatted(repair.answered(), repair.asked(), membership.repairPeers().size());
     if (repair.answered() > 0) {
-      report.ok("repair", repairs);
+      report.ok("repair", repairSummary);
     } else if (!peers.isEmpty() && membership.repairPeers().isEmpty()) {
       report.warn(
           "repair",
@@ -158,12 +161,14 @@ final class TrialNode implements Service {
           "run a peer with --ledger, which serves repair");
     } else {
       report.problem(
-          "repair", repairs, "check the clock, and that outbound UDP and its replies are allowed");
+          "repair",
+          repairSummary,
+          "check the clock, and that outbound UDP and its replies are allowed");
     }
-    if (addressConflict.isPresent() && !certificates.isVerified()) {
+    if (addressConflict.isPresent() && !certificateProbe.isVerified()) {
       report.skipped("needs shreds", "certificate");
     } else if (hasValidatorSet) {
-      certificates.report(report);
+      certificateProbe.report(report);
     } else {
       report.skipped("needs the validator set", "certificate");
     }

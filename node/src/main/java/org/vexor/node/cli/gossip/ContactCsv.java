@@ -14,9 +14,9 @@ final class ContactCsv {
 
   /// Prints a header and one line per row.
   static void print(List<ContactRow> rows, PrintWriter out) {
-    String sockets =
+    String socketColumns =
         Stream.of(SocketKey.values()).map(SocketKey::text).collect(Collectors.joining(","));
-    out.println("identity,shred_version,version,client,stake_lamports,age_ms," + sockets);
+    out.println("identity,shred_version,version,client,stake_lamports,age_ms," + socketColumns);
     for (ContactRow row : rows) {
       String addresses =
           Stream.of(SocketKey.values())

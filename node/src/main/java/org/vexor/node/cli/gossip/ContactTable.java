@@ -33,7 +33,7 @@ final class ContactTable {
       out.println("... and " + (rows.size() - limit) + " more");
     }
     out.println();
-    out.println(rows.size() + " nodes" + (rows.isEmpty() ? "" : ": " + counts(rows)));
+    out.println(rows.size() + " nodes" + (rows.isEmpty() ? "" : ": " + countsByVersion(rows)));
     out.flush();
   }
 
@@ -41,7 +41,7 @@ final class ContactTable {
     return row.sockets().getOrDefault(key.text(), "-");
   }
 
-  private static String counts(List<ContactRow> rows) {
+  private static String countsByVersion(List<ContactRow> rows) {
     Map<String, Long> byVersion =
         rows.stream()
             .collect(

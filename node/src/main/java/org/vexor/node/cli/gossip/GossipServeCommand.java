@@ -76,8 +76,8 @@ final class GossipServeCommand implements Callable<Integer> {
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }
-    Endpoint local = GossipNodeOptions.endpoint("--listen", bind);
-    if (local.isAnyLocal()) {
+    Endpoint localAddress = GossipNodeOptions.endpoint("--listen", bind);
+    if (localAddress.isAnyLocal()) {
       throw new UserException(
           "--listen "
               + bind
@@ -86,20 +86,20 @@ final class GossipServeCommand implements Callable<Integer> {
     var options =
         GossipOptions.of(
             shredVersion,
-            Map.of(SocketKey.GOSSIP, local),
+            Map.of(SocketKey.GOSSIP, localAddress),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-            GossipNodeOptions.entrypoints(entrypoints));
+            GossipNodeOptions.resolveEntrypoints(entrypoints));
     try (GossipService service =
             GossipService.start(
                 PacketEngines.local(EngineOptions.DEFAULT),
-                PortOptions.bind(local),
+                PortOptions.bind(localAddress),
                 nodeOptions.keypair(),
                 options,
                 GossipListener.NONE,
                 nodeOptions.contactFile());
-        IpEchoServer echo =
+        IpEchoServer ipEcho =
             IpEchoServer.start(service.node().port().localEndpoint(), shredVersion)) {
-      serve(service.node().port().localEndpoint(), echo, service);
+      serve(service.node().port().localEndpoint(), ipEcho, service);
     } catch (PortException | IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -108,27 +108,27 @@ final class GossipServeCommand implements Callable<Integer> {
 
   /// Prints the peer count whenever it changes, until the service stops, a signal arrives or
   /// `--seconds` have passed. Then prints the counters.
-  private void serve(Endpoint local, IpEchoServer echo, GossipService service) {
+  private void serve(Endpoint localAddress, IpEchoServer ipEcho, GossipService service) {
     PrintWriter out = spec.commandLine().getOut();
-    StopSignal stop = StopSignal.install(() -> {});
-    out.println("gossip and IP echo on " + local + ", shred version " + shredVersion);
+    StopSignal stopSignal = StopSignal.install(() -> {});
+    out.println("gossip and IP echo on " + localAddress + ", shred version " + shredVersion);
     out.flush();
-    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     int printedPeerCount = 0;
     while (service.isRunning()
-        && !stop.isRequested()
-        && (seconds == 0 || System.nanoTime() < endNs)) {
-      int peers = service.node().contacts().size();
-      if (peers != printedPeerCount) {
-        out.println("gossip: " + peers + " peers");
+        && !stopSignal.isRequested()
+        && (seconds == 0 || System.nanoTime() < deadlineNs)) {
+      int peerCount = service.node().contacts().size();
+      if (peerCount != printedPeerCount) {
+        out.println("gossip: " + peerCount + " peers");
         out.flush();
-        printedPeerCount = peers;
+        printedPeerCount = peerCount;
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    out.println("IP echo answered " + echo.answered() + ", refused " + echo.refused());
+    out.println("IP echo answered " + ipEcho.answered() + ", refused " + ipEcho.refused());
     out.println("gossip " + service.node().counters().all());
     out.flush();
-    stop.finished();
+    stopSignal.markFinished();
   }
 }

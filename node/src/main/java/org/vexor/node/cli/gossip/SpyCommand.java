@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {"", "Exits with status 1 if no node was discovered."})
 public final class SpyCommand implements Callable<Integer> {
-  private static final int ECHO_TIMEOUT_MS = 3_000;
+  private static final int IP_ECHO_TIMEOUT_MS = 3_000;
   private static final int MAX_WATCH_ROWS = 30;
   private static final int UNKNOWN_SHRED_VERSION = -1;
   private static final int EXIT_NO_NODES = 1;
@@ -119,37 +119,37 @@ public final class SpyCommand implements Callable<Integer> {
     if (seconds < 1) {
       throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
     }
-    List<Endpoint> entrypointAddresses = GossipNodeOptions.entrypoints(entrypoints);
+    List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
     OptionalInt expectedShredVersion =
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
-    return switch (Bootstrap.learn(entrypointAddresses, expectedShredVersion, ECHO_TIMEOUT_MS)) {
+    return switch (Bootstrap.learn(entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
-      case Bootstrap.Outcome.Learned learned -> spy(entrypointAddresses, learned);
+      case Bootstrap.Outcome.Learned clusterInfo -> spy(entrypointAddresses, clusterInfo);
     };
   }
 
   /// Joins gossip, prints the discovered nodes, and returns the exit status.
-  private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned learned)
+  private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned clusterInfo)
       throws UserException {
-    Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
-    Endpoint advertised = advertised(local, learned.address());
+    Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bind);
+    Endpoint advertised = advertised(localAddress, clusterInfo.address());
     var options =
         GossipOptions.of(
-            learned.shredVersion(),
+            clusterInfo.shredVersion(),
             Map.of(SocketKey.GOSSIP, advertised),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
             entrypointAddresses);
     try (GossipService service =
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
-            PortOptions.bind(local),
+            PortOptions.bind(localAddress),
             nodeOptions.keypair(),
             options,
             GossipListener.NONE,
             nodeOptions.contactFile())) {
       discoverNodes(service);
-      print(service, learned.shredVersion());
+      print(service, clusterInfo.shredVersion());
       boolean hasPeers = !service.node().contacts().isEmpty();
       if (!hasPeers) {
         reportNoNodes(service.node().port().localEndpoint(), advertised);
@@ -162,22 +162,22 @@ public final class SpyCommand implements Callable<Integer> {
 
   /// Explains why no node was discovered. An entrypoint has already responded to the IP echo
   /// request over TCP, so UDP is probably blocked.
-  private void reportNoNodes(Endpoint local, Endpoint advertised) {
-    PrintWriter messages = spec.commandLine().getErr();
-    messages.println(
+  private void reportNoNodes(Endpoint localAddress, Endpoint advertised) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(
         "no gossip response in %d s, although the entrypoints respond over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
-            .formatted(seconds, local.port(), advertised.address().getHostAddress()));
-    messages.flush();
+            .formatted(seconds, localAddress.port(), advertised.address().getHostAddress()));
+    err.flush();
   }
 
   /// Returns the address to advertise in gossip. It is the bind address, except that a wildcard IP
   /// address is replaced with `observedAddress`, at which the entrypoints see this host.
-  private static Endpoint advertised(Endpoint local, IpAddress address) {
-    return local.isAnyLocal() ? address.withPort(local.port()) : local;
+  private static Endpoint advertised(Endpoint localAddress, IpAddress observedAddress) {
+    return localAddress.isAnyLocal() ? observedAddress.withPort(localAddress.port()) : localAddress;
   }
 
   private void discoverNodes(GossipService service) {
-    PrintWriter messages = spec.commandLine().getErr();
+    PrintWriter err = spec.commandLine().getErr();
     // The latch is never counted down; waiting on it is an interruptible sleep.
     var sleepLatch = new CountDownLatch(1);
     try {
@@ -187,10 +187,10 @@ public final class SpyCommand implements Callable<Integer> {
           return;
         }
         if (watch) {
-          messages.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
-          ContactTable.print(rows(service), MAX_WATCH_ROWS, messages);
-          messages.println(second + " s of " + seconds + "; press Ctrl-C to stop");
-          messages.flush();
+          err.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
+          ContactTable.print(rows(service), MAX_WATCH_ROWS, err);
+          err.println(second + " s of " + seconds + "; press Ctrl-C to stop");
+          err.flush();
         }
       }
     } catch (InterruptedException e) {
@@ -202,11 +202,11 @@ public final class SpyCommand implements Callable<Integer> {
     return ContactRow.of(service.node().contacts(), filter, order, System.currentTimeMillis());
   }
 
-  private void print(GossipService service, int version) {
+  private void print(GossipService service, int clusterShredVersion) {
     PrintWriter out = spec.commandLine().getOut();
     List<ContactRow> rows = rows(service);
     if (json) {
-      out.println(ContactJson.of(version, rows));
+      out.println(ContactJson.of(clusterShredVersion, rows));
     } else if (csv) {
       ContactCsv.print(rows, out);
     } else {

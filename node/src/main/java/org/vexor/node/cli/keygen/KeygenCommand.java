@@ -61,8 +61,8 @@ public final class KeygenCommand implements Callable<Integer> {
       } else {
         Keypair keypair = from == null ? Keypair.generate() : importKey(from);
         KeypairFile.write(file, keypair, force);
-        Pubkey key = keypair.publicKey();
-        out.println("wrote " + file + ", public key " + key);
+        Pubkey publicKey = keypair.publicKey();
+        out.println("wrote " + file + ", public key " + publicKey);
       }
       return 0;
     } catch (FileAlreadyExistsException e) {

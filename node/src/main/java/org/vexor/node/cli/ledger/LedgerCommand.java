@@ -60,7 +60,7 @@ public final class LedgerCommand implements Runnable {
       }
       return content;
     } catch (IOException e) {
-      throw unreadable(directory, e);
+      throw ioFailure(directory, e);
     }
   }
 
@@ -69,20 +69,22 @@ public final class LedgerCommand implements Runnable {
   static Count count(StoreContent content, SlotSpan span) {
     long slots = 0;
     long shreds = 0;
-    OptionalLong from = content.ceilingSlot(span.first());
-    while (from.isPresent() && from.getAsLong() <= span.last()) {
-      long to = from.getAsLong() + Math.min(BATCH_SLOTS, span.last() - from.getAsLong());
-      for (int shredsInSlot : content.slots(from.getAsLong(), to).values()) {
+    OptionalLong batchStart = content.ceilingSlot(span.first());
+    while (batchStart.isPresent() && batchStart.getAsLong() <= span.last()) {
+      long batchEnd =
+          batchStart.getAsLong() + Math.min(BATCH_SLOTS, span.last() - batchStart.getAsLong());
+      for (int shredsInSlot : content.slots(batchStart.getAsLong(), batchEnd).values()) {
         slots++;
         shreds += shredsInSlot;
       }
-      from = to == span.last() ? OptionalLong.empty() : content.ceilingSlot(to + 1);
+      batchStart =
+          batchEnd == span.last() ? OptionalLong.empty() : content.ceilingSlot(batchEnd + 1);
     }
     return new Count(slots, shreds);
   }
 
   /// Converts an I/O error into an exception whose message names the ledger directory.
-  static UserException unreadable(Path directory, IOException cause) {
+  static UserException ioFailure(Path directory, IOException cause) {
     String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(cause);
     return new UserException(
         message.contains(directory.toString()) ? message : directory + ": " + message, cause);

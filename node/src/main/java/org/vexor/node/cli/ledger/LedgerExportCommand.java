@@ -56,14 +56,14 @@ final class LedgerExportCommand implements Callable<Integer> {
       throw new UserException(file + ": already exists; choose another name");
     }
     StoreContent content = LedgerCommand.open(directory);
-    long slots = LedgerCommand.count(content, span).slots();
-    long shreds = 0;
+    long slotCount = LedgerCommand.count(content, span).slots();
+    long shredCount = 0;
     try (CaptureWriter writer = openWriter();
-        var progress = Progress.of("slots exported", slots)) {
+        var progress = Progress.of("slots exported", slotCount)) {
       for (long slot = content.ceilingSlot(span.first()).orElse(-1);
           slot >= span.first() && slot <= span.last();
           slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
-        shreds += write(content, slot, writer);
+        shredCount += writeSlot(content, slot, writer);
         progress.add(1);
       }
     } catch (IOException e) {
@@ -71,25 +71,25 @@ final class LedgerExportCommand implements Callable<Integer> {
     }
     spec.commandLine()
         .getOut()
-        .printf("%,d shreds of %,d slots written to %s%n", shreds, slots, file)
+        .printf("%,d shreds of %,d slots written to %s%n", shredCount, slotCount, file)
         .flush();
     return 0;
   }
 
   private CaptureWriter openWriter() throws IOException {
     String name = file.getFileName().toString();
-    OutputStream out = new BufferedOutputStream(Files.newOutputStream(file));
-    OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(out) : out;
+    OutputStream fileStream = new BufferedOutputStream(Files.newOutputStream(file));
+    OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(fileStream) : fileStream;
     return name.contains(".pcap")
         ? CaptureWriter.pcap(output, TVU_PORT, TVU_PORT)
         : CaptureWriter.u16List(output);
   }
 
   /// Writes the stored shreds of one slot, and returns their number.
-  private static int write(StoreContent content, long slot, CaptureWriter writer)
+  private static int writeSlot(StoreContent content, long slot, CaptureWriter writer)
       throws IOException {
     IOException[] failure = new IOException[1];
-    int shreds =
+    int shredCount =
         content.read(
             slot,
             (timeNs, shred) -> {
@@ -102,6 +102,6 @@ final class LedgerExportCommand implements Callable<Integer> {
     if (failure[0] != null) {
       throw failure[0];
     }
-    return shreds;
+    return shredCount;
   }
 }

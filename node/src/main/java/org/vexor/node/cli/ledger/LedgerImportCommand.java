@@ -44,13 +44,13 @@ final class LedgerImportCommand implements Callable<Integer> {
       description = "Capture files in any format of `vexor shreds decode`")
   private List<Path> files = new ArrayList<>();
 
-  private final ShredView view = new ShredView();
+  private final ShredView shredView = new ShredView();
 
   /// Maps each slot seen in the capture files to the keys of its stored shreds; see [#shredKey]. It
   /// is used to detect duplicates.
-  private final Map<Long, Set<Integer>> storedBySlot = new HashMap<>();
+  private final Map<Long, Set<Integer>> storedKeysBySlot = new HashMap<>();
 
-  private long added;
+  private long addedShreds;
   private long duplicates;
   private long invalidDatagrams;
 
@@ -60,7 +60,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
       for (Path file : files) {
         List<IOException> failures = new ArrayList<>();
-        var read =
+        var readResult =
             CaptureFiles.read(
                 file,
                 datagram -> {
@@ -71,15 +71,15 @@ final class LedgerImportCommand implements Callable<Integer> {
         if (!failures.isEmpty()) {
           throw failures.getFirst();
         }
-        CaptureFiles.warnIfTruncated(file, read, spec.commandLine().getErr());
+        CaptureFiles.warnIfTruncated(file, readResult, spec.commandLine().getErr());
       }
       store.commit();
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(directory, e);
+      throw LedgerCommand.ioFailure(directory, e);
     }
     out.printf(
         "%,d shreds added, %,d duplicates, %,d invalid datagrams%n",
-        added, duplicates, invalidDatagrams);
+        addedShreds, duplicates, invalidDatagrams);
     out.flush();
     return 0;
   }
@@ -94,23 +94,23 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
-    if (view.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
+    if (shredView.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
       invalidDatagrams++;
       return;
     }
-    Set<Integer> slotKeys = storedBySlot.get(view.slot());
+    Set<Integer> slotKeys = storedKeysBySlot.get(shredView.slot());
     if (slotKeys == null) {
-      slotKeys = readStoredKeys(store, view.slot());
-      storedBySlot.put(view.slot(), slotKeys);
+      slotKeys = readStoredKeys(store, shredView.slot());
+      storedKeysBySlot.put(shredView.slot(), slotKeys);
       // Parse again, because readStoredKeys has reused the view.
-      view.parse(datagram, 0, datagram.length);
+      shredView.parse(datagram, 0, datagram.length);
     }
-    if (!slotKeys.add(shredKey(view))) {
+    if (!slotKeys.add(shredKey(shredView))) {
       duplicates++;
       return;
     }
-    store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, view.length());
-    added++;
+    store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, shredView.length());
+    addedShreds++;
   }
 
   private Set<Integer> readStoredKeys(ShredStore store, long slot) throws IOException {
@@ -120,8 +120,8 @@ final class LedgerImportCommand implements Callable<Integer> {
         .read(
             slot,
             (timeNs, shred) -> {
-              if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
-                keys.add(shredKey(view));
+              if (shredView.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
+                keys.add(shredKey(shredView));
               }
             });
     return keys;

@@ -36,36 +36,36 @@ final class LedgerInfoCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(directory);
     LedgerCommand.Count count = LedgerCommand.count(content, SlotSpan.ALL);
-    long slots = count.slots();
-    long shreds = count.shreds();
-    OptionalLong first = content.ceilingSlot(0);
-    long last = content.lastSlot().orElse(-1);
+    long slotCount = count.slots();
+    long shredCount = count.shreds();
+    OptionalLong firstSlot = content.ceilingSlot(0);
+    long lastSlot = content.lastSlot().orElse(-1);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      var object = JsonNodeFactory.instance.objectNode();
-      object.put("slots", slots);
-      object.put("first_slot", slots == 0 ? null : (Long) first.getAsLong());
-      object.put("last_slot", slots == 0 ? null : (Long) last);
-      object.put("shreds", shreds).put("files", content.files()).put("bytes", content.bytes());
-      object.put(
-          "finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
-      var gaps = object.putArray("gaps");
+      var info = JsonNodeFactory.instance.objectNode();
+      info.put("slots", slotCount);
+      info.put("first_slot", slotCount == 0 ? null : (Long) firstSlot.getAsLong());
+      info.put("last_slot", slotCount == 0 ? null : (Long) lastSlot);
+      info.put("shreds", shredCount).put("files", content.files()).put("bytes", content.bytes());
+      info.put("finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
+      var gaps = info.putArray("gaps");
       content.finality().gaps().forEach(gap -> GapJson.write(gap, gaps.addObject()));
-      out.println(object.toPrettyString());
+      out.println(info.toPrettyString());
     } else {
       out.printf(
           "%s, %,d shreds in %d %s of %,d MiB%n",
-          slots == 0
+          slotCount == 0
               ? "no slots"
-              : "%,d slots from %d to %d".formatted(slots, first.getAsLong(), last),
-          shreds,
+              : "%,d slots from %d to %d".formatted(slotCount, firstSlot.getAsLong(), lastSlot),
+          shredCount,
           content.files(),
           content.files() == 1 ? "file" : "files",
           content.bytes() >> 20);
       content
           .finality()
           .last()
-          .ifPresent(end -> out.println("finalized up to slot " + end.lastSlot()));
+          .ifPresent(
+              lastFinalized -> out.println("finalized up to slot " + lastFinalized.lastSlot()));
       content.finality().gaps().forEach(gap -> out.println(gap.describe()));
     }
     out.flush();

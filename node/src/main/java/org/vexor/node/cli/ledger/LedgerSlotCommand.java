@@ -52,7 +52,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
         content.standing(slot).forEach(decoder::add);
       }
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(directory, e);
+      throw LedgerCommand.ioFailure(directory, e);
     }
     BlockText.print(spec.commandLine().getOut(), decoder.finish().blocks(), json);
     return 0;

@@ -39,28 +39,28 @@ final class LedgerVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(directory);
-    StoreContent.Check check;
+    StoreContent.Check result;
     try (var progress = Progress.of("bytes verified", content.bytes())) {
-      check = content.verify(progress::add);
+      result = content.verify(progress::add);
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(directory, e);
+      throw LedgerCommand.ioFailure(directory, e);
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("%,d shreds intact, %,d bytes damaged%n", check.shreds(), check.damaged());
+    out.printf("%,d shreds intact, %,d bytes damaged%n", result.shreds(), result.damaged());
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
-    check.faults().forEach(fault -> err.println("vexor: " + fault));
-    if (!check.damagedSlots().isEmpty()) {
+    result.faults().forEach(problem -> err.println("vexor: " + problem));
+    if (!result.damagedSlots().isEmpty()) {
       err.println(
-          "vexor: " + (repair ? requestRepair(check) : "add --repair to fetch them from peers"));
+          "vexor: " + (repair ? requestRepair(result) : "add --repair to fetch them from peers"));
     }
     err.flush();
-    return check.faults().isEmpty() ? 0 : 2;
+    return result.faults().isEmpty() ? 0 : 2;
   }
 
-  private String requestRepair(StoreContent.Check check) throws UserException {
+  private String requestRepair(StoreContent.Check result) throws UserException {
     try {
-      SuspectSlots.request(directory, check.damagedSlots());
+      SuspectSlots.request(directory, result.damagedSlots());
     } catch (IOException e) {
       throw new UserException(
           "cannot request a repair in %s: %s; run this command as the node's user"

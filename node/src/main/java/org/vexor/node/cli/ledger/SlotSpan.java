@@ -11,11 +11,11 @@ record SlotSpan(long first, long last) {
   static final class Converter implements ITypeConverter<SlotSpan> {
     @Override
     public SlotSpan convert(String text) {
-      String[] ends = text.split("-", -1);
+      String[] bounds = text.split("-", -1);
       try {
-        long first = Long.parseLong(ends[0]);
-        long last = ends.length == 1 ? first : Long.parseLong(ends[1]);
-        if (ends.length <= 2 && first <= last) {
+        long first = Long.parseLong(bounds[0]);
+        long last = bounds.length == 1 ? first : Long.parseLong(bounds[1]);
+        if (bounds.length <= 2 && first <= last) {
           return new SlotSpan(first, last);
         }
       } catch (NumberFormatException e) {

@@ -44,7 +44,7 @@ final class AccountMethods {
 
   /// The compute units that one system program instruction consumes (Agave's
   /// DEFAULT_COMPUTE_UNITS).
-  private static final int COMPUTE_UNITS = 150;
+  private static final int COMPUTE_UNITS_PER_INSTRUCTION = 150;
 
   private static final JsonMapper MAPPER = new JsonMapper();
 
@@ -67,18 +67,18 @@ final class AccountMethods {
       case "getBalance" -> {
         long slot = requestedSlot(params.path(1));
         Optional<Account> account = banks.at(slot).account(parsePubkey(params.path(0)));
-        yield Optional.of(withContext(slot, number(account.map(Account::lamports).orElse(0L))));
+        yield Optional.of(withContext(slot, numberNode(account.map(Account::lamports).orElse(0L))));
       }
       case "getAccountInfo" -> {
         long slot = requestedSlot(params.path(1));
         yield Optional.of(withContext(slot, accountJson(slot, params.path(0), params.path(1))));
       }
-      case "getMultipleAccounts" -> Optional.of(accounts(params.path(0), params.path(1)));
+      case "getMultipleAccounts" -> Optional.of(multipleAccounts(params.path(0), params.path(1)));
       case "getMinimumBalanceForRentExemption" ->
-          Optional.of(number(Account.minimumLamports(Math.max(0, params.path(0).asLong()))));
-      case "getFeeForMessage" -> Optional.of(fee(params));
+          Optional.of(numberNode(Account.minimumLamports(Math.max(0, params.path(0).asLong()))));
+      case "getFeeForMessage" -> Optional.of(feeForMessage(params));
       case "requestAirdrop" -> Optional.of(requestAirdrop(params));
-      case "simulateTransaction" -> Optional.of(simulate(params));
+      case "simulateTransaction" -> Optional.of(simulateTransaction(params));
       default -> Optional.empty();
     };
   }
@@ -95,7 +95,7 @@ final class AccountMethods {
     return slotAtCommitment.applyAsLong(commitment);
   }
 
-  private static JsonNode number(long value) {
+  private static JsonNode numberNode(long value) {
     return JsonNodeFactory.instance.numberNode(value);
   }
 
@@ -114,16 +114,16 @@ final class AccountMethods {
     }
   }
 
-  private JsonNode accounts(JsonNode keys, JsonNode options) throws RpcException {
+  private JsonNode multipleAccounts(JsonNode keys, JsonNode options) throws RpcException {
     if (!keys.isArray() || keys.size() > MAX_ACCOUNTS) {
       throw new RpcException("Too many inputs provided; max " + MAX_ACCOUNTS, INVALID_PARAMS);
     }
     long slot = requestedSlot(options);
-    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    ArrayNode accountArray = JsonNodeFactory.instance.arrayNode();
     for (JsonNode key : keys) {
-      all.add(accountJson(slot, key, options));
+      accountArray.add(accountJson(slot, key, options));
     }
-    return withContext(slot, all);
+    return withContext(slot, accountArray);
   }
 
   private JsonNode accountJson(long slot, JsonNode key, JsonNode options) throws RpcException {
@@ -158,18 +158,19 @@ final class AccountMethods {
 
   /// Returns the result of `getFeeForMessage`. The fee depends on the number of required
   /// signatures, which is the first byte of the message header.
-  private JsonNode fee(JsonNode params) throws RpcException {
-    byte[] message = base64(params.path(0));
+  private JsonNode feeForMessage(JsonNode params) throws RpcException {
+    byte[] message = decodeBase64(params.path(0));
     // Skip the version prefix, if there is one; its high bit is set.
     int headerOffset = message.length > 0 && message[0] < 0 ? 1 : 0;
     if (message.length <= headerOffset) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
     }
     return withContext(
-        requestedSlot(params.path(1)), number(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
+        requestedSlot(params.path(1)),
+        numberNode(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
   }
 
-  private static byte[] base64(JsonNode text) throws RpcException {
+  private static byte[] decodeBase64(JsonNode text) throws RpcException {
     try {
       return Base64.getDecoder().decode(text.asText());
     } catch (IllegalArgumentException e) {
@@ -195,9 +196,9 @@ final class AccountMethods {
     return JsonNodeFactory.instance.textNode(airdrop.signatures().getFirst().toString());
   }
 
-  private JsonNode simulate(JsonNode params) throws RpcException {
+  private JsonNode simulateTransaction(JsonNode params) throws RpcException {
     boolean isBase64 = params.path(1).path("encoding").asText().equals("base64");
-    byte[] bytes = isBase64 ? base64(params.path(0)) : Base58.decode(params.path(0).asText());
+    byte[] bytes = isBase64 ? decodeBase64(params.path(0)) : Base58.decode(params.path(0).asText());
     TransactionView view = new TransactionView();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
         || view.sanitize() != TransactionRefusal.NONE) {
@@ -206,16 +207,18 @@ final class AccountMethods {
     Transaction transaction = Transaction.of(view);
     long slot = slotAtCommitment.applyAsLong(Commitment.PROCESSED);
     ObjectNode value = JsonNodeFactory.instance.objectNode();
-    ArrayNode log = JsonNodeFactory.instance.arrayNode();
-    Outcome outcome = banks.at(slot).simulate(transaction, log::add);
-    value.set("err", error(outcome));
-    value.set("logs", log);
+    ArrayNode logs = JsonNodeFactory.instance.arrayNode();
+    Outcome outcome = banks.at(slot).simulate(transaction, logs::add);
+    value.set("err", errorJson(outcome));
+    value.set("logs", logs);
     value.putNull("accounts").putNull("returnData");
-    value.put("unitsConsumed", COMPUTE_UNITS * transaction.message().instructions().size());
+    value.put(
+        "unitsConsumed",
+        COMPUTE_UNITS_PER_INSTRUCTION * transaction.message().instructions().size());
     return withContext(slot, value);
   }
 
-  private static JsonNode error(Outcome outcome) {
+  private static JsonNode errorJson(Outcome outcome) {
     try {
       return MAPPER.readTree(outcome.error().orElse("null"));
     } catch (JsonProcessingException e) {

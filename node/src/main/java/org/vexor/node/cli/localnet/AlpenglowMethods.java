@@ -52,9 +52,9 @@ final class AlpenglowMethods {
     addUnsignedBytes(block.putArray("blockId"), genesis.bytes());
     byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
     signature[0] = INFINITY_FLAG;
-    ObjectNode votes = result.putObject("signature");
-    addUnsignedBytes(votes.putArray("signature"), signature);
-    votes.putArray("bitmap");
+    ObjectNode aggregate = result.putObject("signature");
+    addUnsignedBytes(aggregate.putArray("signature"), signature);
+    aggregate.putArray("bitmap");
     return result;
   }
 

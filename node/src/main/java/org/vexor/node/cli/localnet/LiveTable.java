@@ -8,7 +8,7 @@ import org.vexor.localnet.SlotReport;
 /// redrawn in place with ANSI escape sequences.
 final class LiveTable extends TextOutput {
   /// The number of rows that fit a 24-line terminal together with the header and the totals.
-  private static final int ROWS = 14;
+  private static final int MAX_ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
   private int drawnLines;
@@ -27,30 +27,30 @@ final class LiveTable extends TextOutput {
     completeSlots += report.isGood() ? 1 : 0;
     transactions += report.transactions();
     recoveredShreds += report.recovered();
-    draw(Text.line(report));
+    addRowAndRedraw(LocalnetText.slotLine(report));
   }
 
   /// Adds a row for a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
-    draw(Text.skipped(slot, leader, lateNs));
+    addRowAndRedraw(LocalnetText.skippedLateLine(slot, leader, lateNs));
   }
 
   /// Adds a row for a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
-    draw(Text.passedOver(slot, leader, reason));
+    addRowAndRedraw(LocalnetText.skippedByVotesLine(slot, leader, reason));
   }
 
   @Override
   public void standstill(long durationNs, String reason) {
-    draw(Text.standstill(durationNs, reason));
+    addRowAndRedraw(LocalnetText.standstillLine(durationNs, reason));
   }
 
-  private void draw(String row) {
+  private void addRowAndRedraw(String row) {
     PrintWriter out = out();
     rows.addLast(row);
-    if (rows.size() > ROWS) {
+    if (rows.size() > MAX_ROWS) {
       rows.removeFirst();
     }
     if (drawnLines > 0) {

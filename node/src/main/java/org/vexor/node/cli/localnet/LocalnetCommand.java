@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 public final class LocalnetCommand implements Callable<Integer> {
   private static final long NS_PER_SECOND = 1_000_000_000L;
 
-  private static final long WARM_UP_NS = 2 * NS_PER_SECOND;
+  private static final long MAX_WARM_UP_NS = 2 * NS_PER_SECOND;
 
   /// The default RPC port of SDKs and the Solana CLI.
   private static final int DEFAULT_RPC_PORT = 8899;
@@ -100,16 +100,18 @@ public final class LocalnetCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     requireRange("--nodes", nodes, 2, LocalnetOptions.MAX_NODES);
     requireRange("--tps", tps, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
-    boolean isEndless = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
+    boolean runsUntilStopped = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
     long slotNs = rulesOptions.slotNs();
-    if (!isEndless) {
+    if (!runsUntilStopped) {
       requireRange("--seconds", seconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
     }
     if (!(loss >= 0 && loss <= 1)) {
       throw new UserException("--loss " + loss + " is out of range: must be 0 to 1, such as 0.2");
     }
     long slots =
-        isEndless ? LocalnetOptions.MAX_SLOTS : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
+        runsUntilStopped
+            ? LocalnetOptions.MAX_SLOTS
+            : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
     return run(
         LocalnetOptions.DEFAULT
             .withNodes(nodes)
@@ -126,23 +128,27 @@ public final class LocalnetCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     LocalnetOutput output = LocalnetOutput.of(out, json, isTerminal());
     output.prepare(options);
-    var cluster = new ClusterRow(output);
+    var clusterStatus = new LocalnetStatus(output);
     Localnet localnet;
     try {
       localnet =
           new Localnet(
-              options, EngineFactory.best(), System::nanoTime, System::currentTimeMillis, cluster);
+              options,
+              EngineFactory.best(),
+              System::nanoTime,
+              System::currentTimeMillis,
+              clusterStatus);
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    onStop(localnet::stop);
+    installSignalHandlers(localnet::stop);
 
     LocalnetSummary summary;
-    MonitoringSources monitoring = LocalnetPage.of(localnet, cluster);
+    MonitoringSources monitoring = LocalnetMonitoring.of(localnet, clusterStatus);
     try (@Nullable IpEchoServer _ = startIpEcho(localnet);
-        RpcPort rpc =
-            RpcPort.open(
-                rpcPort == null ? RpcPort.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
+        OptionalRpcServer rpc =
+            OptionalRpcServer.open(
+                rpcPort == null ? OptionalRpcServer.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
                 () -> new LocalnetRpc(localnet),
                 monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {
@@ -165,7 +171,7 @@ public final class LocalnetCommand implements Callable<Integer> {
   /// that the first slots do not run in the interpreter.
   private static void warmUp() {
     long startNs = System.nanoTime();
-    long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > WARM_UP_NS);
+    long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);
   }
 
   /// Starts the IP echo server, from which joining nodes learn the shred version. If that fails,
@@ -181,7 +187,7 @@ public final class LocalnetCommand implements Callable<Integer> {
 
   /// Makes Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print
   /// its summary and set the exit status.
-  private static void onStop(Runnable stop) {
+  private static void installSignalHandlers(Runnable stop) {
     SystemSignal.on("INT", stop);
     SystemSignal.on("TERM", stop);
   }

@@ -28,8 +28,8 @@ public interface LocalnetOutput extends LocalnetListener {
   /// `isTerminal` is set, and otherwise plain text lines.
   static LocalnetOutput of(PrintWriter out, boolean json, boolean isTerminal) {
     if (json) {
-      return new JsonLines(out);
+      return new JsonLinesOutput(out);
     }
-    return isTerminal ? new LiveTable(out) : new SlotLines(out);
+    return isTerminal ? new LiveTable(out) : new PlainTextOutput(out);
   }
 }

@@ -20,7 +20,7 @@ import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
 import org.vexor.serve.rpc.SlotNotification;
-import org.vexor.serve.rpc.Submitted;
+import org.vexor.serve.rpc.SubmitResult;
 import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
@@ -35,20 +35,21 @@ import org.vexor.solana.rpc.RpcException;
 public final class LocalnetRpc implements RpcSource {
   private final Localnet localnet;
   private final ChainView view;
-  private final Optional<AccountMethods> accounts;
+  private final Optional<AccountMethods> accountMethods;
 
   public LocalnetRpc(Localnet localnet) {
     this.localnet = localnet;
     view = localnet.view();
-    accounts = localnet.banks().map(banks -> new AccountMethods(localnet, banks, this::slotOf));
+    accountMethods =
+        localnet.banks().map(banks -> new AccountMethods(localnet, banks, this::highestSlot));
   }
 
   @Override
   public OptionalLong slot(Commitment commitment) {
-    return OptionalLong.of(slotOf(commitment));
+    return OptionalLong.of(highestSlot(commitment));
   }
 
-  private long slotOf(Commitment commitment) {
+  private long highestSlot(Commitment commitment) {
     return switch (commitment) {
       case PROCESSED -> view.blocks().latest().slot();
       case CONFIRMED -> view.confirmedSlot();
@@ -58,12 +59,12 @@ public final class LocalnetRpc implements RpcSource {
 
   @Override
   public OptionalLong blockHeight(Commitment commitment) {
-    return OptionalLong.of(view.blocks().at(slotOf(commitment)).height());
+    return OptionalLong.of(view.blocks().at(highestSlot(commitment)).height());
   }
 
   @Override
   public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) {
-    RecentBlocks.Block block = view.blocks().at(slotOf(commitment));
+    RecentBlocks.Block block = view.blocks().at(highestSlot(commitment));
     return Optional.of(
         new LatestBlockhash(
             block.blockhash(),
@@ -77,10 +78,11 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public Submitted submit(Signature signature, byte[] transaction) {
+  public SubmitResult submit(Signature signature, byte[] transaction) {
     return localnet.submit(signature, transaction)
-        ? new Submitted.Accepted()
-        : new Submitted.Refused("too many transactions are pending, or the localnet has stopped");
+        ? new SubmitResult.Accepted()
+        : new SubmitResult.Refused(
+            "too many transactions are pending, or the localnet has stopped");
   }
 
   @Override
@@ -90,16 +92,16 @@ public final class LocalnetRpc implements RpcSource {
       return Optional.empty();
     }
     long blockSlot = slot.getAsLong();
-    Commitment reached = Commitment.PROCESSED;
+    Commitment highestCommitment = Commitment.PROCESSED;
     for (Commitment commitment : Commitment.values()) {
-      if (blockSlot <= slotOf(commitment)) {
-        reached = commitment;
+      if (blockSlot <= highestSlot(commitment)) {
+        highestCommitment = commitment;
       }
     }
     long confirmations = view.blocks().latest().height() - view.blocks().at(blockSlot).height();
     Optional<String> error =
         localnet.banks().flatMap(banks -> banks.at(blockSlot).error(signature));
-    return Optional.of(new TransactionStatus(blockSlot, reached, confirmations, error));
+    return Optional.of(new TransactionStatus(blockSlot, highestCommitment, confirmations, error));
   }
 
   @Override
@@ -116,7 +118,7 @@ public final class LocalnetRpc implements RpcSource {
     if (localnet.ranks().isPresent()) {
       switch (method) {
         case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD -> {
-          long contextSlot = slotOf(Commitment.FINALIZED);
+          long contextSlot = highestSlot(Commitment.FINALIZED);
           return Optional.of(
               AlpenglowMethods.rankMap(localnet.ranks().get(), params.path(0), contextSlot));
         }
@@ -128,7 +130,9 @@ public final class LocalnetRpc implements RpcSource {
     } else if (method.equals("getAgGenesisCert")) {
       return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower has no genesis certificate.
     }
-    return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
+    return accountMethods.isPresent()
+        ? accountMethods.get().call(method, params)
+        : Optional.empty();
   }
 
   /// Returns the result of `getRecentPerformanceSamples`: one sample that covers the whole run, or
@@ -136,12 +140,12 @@ public final class LocalnetRpc implements RpcSource {
   private JsonNode performanceSamples() {
     ArrayNode samples = JsonNodeFactory.instance.arrayNode();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());
-    long slots = view.blocks().latest().slot();
-    if (seconds > 0 && slots > 0) {
+    long latestSlot = view.blocks().latest().slot();
+    if (seconds > 0 && latestSlot > 0) {
       samples
           .addObject()
-          .put("slot", slots)
-          .put("numSlots", slots)
+          .put("slot", latestSlot)
+          .put("numSlots", latestSlot)
           .put("samplePeriodSecs", seconds);
     }
     return samples;
@@ -167,18 +171,18 @@ public final class LocalnetRpc implements RpcSource {
             member ->
                 new RpcNode(
                     member.identity().publicKey(),
-                    socket(member.number(), SocketKey.GOSSIP),
-                    socket(member.number(), SocketKey.TVU),
-                    socket(member.number(), SocketKey.TPU_QUIC),
-                    socket(member.number(), SocketKey.TPU_VOTE),
+                    socketAddress(member.number(), SocketKey.GOSSIP),
+                    socketAddress(member.number(), SocketKey.TVU),
+                    socketAddress(member.number(), SocketKey.TPU_QUIC),
+                    socketAddress(member.number(), SocketKey.TPU_VOTE),
                     Optional.empty(),
                     Optional.empty(),
                     localnet.cluster().shredVersion()))
         .toList();
   }
 
-  private Optional<InetSocketAddress> socket(int node, SocketKey key) {
-    return localnet.socket(node, key).map(Endpoint::toSocketAddress);
+  private Optional<InetSocketAddress> socketAddress(int nodeIndex, SocketKey key) {
+    return localnet.socket(nodeIndex, key).map(Endpoint::toSocketAddress);
   }
 
   @Override
@@ -194,7 +198,7 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public Optional<Hash> genesis() {
+  public Optional<Hash> genesisHash() {
     return Optional.of(localnet.cluster().genesis());
   }
 

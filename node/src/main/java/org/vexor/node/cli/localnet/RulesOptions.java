@@ -97,17 +97,17 @@ final class RulesOptions {
 
   /// Returns the localnet rules that the options select.
   ///
-  /// @param nodes the number of validators
-  LocalnetRules rules(int nodes) throws UserException {
+  /// @param nodeCount the number of validators
+  LocalnetRules rules(int nodeCount) throws UserException {
     List<Fault> faults = new ArrayList<>();
-    for (double second : killed) {
-      faults.add(new Fault.LeaderKilled((long) (second * NS_PER_SECOND)));
+    for (double atSeconds : killed) {
+      faults.add(new Fault.LeaderKilled((long) (atSeconds * NS_PER_SECOND)));
     }
     for (String text : cutOff) {
-      faults.add(parsePartition("--cut-off", text, nodes));
+      faults.add(parsePartition("--cut-off", text, nodeCount));
     }
     for (String text : forks) {
-      Fault.CutOff partition = parsePartition("--fork", text, nodes);
+      Fault.CutOff partition = parsePartition("--fork", text, nodeCount);
       partition.nodes().forEach(node -> faults.add(new Fault.Forked(node, partition.fromNs())));
     }
     if (!faults.isEmpty() && consensus() == Consensus.TOWER) {
@@ -128,25 +128,26 @@ final class RulesOptions {
   /// 0-based indexes.
   ///
   /// @param option the option's name, for error messages
-  private static Fault.CutOff parsePartition(String option, String text, int nodes)
+  private static Fault.CutOff parsePartition(String option, String text, int nodeCount)
       throws UserException {
-    Matcher parts = PARTITION_PATTERN.matcher(text);
-    if (!parts.matches()) {
+    Matcher matcher = PARTITION_PATTERN.matcher(text);
+    if (!matcher.matches()) {
       throw new UserException(option + " " + text + " is not of the form 6,7@5-15");
     }
     // A number with more than three digits could overflow, so it is mapped to an index that is out
     // of range.
-    Set<Integer> numbers =
-        Arrays.stream(parts.group(1).split(","))
-            .map(number -> number.length() > 3 ? nodes : Integer.parseInt(number) - 1)
+    Set<Integer> nodeIndexes =
+        Arrays.stream(matcher.group(1).split(","))
+            .map(number -> number.length() > 3 ? nodeCount : Integer.parseInt(number) - 1)
             .collect(Collectors.toSet());
-    if (numbers.stream().anyMatch(number -> number < 0 || number >= nodes)) {
+    if (nodeIndexes.stream().anyMatch(number -> number < 0 || number >= nodeCount)) {
       throw new UserException(
-          option + " " + text + " is out of range: nodes are numbered 1 to " + nodes);
+          option + " " + text + " is out of range: nodes are numbered 1 to " + nodeCount);
     }
-    double fromSeconds = parts.group(2) == null ? 0 : Double.parseDouble(parts.group(2));
-    double until = parts.group(3) == null ? Double.MAX_VALUE : Double.parseDouble(parts.group(3));
+    double fromSeconds = matcher.group(2) == null ? 0 : Double.parseDouble(matcher.group(2));
+    double untilSeconds =
+        matcher.group(3) == null ? Double.MAX_VALUE : Double.parseDouble(matcher.group(3));
     return new Fault.CutOff(
-        numbers, (long) (fromSeconds * NS_PER_SECOND), (long) (until * NS_PER_SECOND));
+        nodeIndexes, (long) (fromSeconds * NS_PER_SECOND), (long) (untilSeconds * NS_PER_SECOND));
   }
 }

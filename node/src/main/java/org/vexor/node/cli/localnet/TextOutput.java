@@ -11,8 +11,8 @@ import org.vexor.localnet.LocalnetSummary;
 /// subclasses print the slots.
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
-  private int nodes;
-  private long nominalSlots;
+  private int nodeCount;
+  private long plannedSlots;
   private String entrypoint = "";
   private Consensus consensus = Consensus.TOWER;
 
@@ -26,36 +26,36 @@ abstract class TextOutput implements LocalnetOutput {
 
   @Override
   public void prepare(LocalnetOptions options) {
-    out.println(Text.prepare(options));
+    out.println(LocalnetText.bannerLine(options));
     out.flush();
   }
 
   @Override
   public void start(LocalnetOptions options, Localnet localnet) {
-    nodes = options.nodes();
-    nominalSlots = options.slots();
+    nodeCount = options.nodes();
+    plannedSlots = options.slots();
     consensus = options.rules().consensus();
     entrypoint = localnet.entrypoint().toString();
-    Text.start(options, localnet).forEach(out::println);
+    LocalnetText.startLines(options, localnet).forEach(out::println);
     out.flush();
   }
 
   @Override
   public void discovered(long elapsedNs) {
-    out.println(Text.discovered(nodes, elapsedNs));
-    out.println(Text.header(consensus));
+    out.println(LocalnetText.discoveryLine(nodeCount, elapsedNs));
+    out.println(LocalnetText.header(consensus));
     out.flush();
   }
 
   @Override
   public void rpc(InetSocketAddress address) {
-    Text.rpc(address, entrypoint).forEach(out::println);
+    LocalnetText.rpcLines(address, entrypoint).forEach(out::println);
     out.flush();
   }
 
   @Override
   public void end(LocalnetSummary summary) {
-    Text.summary(summary, nominalSlots).forEach(out::println);
+    LocalnetText.summary(summary, plannedSlots).forEach(out::println);
     out.flush();
   }
 }

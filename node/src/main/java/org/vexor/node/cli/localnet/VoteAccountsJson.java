@@ -25,15 +25,15 @@ final class VoteAccountsJson {
     String votePubkeyFilter = options.path("votePubkey").asText();
     long newestSlot = view.blocks().latest().slot();
     for (Cluster.Member member : cluster.members()) {
-      String key = member.voteAccount().toString();
-      if (!votePubkeyFilter.isEmpty() && !votePubkeyFilter.equals(key)) {
+      String votePubkey = member.voteAccount().toString();
+      if (!votePubkeyFilter.isEmpty() && !votePubkeyFilter.equals(votePubkey)) {
         continue;
       }
       long lastVotedSlot = view.votedBy(member.voteAccount());
       ObjectNode account =
           (newestSlot - lastVotedSlot > DELINQUENT_SLOTS ? delinquent : current)
               .addObject()
-              .put("votePubkey", key)
+              .put("votePubkey", votePubkey)
               .put("nodePubkey", member.identity().publicKey().toString())
               .put("activatedStake", member.lamports())
               .put("epochVoteAccount", true)

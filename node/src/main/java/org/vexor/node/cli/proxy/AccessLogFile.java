@@ -27,12 +27,12 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   private final BlockingQueue<TunnelRecord> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final LongAdder dropped = new LongAdder();
   private final PrintWriter out;
-  private final Thread writer;
+  private final Thread writerThread;
   private volatile boolean closed;
 
   private AccessLogFile(PrintWriter out) {
     this.out = out;
-    writer = Thread.ofPlatform().daemon().name("access-log").start(this::write);
+    writerThread = Thread.ofPlatform().daemon().name("access-log").start(this::writeUntilClosed);
   }
 
   /// Creates an access log that appends to `file`.
@@ -58,13 +58,13 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     return dropped.sum();
   }
 
-  private void write() {
+  private void writeUntilClosed() {
     try {
       while (!closed || !queue.isEmpty()) {
         // Wake up several times within the close timeout, to notice that the log was closed.
         TunnelRecord next = queue.poll(CLOSE_TIMEOUT_MS / 5, TimeUnit.MILLISECONDS);
         if (next != null) {
-          out.println(json(next));
+          out.println(toJson(next));
         }
         if (queue.isEmpty()) {
           out.flush();
@@ -75,7 +75,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
   }
 
-  private static ObjectNode json(TunnelRecord record) {
+  private static ObjectNode toJson(TunnelRecord record) {
     ObjectNode node =
         JsonNodeFactory.instance
             .objectNode()
@@ -100,7 +100,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   public void close() {
     closed = true;
     try {
-      boolean _ = writer.join(Duration.ofMillis(CLOSE_TIMEOUT_MS));
+      boolean _ = writerThread.join(Duration.ofMillis(CLOSE_TIMEOUT_MS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

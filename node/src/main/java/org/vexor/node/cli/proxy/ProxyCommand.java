@@ -83,17 +83,23 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     try {
       ProxyConfig config = proxyOptions.config();
-      Optional<AccessLogFile> log = accessLog(config, out);
-      AccessLog records = log.isPresent() ? log.get() : AccessLog.NONE;
-      Optional<StakedNodes> staked = proxyOptions.stakedNodes();
-      Optional<BindService> ports = proxyOptions.bindService();
+      Optional<AccessLogFile> accessLogFile = openAccessLog(config, out);
+      AccessLog accessLogSink = accessLogFile.isPresent() ? accessLogFile.get() : AccessLog.NONE;
+      Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();
+      Optional<BindService> bindService = proxyOptions.bindService();
       Optional<ProxyClient> upstream = proxyOptions.upstream();
       var dependencies =
           new ProxyService.Dependencies(
-              proxyOptions::config, watchedFiles(config), records, staked, ports, upstream);
+              proxyOptions::config,
+              watchedFiles(config),
+              accessLogSink,
+              stakedNodes,
+              bindService,
+              upstream);
       try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
         serve(service, config, out);
-        log.filter(file -> file.dropped() > 0)
+        accessLogFile
+            .filter(file -> file.dropped() > 0)
             .ifPresent(
                 file ->
                     print(
@@ -101,7 +107,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       } finally {
 
         upstream.ifPresent(ProxyClient::close);
-        log.ifPresent(AccessLogFile::close);
+        accessLogFile.ifPresent(AccessLogFile::close);
       }
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -117,7 +123,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
         : spec.commandLine().getOut();
   }
 
-  private static Optional<AccessLogFile> accessLog(ProxyConfig config, PrintWriter out)
+  private static Optional<AccessLogFile> openAccessLog(ProxyConfig config, PrintWriter out)
       throws UserException {
     if (config.accessLog().isEmpty()) {
       return Optional.empty();
@@ -159,7 +165,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
     HangupSignal.on(service::requestReload);
     PrintWriter messages = messages();
-    PrintWriter report = proxyOptions.json() ? out : messages;
+    PrintWriter reportOut = proxyOptions.json() ? out : messages;
     try (var _ = statusOptions.serve(components, service::engineStatus, messages);
         var _ =
             httpOptions.serve(
@@ -168,18 +174,18 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
       service.checkFirewall();
-      printStartup(proxy, config, service.certificate(), report);
+      printStartup(proxy, config, service.certificate(), reportOut);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
       service.run(
           () ->
               stop.isRequested() || (proxyOptions.seconds() != 0 && System.nanoTime() - endNs >= 0),
-          startupKeys::changes);
-      printSummary(proxy, report);
+          startupKeys::restartNotice);
+      printSummary(proxy, reportOut);
     } finally {
       // After SIGINT the JVM halts as soon as stop.finished() is called, so restore the host's
       // network settings first.
       service.restoreHost();
-      stop.finished();
+      stop.markFinished();
     }
   }
 
@@ -187,18 +193,18 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       throws UserException {
     // Readiness ignores the aggregator connection: an unreachable aggregator must not take the
     // proxy out of service.
-    var essential = new Components();
-    essential.add(
+    var readinessComponents = new Components();
+    readinessComponents.add(
         () ->
             components.status().stream()
-                .filter(row -> !row.component().equals(Uplink.COMPONENT))
+                .filter(componentStatus -> !componentStatus.component().equals(Uplink.COMPONENT))
                 .toList());
     // The traffic topic is polled once per second (2 units of 500 ms).
     return new MonitoringSources(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
-        () -> essential.worse(State.READY));
+        () -> readinessComponents.worse(State.READY));
   }
 
   /// Returns the credentials file and the configuration file, which are reloaded when they change.
@@ -209,9 +215,9 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     return watchedFiles;
   }
 
-  private static void print(PrintWriter to, String line) {
-    to.println(line);
-    to.flush();
+  private static void print(PrintWriter writer, String line) {
+    writer.println(line);
+    writer.flush();
   }
 
   private void printStartup(
@@ -219,7 +225,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       throws ConfigException {
     Endpoint listen = Endpoint.of(proxy.localAddress());
     String template = "https://" + listen + UriTemplate.DEFAULT_UDP_PATH;
-    String ca =
+    String caFile =
         config.selfSigned().map(directory -> directory.resolve("ca.pem").toString()).orElse("");
     if (proxyOptions.json()) {
       ObjectNode node =
@@ -228,7 +234,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
               .put("event", "start")
               .put("listen", listen.toString())
               .put("template", template)
-              .put("ca", ca)
+              .put("ca", caFile)
               .put("certificate", certificate.toString())
               .put("pid", ProcessHandle.current().pid());
       print(out, node.toString());
@@ -238,8 +244,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     out.println("  template      " + template);
     BackendReport backendReport = proxy.sockets().all().getFirst().engine().report();
     out.println("  packets       " + backendReport.backend().label() + ", " + backendReport.mode());
-    if (!ca.isEmpty()) {
-      out.println("  CA            " + ca);
+    if (!caFile.isEmpty()) {
+      out.println("  CA            " + caFile);
     }
     out.println("  certificate   " + certificate);
     certificate.problem().ifPresent(problem -> out.println("warning: " + problem));
@@ -274,13 +280,14 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
   public List<?> validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
-    var parsed = new ArrayList<Object>();
+    var parsedValues = new ArrayList<Object>();
     // Skip loading the credentials if --stakes is a URL, since validation must not query an RPC
     // node.
     if (!String.valueOf(stakes).contains("://")) {
-      parsed.add(ProxySetup.settings(config, new CredentialLoader(proxyOptions.stakedNodes())));
+      parsedValues.add(
+          ProxySetup.settings(config, new CredentialLoader(proxyOptions.stakedNodes())));
     }
-    parsed.add(ProxySetup.validate(config));
+    parsedValues.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
     // Pass the listen address explicitly, because it may come from the configuration file.
     TcpListeners.requireDistinct(
@@ -288,6 +295,6 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
         Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),
         "--http",
         "--metrics");
-    return parsed;
+    return parsedValues;
   }
 }

@@ -38,10 +38,10 @@ final class UpstreamOptions implements Validated {
 
   /// Starts the client for the upstream proxy, if `--upstream` is set. The caller must close it.
   Optional<ProxyClient> start() throws ConfigException {
-    return options().map(ProxyClient::start);
+    return clientOptions().map(ProxyClient::start);
   }
 
-  private Optional<ClientOptions> options() throws ConfigException {
+  private Optional<ClientOptions> clientOptions() throws ConfigException {
     if (url == null) {
       if (ca != null || auth != null) {
         throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
@@ -62,6 +62,6 @@ final class UpstreamOptions implements Validated {
 
   @Override
   public List<?> validate() throws ConfigException {
-    return List.of(options());
+    return List.of(clientOptions());
   }
 }

@@ -39,7 +39,7 @@ public final class BlockEvents implements NodeListener {
 
   @Override
   public void finished(BlockSummary block) {
-    print(json ? toJson(block, Optional.empty()) : text(block, "complete"));
+    print(json ? toJson(block, Optional.empty()) : toText(block, "complete"));
   }
 
   @Override
@@ -48,7 +48,7 @@ public final class BlockEvents implements NodeListener {
     print(
         json
             ? toJson(partial, Optional.of(reasonName))
-            : text(partial, "abandoned: " + reasonName));
+            : toText(partial, "abandoned: " + reasonName));
   }
 
   private static String toJson(BlockSummary block, Optional<String> abandonReason) {
@@ -60,7 +60,7 @@ public final class BlockEvents implements NodeListener {
     return event.toString();
   }
 
-  private static String text(BlockSummary block, String state) {
+  private static String toText(BlockSummary block, String state) {
     BlockSummary.Content content = block.content();
     return "slot %d %s: %d shreds received, %d recovered, %d FEC sets, %d entries, %d transactions%s%s"
         .formatted(

@@ -70,8 +70,8 @@ public final class ClusterAccessOptions {
   public ClusterConfig config() throws UserException {
     var config =
         new ClusterConfig(
-            GossipNodeOptions.entrypointNames(entrypoints),
-            RpcUrls.read(rpc),
+            GossipNodeOptions.parseEntrypoints(entrypoints),
+            RpcUrls.parse(rpc),
             genesis(),
             gossipBind == null
                 ? Optional.empty()
@@ -79,7 +79,7 @@ public final class ClusterAccessOptions {
     return cluster == null
         ? config
         : config.withDefaults(
-            BackendOptions.word(
+            BackendOptions.parseChoice(
                 "--cluster", cluster, PublicCluster.values(), PublicCluster::moniker));
   }
 

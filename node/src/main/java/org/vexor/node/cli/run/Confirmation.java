@@ -15,25 +15,26 @@ final class Confirmation {
   /// Prints the prompt, and runs `onConfirmed` on another thread when a line is entered.
   ///
   /// @param timeoutSeconds the timeout to show in the prompt; this class does not enforce it
-  static void prompt(int seconds, InputStream input, PrintWriter messages, Runnable onConfirmed) {
+  static void prompt(
+      int timeoutSeconds, InputStream input, PrintWriter messages, Runnable onConfirmed) {
     messages.println(
         "press Enter within "
-            + seconds
+            + timeoutSeconds
             + " s to keep AF_XDP; otherwise the XDP program is detached");
     messages.flush();
     Thread.ofPlatform()
         .daemon()
         .name("vexor-confirmation")
-        .start(() -> await(input, messages, onConfirmed));
+        .start(() -> awaitEnter(input, messages, onConfirmed));
   }
 
-  private static void await(InputStream input, PrintWriter messages, Runnable onConfirmed) {
+  private static void awaitEnter(InputStream input, PrintWriter messages, Runnable onConfirmed) {
     try {
-      int read;
+      int nextByte;
       do {
-        read = input.read();
-      } while (read >= 0 && read != '\n');
-      if (read == '\n') {
+        nextByte = input.read();
+      } while (nextByte >= 0 && nextByte != '\n');
+      if (nextByte == '\n') {
         onConfirmed.run();
         messages.println("confirmed: keeping AF_XDP");
         messages.flush();

@@ -13,11 +13,12 @@ import org.vexor.runtime.status.ConfigException;
 record CpuPinning(List<Integer> cpus) implements Service {
   @Override
   public void prepare(NodeContext node) throws ConfigException {
-    BitSet allowed = Affinity.get();
+    BitSet allowedCpus = Affinity.get();
     for (int cpu : cpus) {
-      if (cpu < 0 || !allowed.get(cpu)) {
+      if (cpu < 0 || !allowedCpus.get(cpu)) {
         throw new ConfigException(
-            "--tvu-cpus: CPU %d is not available; this process may use %s".formatted(cpu, allowed));
+            "--tvu-cpus: CPU %d is not available; this process may use %s"
+                .formatted(cpu, allowedCpus));
       }
     }
   }
@@ -30,22 +31,24 @@ record CpuPinning(List<Integer> cpus) implements Service {
             agent -> {
               // The first stage runs inside a wrapper agent. That wrapper is not in `stages`, so it
               // is recognized by its role name.
-              boolean isFirst =
+              boolean isFirstStage =
                   !stages.contains(agent) && agent.roleName().equals(stages.getFirst().roleName());
-              int index = isFirst ? 0 : stages.indexOf(agent);
-              return index >= 0 && index < cpus.size() ? new Pinned(agent, cpus.get(index)) : agent;
+              int index = isFirstStage ? 0 : stages.indexOf(agent);
+              return index >= 0 && index < cpus.size()
+                  ? new PinnedAgent(agent, cpus.get(index))
+                  : agent;
             });
   }
 
   /// An agent that pins its thread to one CPU in the first call of `doWork`.
-  private static final class Pinned implements Agent {
+  private static final class PinnedAgent implements Agent {
     private final Agent agent;
     private final BitSet cpuMask = new BitSet();
     private boolean isPinned;
 
-    private Pinned(Agent agent, int number) {
+    private PinnedAgent(Agent agent, int cpuNumber) {
       this.agent = agent;
-      cpuMask.set(number);
+      cpuMask.set(cpuNumber);
     }
 
     @Override

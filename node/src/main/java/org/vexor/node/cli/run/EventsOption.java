@@ -39,7 +39,8 @@ final class EventsOption {
     try {
       LineOutput output =
           events == null || events.equals("-")
-              ? LineOutput.stdout(json ? LineOutput.JSON_MARKER : count -> count + " lines lost")
+              ? LineOutput.stdout(
+                  json ? LineOutput.JSON_MARKER : lostLines -> lostLines + " lines lost")
               : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
       // JSON finality events use a writer whose flush waits for the file write. The event for a
       // finalized block must reach the file before the ledger records the block, or a crash would

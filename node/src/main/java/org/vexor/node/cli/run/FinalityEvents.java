@@ -75,8 +75,8 @@ public final class FinalityEvents implements NodeListener {
     var text = new StringBuilder("slot " + block.block().slot() + " final: ");
     text.append(
         switch (block.how()) {
-          case FAST -> "in one round, %.1f %% of stake".formatted(percent(block));
-          case SLOW -> "in two rounds, %.1f %% of stake".formatted(percent(block));
+          case FAST -> "in one round, %.1f %% of stake".formatted(stakePercent(block));
+          case SLOW -> "in two rounds, %.1f %% of stake".formatted(stakePercent(block));
           case ANCESTOR -> "ancestor of a finalized block";
           case NAMED -> "certificate not verified";
         });
@@ -87,7 +87,7 @@ public final class FinalityEvents implements NodeListener {
     return text.toString();
   }
 
-  private static double percent(FinalBlock block) {
+  private static double stakePercent(FinalBlock block) {
     return 100.0 * block.stake() / block.totalStake();
   }
 }

@@ -1,7 +1,7 @@
 package org.vexor.node.cli.run;
 
 import org.vexor.node.cli.common.UserException;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import picocli.CommandLine.Option;
 
 /// The option that sizes the cache of address lookup tables.
@@ -9,11 +9,11 @@ final class LookupTableOptions {
   @Option(
       names = "--lookup-table-cache",
       paramLabel = "MIB",
-      defaultValue = "" + KnownTables.DEFAULT_MIB,
+      defaultValue = "" + LookupTableResolver.DEFAULT_MIB,
       description =
           "Size of the address lookup table cache in MiB; the least recently used tables are"
               + " evicted (default ${DEFAULT-VALUE})")
-  private int mib = KnownTables.DEFAULT_MIB;
+  private int mib = LookupTableResolver.DEFAULT_MIB;
 
   long maxBytes() throws UserException {
     if (mib < 1) {

@@ -35,23 +35,24 @@ final class NodeOptions {
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
-    ClusterConfig access = cluster.access();
-    Endpoint tvu = ports.tvu(access);
-    PortConfig advertised = ports.config();
-    Selection selection = backend.selection(tvu, TvuReceiver.engineOptions(threads.threading()));
-    boolean isLocal =
-        access.entrypoints().areLoopback()
-            && advertised.publicAddress().isEmpty()
-            && advertised.publicTvu().isEmpty();
+    ClusterConfig clusterConfig = cluster.access();
+    Endpoint tvuAddress = ports.tvu(clusterConfig);
+    PortConfig portConfig = ports.config();
+    Selection backendSelection =
+        backend.selection(tvuAddress, TvuReceiver.engineOptions(threads.threading()));
+    boolean isLoopbackCluster =
+        clusterConfig.entrypoints().areLoopback()
+            && portConfig.publicAddress().isEmpty()
+            && portConfig.publicTvu().isEmpty();
     NodeConfig.Builder node =
         NodeConfig.builder()
-            .cluster(ports.withGossip(access, tvu))
-            .ports(advertised)
-            .tvu(selection)
+            .cluster(ports.withGossip(clusterConfig, tvuAddress))
+            .ports(portConfig)
+            .tvu(backendSelection)
             .threading(threads.threading())
             .idle(threads.idle());
-    if (isLocal && BackendOptions.isAutomatic(selection)) {
-      node.tvu(selection.withWanted(Wanted.UDP)).service(new LoopbackNotice());
+    if (isLoopbackCluster && BackendOptions.isAutomatic(backendSelection)) {
+      node.tvu(backendSelection.withWanted(Wanted.UDP)).service(new LoopbackNotice());
     }
     leader.slotLeaders().ifPresent(node::leaders);
     threads.configure(node);

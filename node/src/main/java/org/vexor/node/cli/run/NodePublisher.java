@@ -19,18 +19,21 @@ import org.vexor.serve.dashboard.RoutesJson;
 /// status socket. It takes these addresses over from the [StartupMonitor]. If the node uses a
 /// MASQUE proxy, the proxy's status and route changes are published too.
 final class NodePublisher implements MonitoringService.Publisher {
-  private final HttpOptions http;
+  private final HttpOptions httpOptions;
   private final StatusOptions status;
-  private final ProxyEnvironment proxy;
+  private final ProxyEnvironment environment;
   private final PrintWriter messages;
   private final Components proxyComponents = new Components();
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
 
   NodePublisher(
-      HttpOptions http, StatusOptions status, ProxyEnvironment proxy, PrintWriter messages) {
-    this.http = http;
+      HttpOptions httpOptions,
+      StatusOptions status,
+      ProxyEnvironment environment,
+      PrintWriter messages) {
+    this.httpOptions = httpOptions;
     this.status = status;
-    this.proxy = proxy;
+    this.environment = environment;
     this.messages = messages;
   }
 
@@ -46,17 +49,17 @@ final class NodePublisher implements MonitoringService.Publisher {
   @Override
   public void publish(NodeContext node, Components components, MonitoringSources sources)
       throws ConfigException {
-    proxy
+    environment
         .awaitProxy()
         .ifPresent(
-            use -> {
-              use.addStatusRows(proxyComponents);
+            proxyUse -> {
+              proxyUse.addStatusRows(proxyComponents);
               // The polling interval is in units of 500 ms, so 2 is once per second.
-              sources.feed().add("routes", 2, () -> RoutesJson.of(use.decisions()));
+              sources.feed().add("routes", 2, () -> RoutesJson.of(proxyUse.decisions()));
             });
-    proxy.startup().close();
+    environment.startup().close();
     try {
-      servers.push(http.serve(sources, messages, node.supervisor()));
+      servers.push(httpOptions.serve(sources, messages, node.supervisor()));
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

@@ -17,7 +17,7 @@ import org.vexor.runtime.supervisor.NodeFailure;
 public final class NodeSignals implements AutoCloseable {
   private final Duration extraShutdownTime;
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
-  private Optional<StopSignal> signal = Optional.empty();
+  private Optional<StopSignal> stopSignal = Optional.empty();
 
   /// Creates the signal handling for one node.
   ///
@@ -33,7 +33,7 @@ public final class NodeSignals implements AutoCloseable {
     return new Service() {
       @Override
       public void prepare(NodeContext node) {
-        signal =
+        stopSignal =
             Optional.of(StopSignal.install(() -> stopRequested.complete(null), extraShutdownTime));
       }
     };
@@ -53,6 +53,6 @@ public final class NodeSignals implements AutoCloseable {
   /// Marks the shutdown as finished, which lets the process exit.
   @Override
   public void close() {
-    signal.ifPresent(StopSignal::finished);
+    stopSignal.ifPresent(StopSignal::markFinished);
   }
 }

@@ -2,7 +2,7 @@ package org.vexor.node.cli.run;
 
 import java.util.Optional;
 import org.vexor.gateway.masque.ProxyUse;
-import org.vexor.node.cli.common.ProxyStart;
+import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -16,7 +16,8 @@ import org.vexor.runtime.status.ConfigException;
 /// [StartupMonitor] what the node is waiting for during start-up.
 ///
 /// @param proxy the client of the MASQUE proxy, which may still be starting
-record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
+record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
+    implements NodeEnvironment {
   /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
   Optional<ProxyUse> awaitProxy() throws ConfigException {
     try {
@@ -39,7 +40,7 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
 
   @Override
   public void onStartupWait(Optional<String> reason) {
-    startup.waitingFor(reason);
+    startup.setWaitReason(reason);
   }
 
   @Override
@@ -53,7 +54,8 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
       return SYSTEM.engine(role, options);
     }
     if (proxyUsage().hasBoundPorts()) {
-      startup.waitingFor(Optional.of("waiting for a bound UDP port of the MASQUE proxy: " + role));
+      startup.setWaitReason(
+          Optional.of("waiting for a bound UDP port of the MASQUE proxy: " + role));
     }
     return routes().engine(role, options);
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.MasqueOptions;
-import org.vexor.node.cli.common.ProxyStart;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 public final class RunCommand implements Callable<Integer>, Validated {
   /// The time that is added to the default shutdown timeout, so that the ledger and the streams can
   /// write their pending data.
-  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration EXTRA_SHUTDOWN_TIME = Duration.ofSeconds(8);
 
   /// The delay of the JIT warm-up when a MASQUE proxy is used, so that the warm-up does not compete
   /// with the proxy handshake for CPU.
@@ -65,13 +65,15 @@ public final class RunCommand implements Callable<Integer>, Validated {
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
     masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
     try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
-        var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
+        var signals = new NodeSignals(EXTRA_SHUTDOWN_TIME);
         var _ = events.open(config, LogOptions.isTerse(spec));
         var startup = new StartupMonitor();
-        ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
+        MasqueClientStarter proxy =
+            MasqueClientStarter.begin(masque, options.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy, startup);
-      Optional<RpcProxyService> rpc = rpcProxy.service(options.cluster, environment::routes);
-      rpc.ifPresent(config::service);
+      Optional<RpcProxyService> rpcProxyService =
+          rpcProxy.service(options.cluster, environment::routes);
+      rpcProxyService.ifPresent(config::service);
       config
           .environment(environment)
           .service(signals.service())
@@ -79,14 +81,14 @@ public final class RunCommand implements Callable<Integer>, Validated {
               new MonitoringService(
                   options.cluster.name(),
                   options.ledger.directory(),
-                  rpc,
+                  rpcProxyService,
                   new NodePublisher(http, status, environment, messages)));
-      NodeConfig built = config.build();
-      if (built.joins() || built.hasRpc() || proxy.usage().isAvailable()) {
+      NodeConfig nodeConfig = config.build();
+      if (nodeConfig.joins() || nodeConfig.hasRpc() || proxy.usage().isAvailable()) {
         startup.open(http, status, messages);
       }
-      proxy.awaitUsable(startup::waitingFor, ProcessLog.of(messages));
-      try (VexorNode node = VexorNode.start(built)) {
+      proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
+      try (VexorNode node = VexorNode.start(nodeConfig)) {
         promptForXdpConfirmation(node.context(), messages);
         signals.await(node);
       }
@@ -104,10 +106,13 @@ public final class RunCommand implements Callable<Integer>, Validated {
   }
 
   private void promptForXdpConfirmation(NodeContext node, PrintWriter messages) {
-    int seconds = options.backend.confirmSeconds();
-    if (seconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
+    int timeoutSeconds = options.backend.confirmSeconds();
+    if (timeoutSeconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
       Confirmation.prompt(
-          seconds, System.in, messages, () -> PacketEngines.confirm(node.receiver().engine()));
+          timeoutSeconds,
+          System.in,
+          messages,
+          () -> PacketEngines.confirm(node.receiver().engine()));
     }
   }
 

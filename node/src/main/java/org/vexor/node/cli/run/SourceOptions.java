@@ -81,13 +81,14 @@ final class SourceOptions {
       }
     }
     if (!urls.isEmpty()) {
-      node.service(new Sources(urls, idle, networkInterface, subscription(identity)));
+      node.service(new Sources(urls, idle, networkInterface, shredstreamSubscription(identity)));
     }
   }
 
   /// Returns the keypair and local address for a `shredstream://` source. If there is no such
   /// source and no keypair is configured, a random keypair serves as a placeholder.
-  private Sources.Subscription subscription(Optional<Keypair> identity) throws UserException {
+  private Sources.Subscription shredstreamSubscription(Optional<Keypair> identity)
+      throws UserException {
     boolean hasShredstream =
         addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
     if (hasShredstream && key == null && identity.isEmpty()) {

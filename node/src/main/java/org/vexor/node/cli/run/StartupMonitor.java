@@ -14,13 +14,13 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
 /// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] and
-/// [#waitingFor] are thread-safe.
+/// [#setWaitReason] are thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   private static final String STARTING = "starting";
 
@@ -35,7 +35,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     components.add(this);
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
-    for (Map.Entry<String, String> listenOption : http.given().entrySet()) {
+    for (Map.Entry<String, String> listenOption : http.listenAddresses().entrySet()) {
       PageFeed feed = HttpOptions.feed("run", new Components());
       feed.addComponent(this);
       servers.push(feed::close);
@@ -64,7 +64,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
               return isServed
                   ? Optional.empty()
                   : Optional.of(
-                      HttpAnswer.of("text/plain; charset=utf-8", reason.orElse(STARTING) + "\n")
+                      ServerResponse.of("text/plain; charset=utf-8", reason.orElse(STARTING) + "\n")
                           .withStatus(503));
             });
   }
@@ -72,7 +72,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
   /// Sets what the node is waiting for.
   ///
   /// @param reason empty when the wait has ended
-  void waitingFor(Optional<String> reason) {
+  void setWaitReason(Optional<String> reason) {
     waitReason = reason;
   }
 

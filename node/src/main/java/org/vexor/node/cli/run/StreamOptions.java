@@ -71,7 +71,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--grpc-max-request",
       paramLabel = "MIB",
-      defaultValue = "" + GrpcConfig.DEFAULT_REQUEST_MIB,
+      defaultValue = "" + GrpcConfig.DEFAULT_MAX_REQUEST_MIB,
       description =
           "Maximum size of a gRPC request in MiB; one MiB holds 22,000 accounts (default"
               + " ${DEFAULT-VALUE})")
@@ -232,11 +232,12 @@ final class StreamOptions implements Validated {
     node.service(
         new StreamService(
             new StreamConfig(
-                address("--grpc", grpc)
+                parseListenAddress("--grpc", grpc)
                     .map(
                         listenAddress ->
                             new GrpcConfig(listenAddress, tls, requestBytes, meta, !noCompression)),
-                address("--sse", sse).map(listenAddress -> new SseConfig(listenAddress, origins)),
+                parseListenAddress("--sse", sse)
+                    .map(listenAddress -> new SseConfig(listenAddress, origins)),
                 nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
                 Optional.ofNullable(tokens),
                 limits,
@@ -244,8 +245,8 @@ final class StreamOptions implements Validated {
                 nats == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
   }
 
-  private static Optional<InetSocketAddress> address(String option, @Nullable String text)
-      throws UserException {
+  private static Optional<InetSocketAddress> parseListenAddress(
+      String option, @Nullable String text) throws UserException {
     try {
       return Optional.ofNullable(text).map(MetricsOption::address);
     } catch (IllegalArgumentException e) {
@@ -305,14 +306,14 @@ final class StreamOptions implements Validated {
       return List.of(
           new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT),
           natsCredentials == null ? List.of() : List.of(new NatsCredentials(natsCredentials)),
-          identity("--grpc-cert", certificate, key),
-          identity("--nats-cert", natsCertificate, natsKey));
+          loadTlsIdentity("--grpc-cert", certificate, key),
+          loadTlsIdentity("--nats-cert", natsCertificate, natsKey));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static Optional<TlsIdentity> identity(
+  private static Optional<TlsIdentity> loadTlsIdentity(
       String option, @Nullable Path certificate, @Nullable Path key) throws UserException {
     try {
       return Optional.ofNullable(certificate)

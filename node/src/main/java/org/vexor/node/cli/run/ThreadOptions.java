@@ -79,12 +79,12 @@ public final class ThreadOptions {
           ? ThreadingMode.DEDICATED
           : ThreadingMode.SHARED;
     }
-    return BackendOptions.word(
+    return BackendOptions.parseChoice(
         "--threads", threads, ThreadingMode.values(), mode -> mode.name().toLowerCase(Locale.ROOT));
   }
 
   IdleMode idle() throws UserException {
-    return BackendOptions.word("--idle", idle, IdleMode.values(), IdleMode::word);
+    return BackendOptions.parseChoice("--idle", idle, IdleMode.values(), IdleMode::word);
   }
 
   /// Requests short scheduler time slices for the calling thread and the threads that it starts,

@@ -13,38 +13,41 @@ import org.vexor.tpu.history.TransactionStory;
 /// the block that contains the transaction.
 final class LandingLatency {
   /// The last bucket of the histogram, which also counts all longer latencies.
-  private static final long MAX_SLOTS = 8;
+  private static final long LAST_BUCKET_SLOTS = 8;
 
   private LandingLatency() {}
 
   /// Returns the latency of one transaction in slots, at least 0. Returns empty if the transaction
   /// did not land, or if the slot of its first attempt is unknown.
   static OptionalLong slots(TransactionStory story) {
-    Optional<Sighting> seen = story.seen();
-    if (seen.isEmpty() || story.attempts().isEmpty() || story.attempts().getFirst().slot() < 0) {
+    Optional<Sighting> inclusion = story.seen();
+    if (inclusion.isEmpty()
+        || story.attempts().isEmpty()
+        || story.attempts().getFirst().slot() < 0) {
       return OptionalLong.empty();
     }
-    return OptionalLong.of(Math.max(0, seen.get().slot() - story.attempts().getFirst().slot()));
+    return OptionalLong.of(
+        Math.max(0, inclusion.get().slot() - story.attempts().getFirst().slot()));
   }
 
   /// Formats a histogram of the latencies as one line; empty if no latency is known.
-  static Optional<String> text(List<Optional<TransactionStory>> stories) {
+  static Optional<String> formatHistogram(List<Optional<TransactionStory>> stories) {
     Map<Long, Integer> counts = new TreeMap<>();
     for (Optional<TransactionStory> story : stories) {
       story
           .map(LandingLatency::slots)
           .orElse(OptionalLong.empty())
-          .ifPresent(slots -> counts.merge(Math.min(MAX_SLOTS, slots), 1, Integer::sum));
+          .ifPresent(slots -> counts.merge(Math.min(LAST_BUCKET_SLOTS, slots), 1, Integer::sum));
     }
     return counts.isEmpty()
         ? Optional.empty()
         : Optional.of(
             counts.entrySet().stream()
-                .map(each -> label(each.getKey()) + ": " + each.getValue())
+                .map(bucket -> label(bucket.getKey()) + ": " + bucket.getValue())
                 .collect(Collectors.joining(", ", "  slots from sending to landing  ", "")));
   }
 
   private static String label(long slots) {
-    return slots == MAX_SLOTS ? MAX_SLOTS + " or more" : Long.toString(slots);
+    return slots == LAST_BUCKET_SLOTS ? LAST_BUCKET_SLOTS + " or more" : Long.toString(slots);
   }
 }

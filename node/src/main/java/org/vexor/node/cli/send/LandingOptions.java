@@ -94,9 +94,9 @@ public final class LandingOptions {
   /// Takes the RPC and WebSocket URLs from the Solana CLI configuration if neither `--rpc` nor
   /// `--entrypoint` is set, and prints the RPC URL in that case. An explicit `--ws` is kept.
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
-    if (urls.isEmpty() && !hasEntrypoints() && config.rpc().isPresent()) {
-      urls = List.of(config.rpc().get());
-      webSocket = webSocket == null ? config.webSocket().orElse(null) : webSocket;
+    if (urls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
+      urls = List.of(config.rpcUrl().get());
+      webSocket = webSocket == null ? config.webSocketUrl().orElse(null) : webSocket;
       messages.println(
           "using the RPC URL from the Solana CLI configuration "
               + config.file()
@@ -109,7 +109,7 @@ public final class LandingOptions {
   /// Returns the first RPC URL for display, without secrets such as API keys.
   private String redactedUrl() {
     try {
-      return url().toString();
+      return primaryUrl().toString();
     } catch (UserException e) {
       return "an invalid URL";
     }
@@ -134,8 +134,8 @@ public final class LandingOptions {
     return urls;
   }
 
-  private RpcUrl url() throws UserException {
-    return RpcUrls.read(requireUrls()).getFirst();
+  private RpcUrl primaryUrl() throws UserException {
+    return RpcUrls.parse(requireUrls()).getFirst();
   }
 
   /// Creates a client for the `--rpc` nodes. The caller must close it.
@@ -167,8 +167,10 @@ public final class LandingOptions {
   /// wildcard address.
   public Endpoint local() throws UserException {
     try {
-      InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
-      return node.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(node, 0).anyLocal();
+      InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
+      return rpcAddress.isLoopbackAddress()
+          ? Endpoint.loopback(0)
+          : Endpoint.of(rpcAddress, 0).anyLocal();
     } catch (UnknownHostException _) {
       // The name may be resolvable only by a proxy, so use the wildcard address. If it cannot be
       // resolved at all, the first RPC request reports the failure.
@@ -208,11 +210,11 @@ public final class LandingOptions {
     try {
       broadcast =
           Broadcast.join(
-              new Broadcast.Wiring(
+              new Broadcast.Dependencies(
                   linkOptions.linkWithoutRpc(Keypair.generate(), messages),
                   schedule,
                   maxTargets,
-                  linkOptions.local().toSocketAddress(),
+                  linkOptions.defaultBindAddress().toSocketAddress(),
                   egress,
                   identity,
                   listener),
@@ -223,26 +225,26 @@ public final class LandingOptions {
     boolean _ = await(broadcast::connect, CONNECT_TIMEOUT_NS);
     if (broadcast.targets().isEmpty()) {
       broadcast.close();
-      throw new UserException(noTargetMessage(broadcast.voters(), broadcast.tpuNodes()));
+      throw new UserException(noTargetMessage(broadcast.voterCount(), broadcast.tpuNodeCount()));
     }
     return broadcast;
   }
 
-  private static String noTargetMessage(int voters, int tpuNodes) {
-    String help = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
-    return voters > 0
-        ? "none of the " + voters + " voting nodes advertises a TPU port" + help
-        : tpuNodes == 0
-            ? "no node in gossip advertises a TPU port" + help
+  private static String noTargetMessage(int voterCount, int tpuNodeCount) {
+    String hint = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
+    return voterCount > 0
+        ? "none of the " + voterCount + " voting nodes advertises a TPU port" + hint
+        : tpuNodeCount == 0
+            ? "no node in gossip advertises a TPU port" + hint
             : "cannot identify the leader among "
-                + tpuNodes
+                + tpuNodeCount
                 + " nodes, because gossip carries no votes (as on Alpenglow)"
-                + help;
+                + hint;
   }
 
   /// Whether gossip entrypoints are configured.
   public boolean hasEntrypoints() {
-    return linkOptions.isGiven();
+    return linkOptions.hasEntrypoints();
   }
 
   /// Starts a sender that uses an RPC node, and waits until it knows at least one leader. It then
@@ -258,9 +260,9 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    Landing landing = open(rpc, link, egress, identity, listener, warnings);
+    Landing landing = createLanding(rpc, link, egress, identity, listener, warnings);
     try {
-      landing.subscribeSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
+      landing.subscribeSlots(webSocket == null ? primaryUrl().webSocket() : URI.create(webSocket));
     } catch (IllegalArgumentException e) {
       landing.close();
       throw new UserException("--ws: " + e.getMessage(), e);
@@ -272,14 +274,14 @@ public final class LandingOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (!await(() -> !landing.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
-      warnings.accept("waiting for the leader schedule from " + url());
+      warnings.accept("waiting for the leader schedule from " + primaryUrl());
     }
     if (!await(() -> !landing.plan().targets().isEmpty())) {
       landing.close();
       throw new UserException(
           landing.rpcTrouble().orElseGet(() -> "no leader is known: " + landing.plan().troubles()));
     }
-    if (link.isPresent() && !await(() -> link.get().knows(landing.plan().targets()))) {
+    if (link.isPresent() && !await(() -> link.get().hasContactInfoFor(landing.plan().targets()))) {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
@@ -296,7 +298,7 @@ public final class LandingOptions {
     return landing;
   }
 
-  private Landing open(
+  private Landing createLanding(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
       Egress egress,

@@ -31,7 +31,7 @@ final class LandingReport {
   private final Predicate<Signature> landedBefore;
 
   /// Tests whether a commitment level, such as `confirmed`, counts as success.
-  private final Predicate<String> isCommitted;
+  private final Predicate<String> isSufficientCommitment;
 
   /// Creates a report for a sender without an RPC node, for which inclusion in a block counts as
   /// success.
@@ -51,11 +51,11 @@ final class LandingReport {
       TransactionHistory history,
       List<Signature> signatures,
       Predicate<Signature> landedBefore,
-      Predicate<String> isCommitted) {
+      Predicate<String> isSufficientCommitment) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
     this.landedBefore = landedBefore;
-    this.isCommitted = isCommitted;
+    this.isSufficientCommitment = isSufficientCommitment;
   }
 
   /// Whether every transaction has landed at the required commitment level and without a known
@@ -66,9 +66,9 @@ final class LandingReport {
             signature ->
                 history
                     .find(signature)
-                    .filter(story -> isCommitted.test(story.commitment()))
+                    .filter(story -> isSufficientCommitment.test(story.commitment()))
                     .flatMap(TransactionStory::seen)
-                    .filter(seen -> seen.error().isEmpty())
+                    .filter(inclusion -> inclusion.error().isEmpty())
                     .isPresent());
   }
 
@@ -92,11 +92,11 @@ final class LandingReport {
     story
         .seen()
         .ifPresent(
-            seen -> {
-              json.put("slot", seen.slot())
-                  .put("via", seen.via().name().toLowerCase(Locale.ROOT))
-                  .put("ms", (seen.atNs() - story.acceptedNs()) / NS_PER_MS);
-              seen.error().ifPresent(error -> json.put("error", error));
+            inclusion -> {
+              json.put("slot", inclusion.slot())
+                  .put("via", inclusion.via().name().toLowerCase(Locale.ROOT))
+                  .put("ms", (inclusion.atNs() - story.acceptedNs()) / NS_PER_MS);
+              inclusion.error().ifPresent(error -> json.put("error", error));
               LandingLatency.slots(story).ifPresent(slots -> json.put("slots", slots));
             });
     if (!story.commitment().isEmpty()) {
@@ -129,8 +129,8 @@ final class LandingReport {
 
   /// Prints a summary as text: the number of transactions with each outcome, the range of slots in
   /// which they landed, the landing latencies, and statistics for each leader.
-  void text(PrintWriter out) {
-    Map<Stage, Integer> stages = new EnumMap<>(Stage.class);
+  void printText(PrintWriter out) {
+    Map<Stage, Integer> stageCounts = new EnumMap<>(Stage.class);
     long firstSlot = Long.MAX_VALUE;
     long lastSlot = 0;
     int failed = 0;
@@ -146,16 +146,16 @@ final class LandingReport {
         continue;
       }
       var story = history.find(signature);
-      story.ifPresent(found -> stages.merge(found.stage(), 1, Integer::sum));
-      var seen = story.flatMap(TransactionStory::seen);
-      if (seen.isPresent()) {
-        firstSlot = Math.min(firstSlot, seen.get().slot());
-        lastSlot = Math.max(lastSlot, seen.get().slot());
-        failed += seen.get().error().isPresent() ? 1 : 0;
-        unconfirmed += isCommitted.test(story.get().commitment()) ? 0 : 1;
+      story.ifPresent(found -> stageCounts.merge(found.stage(), 1, Integer::sum));
+      var inclusion = story.flatMap(TransactionStory::seen);
+      if (inclusion.isPresent()) {
+        firstSlot = Math.min(firstSlot, inclusion.get().slot());
+        lastSlot = Math.max(lastSlot, inclusion.get().slot());
+        failed += inclusion.get().error().isPresent() ? 1 : 0;
+        unconfirmed += isSufficientCommitment.test(story.get().commitment()) ? 0 : 1;
       }
     }
-    int landed = stages.getOrDefault(Stage.SEEN, 0);
+    int landed = stageCounts.getOrDefault(Stage.SEEN, 0);
     out.printf(
         Locale.ROOT,
         "%d transactions: %d landed%s%s%n",
@@ -173,20 +173,22 @@ final class LandingReport {
       out.println(
           "  " + duplicates + " duplicates not sent: already in a block, or repeated in the input");
     }
-    long dropped =
+    long resentCount =
         reported.stream()
-            .filter(each -> history.find(each).filter(s -> !s.dropped().isEmpty()).isPresent())
+            .filter(
+                signature ->
+                    history.find(signature).filter(entry -> !entry.dropped().isEmpty()).isPresent())
             .count();
-    if (dropped > 0) {
-      out.println("  " + dropped + " resent after their fork was dropped");
+    if (resentCount > 0) {
+      out.println("  " + resentCount + " resent after their fork was dropped");
     }
-    stages.forEach(
+    stageCounts.forEach(
         (stage, count) -> {
           if (stage != Stage.SEEN) {
             out.println("  " + count + " " + stage.name().toLowerCase(Locale.ROOT));
           }
         });
-    LandingLatency.text(signatures.stream().distinct().map(history::find).toList())
+    LandingLatency.formatHistogram(signatures.stream().distinct().map(history::find).toList())
         .ifPresent(out::println);
     for (LeaderStatistics leader : history.leaders()) {
       out.printf(

@@ -42,33 +42,35 @@ final class LinkOptions {
   private @Nullable String tvuBind;
 
   /// Whether gossip entrypoints are configured.
-  boolean isGiven() {
+  boolean hasEntrypoints() {
     return !entrypoints.isEmpty();
   }
 
   /// Returns the default bind address: loopback if the first entrypoint is on loopback, otherwise
   /// the wildcard address.
-  Endpoint local() throws UserException {
-    Endpoint first = GossipNodeOptions.entrypoints(entrypoints).getFirst();
-    InetSocketAddress address = first.toSocketAddress();
-    return address.getAddress().isLoopbackAddress() ? Endpoint.loopback(0) : first.anyLocal();
+  Endpoint defaultBindAddress() throws UserException {
+    Endpoint firstEntrypoint = GossipNodeOptions.resolveEntrypoints(entrypoints).getFirst();
+    InetSocketAddress address = firstEntrypoint.toSocketAddress();
+    return address.getAddress().isLoopbackAddress()
+        ? Endpoint.loopback(0)
+        : firstEntrypoint.anyLocal();
   }
 
   /// Returns a cluster connection for use without an RPC node. It always has a TVU port, because
   /// transactions can then be confirmed only from received blocks.
   ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
-      tvuBind = local().toString();
+      tvuBind = defaultBindAddress().toString();
     }
-    return link(identity, local(), messages).orElseThrow();
+    return link(identity, defaultBindAddress(), messages).orElseThrow();
   }
 
   /// Returns a cluster connection that is not yet started, or empty if `--entrypoint` is not set.
   /// It first queries the entrypoints for the shred version and this host's public address.
   ///
   /// @param identity the gossip identity
-  /// @param local the gossip address to bind if `--gossip-bind` is not set
-  Optional<ClusterLink> link(Keypair identity, Endpoint local, PrintWriter messages)
+  /// @param defaultBindAddress the gossip address to bind if `--gossip-bind` is not set
+  Optional<ClusterLink> link(Keypair identity, Endpoint defaultBindAddress, PrintWriter messages)
       throws UserException {
     if (entrypoints.isEmpty()) {
       if (gossipBind != null || tvuBind != null) {
@@ -76,25 +78,27 @@ final class LinkOptions {
       }
       return Optional.empty();
     }
-    Endpoint bind =
-        gossipBind == null ? local : GossipNodeOptions.endpoint("--gossip-bind", gossipBind);
-    Optional<Endpoint> tvu = Optional.empty();
+    Endpoint gossipAddress =
+        gossipBind == null
+            ? defaultBindAddress
+            : GossipNodeOptions.endpoint("--gossip-bind", gossipBind);
+    Optional<Endpoint> tvuAddress = Optional.empty();
     if (tvuBind != null) {
-      tvu = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
+      tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
     }
-    List<Endpoint> endpoints = GossipNodeOptions.entrypoints(entrypoints);
-    return switch (Bootstrap.learn(endpoints, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
+    List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
+    return switch (Bootstrap.learn(entrypointAddresses, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Learned learned ->
           Optional.of(
               new ClusterLink(
                   new JoinPlan(
                       identity,
                       learned.shredVersion(),
-                      bind,
+                      gossipAddress,
                       learned.address().withPort(0),
-                      endpoints,
+                      entrypointAddresses,
                       Optional.empty()),
-                  tvu,
+                  tvuAddress,
                   messages));
       case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());

@@ -22,16 +22,17 @@ final class Preflight {
   ///
   /// @throws UserException with the reason if the transaction would fail
   static void check(ClusterRpc rpc, byte[] transaction) throws UserException {
-    Optional<JsonNode> failure;
+    Optional<JsonNode> failedSimulation;
     try {
-      failure = rpc.simulateTransaction(transaction);
+      failedSimulation = rpc.simulateTransaction(transaction);
     } catch (RpcException e) {
       return;
     }
-    if (failure.isPresent() && !IGNORED_ERRORS.contains(failure.get().path("err").asText())) {
+    if (failedSimulation.isPresent()
+        && !IGNORED_ERRORS.contains(failedSimulation.get().path("err").asText())) {
       // Keep the programs' own log messages, and drop the invocation trace.
       String logs =
-          failure
+          failedSimulation
               .get()
               .path("logs")
               .valueStream()
@@ -40,7 +41,7 @@ final class Preflight {
               .collect(Collectors.joining("; "));
       throw new UserException(
           "not sent, because the preflight simulation failed: "
-              + TransactionErrorText.of(failure.get().path("err"))
+              + TransactionErrorText.of(failedSimulation.get().path("err"))
               + (logs.isEmpty() ? "" : " (" + logs + ")")
               + "; use --skip-preflight to send it anyway");
     }

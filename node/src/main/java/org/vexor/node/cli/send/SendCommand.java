@@ -75,7 +75,7 @@ public final class SendCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
-    cluster.applyDefaults(SolanaConfig.ofUser(), messages);
+    cluster.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
     HistoryListener stepListener =
         json || views.size() > 1
             ? HistoryListener.NONE
@@ -86,7 +86,7 @@ public final class SendCommand implements Callable<Integer> {
     if (!cluster.hasRpc()) {
       return sendWithoutRpc(views, stepListener, out, messages);
     }
-    if (leaders.areGiven()) {
+    if (leaders.isSet()) {
       throw new UserException(
           "--leader and --leader-schedule cannot be combined with --rpc, which provides the leader schedule");
     }
@@ -101,7 +101,7 @@ public final class SendCommand implements Callable<Integer> {
               identity.keypair(),
               stepListener,
               messages::println)) {
-        return send(views, rpc, landing, out);
+        return sendWithRpc(views, rpc, landing, out);
       }
     } catch (RpcException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -132,10 +132,10 @@ public final class SendCommand implements Callable<Integer> {
       }
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       printReport(report, signatures, out);
-      if (broadcast.seesBlocks() && !broadcast.hasReceivedBlock()) {
+      if (broadcast.receivesBlocks() && !broadcast.hasReceivedBlock()) {
         messages.println(
             "no complete block arrived from turbine; the transactions may still have landed");
-      } else if (!broadcast.seesBlocks()) {
+      } else if (!broadcast.receivesBlocks()) {
         messages.println(
             "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
       }
@@ -155,15 +155,16 @@ public final class SendCommand implements Callable<Integer> {
     if (signatures.size() == 1) {
       out.println("signature  " + signatures.getFirst());
     }
-    report.text(out);
+    report.printText(out);
   }
 
   /// Sends the transactions that have not yet landed at the required commitment level, waits for
   /// their outcomes, and returns the exit code.
-  private int send(List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
+  private int sendWithRpc(
+      List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = signatures(views);
-    Map<Signature, SignatureStatus> landedStatuses = landedBefore(rpc, signatures);
+    Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     LandingRules rules = cluster.rules();
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
@@ -189,7 +190,7 @@ public final class SendCommand implements Callable<Integer> {
   }
 
   /// Returns the statuses of the transactions that have already landed.
-  private static Map<Signature, SignatureStatus> landedBefore(
+  private static Map<Signature, SignatureStatus> findLandedStatuses(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> landedStatuses = new HashMap<>();
     for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {

@@ -22,11 +22,11 @@ import org.vexor.runtime.io.FileFailure;
 record SolanaConfig(Path directory) {
   /// Matches a YAML line `key: value`, with an optional trailing comment. Groups 1, 2 and 3 capture
   /// a single-quoted, a double-quoted and an unquoted value.
-  private static final Pattern SETTING =
+  private static final Pattern SETTING_PATTERN =
       Pattern.compile(
           "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
 
-  static SolanaConfig ofUser() {
+  static SolanaConfig ofCurrentUser() {
     return new SolanaConfig(Path.of(System.getProperty("user.home", ""), ".config/solana"));
   }
 
@@ -34,32 +34,32 @@ record SolanaConfig(Path directory) {
     return directory.resolve("cli/config.yml");
   }
 
-  Optional<String> rpc() throws UserException {
+  Optional<String> rpcUrl() throws UserException {
     return setting("json_rpc_url").filter(value -> !value.isEmpty());
   }
 
   /// Returns the WebSocket URL, or empty if it is not set and must be derived from the RPC URL.
-  Optional<String> webSocket() throws UserException {
+  Optional<String> webSocketUrl() throws UserException {
     return setting("websocket_url").filter(value -> !value.isEmpty());
   }
 
   /// Returns the keypair file of the fee payer: `keypair_path` if it is set, otherwise `id.json`.
   /// Returns empty if that file does not exist.
-  Optional<Path> key() throws UserException {
+  Optional<Path> keypairFile() throws UserException {
     return Optional.of(setting("keypair_path").map(Path::of).orElse(directory.resolve("id.json")))
         .filter(Files::isRegularFile);
   }
 
   private Optional<String> setting(String name) throws UserException {
-    String source = "Solana CLI configuration " + file() + ": ";
+    String errorPrefix = "Solana CLI configuration " + file() + ": ";
     try {
-      return find(UserFile.SETTINGS.read(file()), name);
+      return findValue(UserFile.SETTINGS.read(file()), name);
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {
-      throw new UserException(source + FileFailure.why(e), e);
+      throw new UserException(errorPrefix + FileFailure.why(e), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException(source + e.getMessage(), e);
+      throw new UserException(errorPrefix + e.getMessage(), e);
     }
   }
 
@@ -67,12 +67,12 @@ record SolanaConfig(Path directory) {
   ///
   /// @throws IllegalArgumentException if the key is set in an unsupported syntax, or to two
   ///   different values
-  private static Optional<String> find(String yaml, String name) {
+  private static Optional<String> findValue(String yaml, String name) {
     Pattern keyPattern = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
     Optional<String> found = Optional.empty();
     for (TextLine line :
         TextLine.of(yaml).filter(each -> keyPattern.matcher(each.text()).find()).toList()) {
-      Matcher matcher = SETTING.matcher(line.text());
+      Matcher matcher = SETTING_PATTERN.matcher(line.text());
       if (!line.text().startsWith(name) || !matcher.matches()) {
         throw line.invalid("expected '" + name + ": VALUE'; rewrite it with 'solana config set'");
       }

@@ -19,7 +19,7 @@ public final class TransactionFiles {
   private static final int MAX_PATH_LENGTH = 1_024;
 
   /// The maximum number of characters of an argument that an error message quotes.
-  private static final int MAX_QUOTED_LENGTH = 60;
+  private static final int MAX_EXCERPT_LENGTH = 60;
 
   private TransactionFiles() {}
 
@@ -36,11 +36,11 @@ public final class TransactionFiles {
 
   /// Reads exactly one transaction; see [#transactions].
   public static TransactionView transaction(String source) throws UserException {
-    List<TransactionView> all = transactions(source, System.in);
-    if (all.size() > 1) {
-      throw new UserException(source + " has " + all.size() + " transactions; expected one");
+    List<TransactionView> views = transactions(source, System.in);
+    if (views.size() > 1) {
+      throw new UserException(source + " has " + views.size() + " transactions; expected one");
     }
-    return all.getFirst();
+    return views.getFirst();
   }
 
   /// Reads and sanitizes one or more transactions, in any encoding that [TransactionText] supports.
@@ -50,9 +50,9 @@ public final class TransactionFiles {
       throws UserException {
     boolean isFile = source.length() < MAX_PATH_LENGTH && Files.exists(Path.of(source));
     // The name is empty if the argument is the encoded text itself.
-    String name = source.equals("-") ? "standard input" : isFile ? source : "";
+    String sourceName = source.equals("-") ? "standard input" : isFile ? source : "";
     try {
-      if (name.isEmpty()) {
+      if (sourceName.isEmpty()) {
         return TransactionText.read(source.getBytes(StandardCharsets.UTF_8));
       }
       return TransactionText.read(
@@ -60,15 +60,15 @@ public final class TransactionFiles {
               ? UserFile.SETTINGS.bytes(Path.of(source))
               : UserFile.SETTINGS.bytes(standardInput));
     } catch (IOException e) {
-      throw new UserException(name + " cannot be read: " + e.getMessage(), e);
+      throw new UserException(sourceName + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      if (!name.isEmpty()) {
-        throw new UserException(name + ": " + e.getMessage(), e);
+      if (!sourceName.isEmpty()) {
+        throw new UserException(sourceName + ": " + e.getMessage(), e);
       }
       String excerpt =
-          source.length() < MAX_QUOTED_LENGTH
+          source.length() < MAX_EXCERPT_LENGTH
               ? source
-              : source.substring(0, MAX_QUOTED_LENGTH) + "...";
+              : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
       throw new UserException(
           (source.contains(".") || source.startsWith("/")) && source.length() < MAX_PATH_LENGTH
               ? excerpt + ": no such file"

@@ -72,12 +72,12 @@ final class TransactionText {
           "element", JsonInput.parse(text).valueStream().map(JsonNode::asText).toList());
     }
     List<TextLine> lines = TextLine.of(text).toList();
-    boolean isList = lines.size() > 1 && lines.getFirst().text().length() > MAX_WRAPPED_LENGTH;
+    boolean mayBeList = lines.size() > 1 && lines.getFirst().text().length() > MAX_WRAPPED_LENGTH;
     String joined = lines.stream().map(TextLine::text).collect(Collectors.joining());
     try {
       return List.of(decode(joined));
     } catch (IllegalArgumentException e) {
-      if (!isList) {
+      if (!mayBeList) {
         throw e;
       }
       return decodeEach("transaction", lines.stream().map(TextLine::text).toList());
@@ -101,12 +101,12 @@ final class TransactionText {
     return views;
   }
 
-  private static TransactionView decode(String quoted) {
-    if (quoted.length() > MAX_TEXT_LENGTH) {
+  private static TransactionView decode(String possiblyQuotedText) {
+    if (possiblyQuotedText.length() > MAX_TEXT_LENGTH) {
       throw new IllegalArgumentException("exceeds the maximum transaction size");
     }
     TransactionView view = new TransactionView();
-    String text = quoted.replaceAll("^\"|\"$", "");
+    String text = possiblyQuotedText.replaceAll("^\"|\"$", "");
     List<String> errors = new ArrayList<>();
     for (Encoding encoding : ENCODINGS) {
       byte[] bytes;
@@ -139,11 +139,11 @@ final class TransactionText {
   private static TransactionView requireSigned(TransactionView view) {
     for (int i = 0; i < view.signatureCount(); i++) {
       int offset = view.signatureOffset(i);
-      boolean isEmpty = true;
+      boolean isAllZeros = true;
       for (int j = offset; j < offset + 64; j++) {
-        isEmpty &= view.bytes()[j] == 0;
+        isAllZeros &= view.bytes()[j] == 0;
       }
-      if (isEmpty) {
+      if (isAllZeros) {
         throw new IllegalArgumentException(
             "signature " + (i + 1) + " of " + view.signatureCount() + " is missing: sign it first");
       }

@@ -103,13 +103,13 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throw new UserException(
           "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
     }
-    SolanaConfig config = SolanaConfig.ofUser();
+    SolanaConfig config = SolanaConfig.ofCurrentUser();
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
     cluster.applyDefaults(config, messages);
-    Pubkey receiver;
+    Pubkey recipient;
     try {
-      receiver = Pubkey.fromBase58(to);
+      recipient = Pubkey.fromBase58(to);
     } catch (IllegalArgumentException e) {
       throw new UserException("--to: " + e.getMessage(), e);
     }
@@ -132,7 +132,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               payer,
               stepListener,
               messages::println)) {
-        List<Signature> signatures = send(landing, rpc, payer, receiver);
+        List<Signature> signatures = send(landing, rpc, payer, recipient);
         return awaitAndReport(landing, signatures, out);
       }
     }
@@ -144,7 +144,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     }
     Path file =
         config
-            .key()
+            .keypairFile()
             .orElseThrow(
                 () ->
                     new UserException(
@@ -153,7 +153,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     return TransactionFiles.keypair("Solana CLI keypair", file);
   }
 
-  private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey receiver)
+  private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey recipient)
       throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
@@ -167,9 +167,9 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       while (System.nanoTime() - dueNs < 0) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
-      BlockhashCache.Current current = blockhashes.current();
+      BlockhashCache.CachedBlockhash current = blockhashes.current();
       Transaction transfer =
-          signTransfer(signer, receiver, randomReference(random), current.blockhash());
+          signTransfer(signer, recipient, randomReference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
         cluster.preflight(rpc, transfer.toByteArray());
@@ -211,7 +211,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       if (count == 1) {
         out.println("signature  " + signatures.getFirst());
       }
-      report.text(out);
+      report.printText(out);
     }
     return report.isSuccess() ? 0 : 1;
   }
@@ -226,12 +226,12 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
     private final ClusterRpc rpc;
     private long fetchedNs;
-    private Optional<Current> cached = Optional.empty();
+    private Optional<CachedBlockhash> cached = Optional.empty();
 
     /// A recent blockhash and its expiry.
     ///
     /// @param lastValidSlot the estimated slot after which the blockhash has expired
-    record Current(Hash blockhash, long lastValidSlot) {}
+    record CachedBlockhash(Hash blockhash, long lastValidSlot) {}
 
     BlockhashCache(ClusterRpc rpc) {
       this.rpc = rpc;
@@ -241,16 +241,17 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     /// returns the old blockhash.
     ///
     /// @throws UserException if the request fails and no blockhash is cached
-    Current current() throws UserException {
+    CachedBlockhash current() throws UserException {
       if (cached.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
         return cached.get();
       }
       try {
         LatestBlockhash latest = rpc.latestBlockhash();
-        long blocks = Math.max(0, latest.lastValidBlockHeight() - rpc.blockHeight());
+        long remainingBlocks = Math.max(0, latest.lastValidBlockHeight() - rpc.blockHeight());
         cached =
             Optional.of(
-                new Current(latest.blockhash(), rpc.slot() + (long) (blocks * SLOTS_PER_BLOCK)));
+                new CachedBlockhash(
+                    latest.blockhash(), rpc.slot() + (long) (remainingBlocks * SLOTS_PER_BLOCK)));
         fetchedNs = System.nanoTime();
       } catch (RpcException e) {
         if (cached.isEmpty()) {

@@ -26,12 +26,12 @@ public final class CaptureDecoder {
   private final Optional<LeaderCheck> leaderCheck;
   private final BlockAssembler assembler;
   private final List<BlockSummary> blocks = new ArrayList<>();
-  private final Map<ShredRefusal, Integer> refused = new EnumMap<>(ShredRefusal.class);
-  private final Map<Long, Integer> badSignatures = new TreeMap<>();
-  private final Map<ShredFate, Integer> outcomes = new EnumMap<>(ShredFate.class);
+  private final Map<ShredRefusal, Integer> invalidShredCounts = new EnumMap<>(ShredRefusal.class);
+  private final Map<Long, Integer> badSignaturesBySlot = new TreeMap<>();
+  private final Map<ShredFate, Integer> outcomeCounts = new EnumMap<>(ShredFate.class);
   private final MerkleHasher hasher = new MerkleHasher();
   private final ShredView shred = new ShredView();
-  private final byte[] root = new byte[Hash.LENGTH];
+  private final byte[] merkleRoot = new byte[Hash.LENGTH];
   private int datagramCount;
 
   /// Creates a decoder.
@@ -41,10 +41,10 @@ public final class CaptureDecoder {
     this.leaderCheck = leaderCheck;
     assembler =
         new BlockAssembler(
-            AssemblerOptions.offline(checks), System::nanoTime, collector(), ShredSink.NONE);
+            AssemblerOptions.offline(checks), System::nanoTime, blockCollector(), ShredSink.NONE);
   }
 
-  private BlockListener collector() {
+  private BlockListener blockCollector() {
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {
@@ -59,22 +59,22 @@ public final class CaptureDecoder {
   }
 
   /// Decodes a whole capture.
-  public Decoded decode(List<byte[]> datagrams) {
+  public DecodedCapture decode(List<byte[]> datagrams) {
     datagrams.forEach(this::add);
     return finish();
   }
 
   /// Ends the capture and returns the result, which includes incomplete blocks.
-  public Decoded finish() {
+  public DecodedCapture finish() {
     assembler.finish();
-    return new Decoded(
+    return new DecodedCapture(
         blocks.stream()
             .sorted(Comparator.comparingLong(BlockSummary::slot))
             .map(this::toDecodedBlock)
             .toList(),
         datagramCount,
-        refused,
-        outcomes.getOrDefault(ShredFate.LEGACY, 0),
+        invalidShredCounts,
+        outcomeCounts.getOrDefault(ShredFate.LEGACY, 0),
         countDropsWithoutBlock());
   }
 
@@ -83,42 +83,46 @@ public final class CaptureDecoder {
     datagramCount++;
     ShredRefusal refusal = shred.parse(datagram, 0, datagram.length);
     if (refusal != ShredRefusal.NONE) {
-      refused.merge(refusal, 1, Integer::sum);
+      invalidShredCounts.merge(refusal, 1, Integer::sum);
       return;
     }
     if (!shred.isLegacy()) {
-      hasher.root(shred, root, 0);
-      if (!isSigned()) {
-        badSignatures.merge(shred.slot(), 1, Integer::sum);
+      hasher.root(shred, merkleRoot, 0);
+      if (!passesLeaderCheck()) {
+        badSignaturesBySlot.merge(shred.slot(), 1, Integer::sum);
         return;
       }
     }
-    outcomes.merge(assembler.offer(shred, root, 0), 1, Integer::sum);
+    outcomeCounts.merge(assembler.offer(shred, merkleRoot, 0), 1, Integer::sum);
   }
 
   /// Whether the current shred has a valid leader signature; always true if no leader is
   /// configured.
-  private boolean isSigned() {
+  private boolean passesLeaderCheck() {
     return leaderCheck
         .map(
             check ->
-                check.isSignedByLeader(Hash.of(root), Signature.of(shred.bytes(), shred.base())))
+                check.isSignedByLeader(
+                    Hash.of(merkleRoot), Signature.of(shred.bytes(), shred.base())))
         .orElse(true);
   }
 
   private DecodedBlock toDecodedBlock(BlockSummary block) {
     return new DecodedBlock(
-        block, leaderCheck.map(LeaderCheck::leader), badSignatures.getOrDefault(block.slot(), 0));
+        block,
+        leaderCheck.map(LeaderCheck::leader),
+        badSignaturesBySlot.getOrDefault(block.slot(), 0));
   }
 
   /// Counts, by reason, the dropped shreds that are not included in any block's own counts. This
-  /// removes the blocks' slots from [#badSignatures], so it must be called after [#toDecodedBlock].
+  /// removes the blocks' slots from [#badSignaturesBySlot], so it must be called after
+  /// [#toDecodedBlock].
   private Map<String, Integer> countDropsWithoutBlock() {
-    var remaining = new TreeMap<String, Integer>();
-    outcomes.forEach(
+    var dropCounts = new TreeMap<String, Integer>();
+    outcomeCounts.forEach(
         (outcome, count) -> {
           if (outcome.isDropped() && outcome != ShredFate.LEGACY) {
-            remaining.put(DecodedBlock.name(outcome), count);
+            dropCounts.put(DecodedBlock.name(outcome), count);
           }
         });
     for (BlockSummary block : blocks) {
@@ -126,13 +130,13 @@ public final class CaptureDecoder {
           .rejected()
           .forEach(
               (outcome, count) ->
-                  remaining.merge(DecodedBlock.name(outcome), -count, Integer::sum));
-      badSignatures.remove(block.slot());
+                  dropCounts.merge(DecodedBlock.name(outcome), -count, Integer::sum));
+      badSignaturesBySlot.remove(block.slot());
     }
-    badSignatures
+    badSignaturesBySlot
         .values()
-        .forEach(count -> remaining.merge(DecodedBlock.BAD_SIGNATURE, count, Integer::sum));
-    remaining.values().removeIf(count -> count <= 0);
-    return remaining;
+        .forEach(count -> dropCounts.merge(DecodedBlock.BAD_SIGNATURE, count, Integer::sum));
+    dropCounts.values().removeIf(count -> count <= 0);
+    return dropCounts;
   }
 }

@@ -29,12 +29,12 @@ public final class CaptureFiles {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
     try (var progress = Progress.of("datagrams read", 0)) {
-      DatagramSink counted =
+      DatagramSink countingSink =
           datagram -> {
             sink.datagram(datagram);
             progress.add(1);
           };
-      return switch (CaptureReader.read(file, counted)) {
+      return switch (CaptureReader.read(file, countingSink)) {
         case Capture.Recognised capture -> capture;
         case Capture.NotRecognised unrecognized ->
             throw new UserException(file + ": not a shred capture: " + unrecognized.message());
@@ -55,20 +55,20 @@ public final class CaptureFiles {
   static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;
-    long[] bytes = {0};
+    long[] requiredBytes = {0};
     Capture.Recognised capture =
         read(
             file,
             datagram -> {
-              bytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
-              if (bytes[0] <= maxBytes) {
+              requiredBytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
+              if (requiredBytes[0] <= maxBytes) {
                 datagrams.add(datagram);
               }
             });
-    if (bytes[0] > maxBytes) {
+    if (requiredBytes[0] > maxBytes) {
       throw new UserException(
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
-              .formatted(file, bytes[0] >> 20, maxBytes >> 20));
+              .formatted(file, requiredBytes[0] >> 20, maxBytes >> 20));
     }
     warnIfTruncated(file, capture, warnings);
     return datagrams;

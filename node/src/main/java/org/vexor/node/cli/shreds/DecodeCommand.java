@@ -61,7 +61,7 @@ public final class DecodeCommand implements Callable<Integer> {
     boolean anyFileFailed = false;
     for (Path file : files) {
       try {
-        Decoded decoded = decode(file, key, err);
+        DecodedCapture decoded = decode(file, key, err);
         reportRejected(file, decoded, err);
         anyFileFailed |= decoded.blocks().isEmpty();
         blocks.addAll(decoded.blocks());
@@ -84,7 +84,7 @@ public final class DecodeCommand implements Callable<Integer> {
     }
   }
 
-  private static Decoded decode(Path file, Optional<Pubkey> leader, PrintWriter err)
+  private static DecodedCapture decode(Path file, Optional<Pubkey> leader, PrintWriter err)
       throws UserException {
     var ed25519 = new Ed25519Verifier();
     LeaderCheck.Verifier rootVerifier =
@@ -102,7 +102,7 @@ public final class DecodeCommand implements Callable<Integer> {
         .withSignatures(new Ed25519Verifier());
   }
 
-  private static void reportRejected(Path file, Decoded decoded, PrintWriter err) {
+  private static void reportRejected(Path file, DecodedCapture decoded, PrintWriter err) {
     String reasons =
         Stream.of(
                 decoded.refused().entrySet().stream()

@@ -32,6 +32,6 @@ public final class LeaderCheck {
 
   boolean isSignedByLeader(Hash root, Signature signature) {
     return cachedResults.computeIfAbsent(
-        new SignedRoot(root, signature), pair -> verifier.verify(leader, root, signature));
+        new SignedRoot(root, signature), signedRoot -> verifier.verify(leader, root, signature));
   }
 }

@@ -12,7 +12,7 @@ import org.vexor.packet.PacketPort;
 public final class PacedSender {
   /// How long to sleep when no datagram can be sent. It is short enough that the datagrams that
   /// become due in this time fit a receive buffer.
-  private static final long WAIT_NS = 200_000;
+  private static final long SLEEP_NS = 200_000;
 
   /// How long the port may make no progress before sending is abandoned. The kernel normally
   /// accepts a datagram within microseconds.
@@ -23,61 +23,62 @@ public final class PacedSender {
   private final PacketEngine engine;
   private final PacketPort port;
   private final LongSupplier clockNs;
-  private final LongConsumer waitNs;
+  private final LongConsumer sleeper;
 
   /// Creates a sender.
   ///
   /// @param clockNs a monotonic clock in nanoseconds
-  /// @param waitNs sleeps for about the given number of nanoseconds
+  /// @param sleeper sleeps for about the given number of nanoseconds
   public PacedSender(
-      PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer waitNs) {
+      PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer sleeper) {
     this.engine = engine;
     this.port = port;
     this.clockNs = clockNs;
-    this.waitNs = waitNs;
+    this.sleeper = sleeper;
   }
 
   /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized
   /// datagrams as dropped.
   ///
-  /// @param perSecond the rate; 0 is unlimited
+  /// @param datagramsPerSecond the rate; 0 is unlimited
   /// @return the number of datagrams passed to the port, which may be less than all of them if the
   ///   port stalled for five seconds
-  public int send(List<byte[]> datagrams, Endpoint to, int perSecond) {
-    long start = clockNs.getAsLong();
-    long lastProgress = start;
-    int next = 0;
-    while (next < datagrams.size() || port.queued() > 0) {
-      long now = clockNs.getAsLong();
-      int dueCount = dueCount(now - start, perSecond, datagrams.size());
-      int firstInBurst = next;
-      while (next < dueCount && offer(datagrams.get(next), to)) {
-        next++;
+  public int send(List<byte[]> datagrams, Endpoint destination, int datagramsPerSecond) {
+    long startNs = clockNs.getAsLong();
+    long lastProgressNs = startNs;
+    int nextIndex = 0;
+    while (nextIndex < datagrams.size() || port.queued() > 0) {
+      long nowNs = clockNs.getAsLong();
+      int dueCount = dueCount(nowNs - startNs, datagramsPerSecond, datagrams.size());
+      int firstInBurst = nextIndex;
+      while (nextIndex < dueCount && offer(datagrams.get(nextIndex), destination)) {
+        nextIndex++;
       }
       int workCount = engine.doWork();
-      if (workCount > 0 || next > firstInBurst) {
-        lastProgress = now;
-      } else if ((next < dueCount || port.queued() > 0) && now - lastProgress > STALL_TIMEOUT_NS) {
-        return next;
+      if (workCount > 0 || nextIndex > firstInBurst) {
+        lastProgressNs = nowNs;
+      } else if ((nextIndex < dueCount || port.queued() > 0)
+          && nowNs - lastProgressNs > STALL_TIMEOUT_NS) {
+        return nextIndex;
       }
-      if (next == firstInBurst) {
-        waitNs.accept(WAIT_NS);
+      if (nextIndex == firstInBurst) {
+        sleeper.accept(SLEEP_NS);
       }
     }
-    return next;
+    return nextIndex;
   }
 
   /// Returns how many of the `total` datagrams should have been sent after `elapsedNs`.
-  private static int dueCount(long elapsedNs, int perSecond, int total) {
-    if (perSecond == 0) {
+  private static int dueCount(long elapsedNs, int datagramsPerSecond, int total) {
+    if (datagramsPerSecond == 0) {
       return total;
     }
-    return (int) Math.min(total, 1 + elapsedNs / NS_PER_SECOND * perSecond);
+    return (int) Math.min(total, 1 + elapsedNs / NS_PER_SECOND * datagramsPerSecond);
   }
 
   /// Queues a datagram on the port. Returns false if the port is full or closed. An oversized
   /// datagram is dropped, and true is returned so that it is not retried.
-  private boolean offer(byte[] datagram, Endpoint to) {
+  private boolean offer(byte[] datagram, Endpoint destination) {
     long offset = port.reserve(datagram.length);
     if (offset == PacketPort.TOO_LARGE) {
       return true;
@@ -87,7 +88,7 @@ public final class PacedSender {
     }
     MemorySegment.copy(
         MemorySegment.ofArray(datagram), 0, port.sendSegment(), offset, datagram.length);
-    port.commit(datagram.length, to.high(), to.low(), to.port());
+    port.commit(datagram.length, destination.high(), destination.low(), destination.port());
     return true;
   }
 }

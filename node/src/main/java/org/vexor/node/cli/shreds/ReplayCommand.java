@@ -80,9 +80,9 @@ final class ReplayCommand implements Callable<Integer> {
     Endpoint destination = destination();
     var datagrams = CaptureFiles.readAll(file, spec.commandLine().getErr());
     ReplayPlan plan = ReplayPlan.create(datagrams, loss, shuffle, seed);
-    long start = System.nanoTime();
+    long startNs = System.nanoTime();
     TrafficCounters counters = send(plan, destination);
-    double seconds = (System.nanoTime() - start) / 1e9;
+    double seconds = (System.nanoTime() - startNs) / 1e9;
 
     PrintWriter out = spec.commandLine().getOut();
     out.printf(

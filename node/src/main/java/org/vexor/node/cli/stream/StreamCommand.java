@@ -124,13 +124,14 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       return tls.build();
     }
     try {
-      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-      anchors.load(null, null);
-      for (X509Certificate each : ((PeerTrust.Authorities) PeerTrust.authorities(ca)).roots()) {
-        anchors.setCertificateEntry("ca" + anchors.size(), each);
+      KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
+      trustStore.load(null, null);
+      for (X509Certificate certificate :
+          ((PeerTrust.Authorities) PeerTrust.authorities(ca)).roots()) {
+        trustStore.setCertificateEntry("ca" + trustStore.size(), certificate);
       }
       var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(anchors);
+      factory.init(trustStore);
       return tls.trustManager(factory.getTrustManagers()).build();
     } catch (IOException
         | GeneralSecurityException
@@ -162,7 +163,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   private Optional<String> readToken() throws UserException {
-    Optional<String> token = ReportOptions.secret("--token-file", tokenFile);
+    Optional<String> token = ReportOptions.readToken("--token-file", tokenFile);
     if (token.isPresent() && !token.get().matches("[!-~]+")) {
       throw new UserException(
           "--token-file " + tokenFile + ": expected one token and nothing else");
@@ -202,15 +203,19 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   private String formatTransaction(long slot, SubscribeUpdateDeshredTransactionInfo info) {
     String signature = Base58.encode(info.getSignature().toByteArray());
-    int first = info.getCompletedDataSetStartingShredIndex();
-    int last = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
+    int firstShredIndex = info.getCompletedDataSetStartingShredIndex();
+    int lastShredIndex = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
     if (!json) {
       return "slot %d shreds %d to %d: %s%s"
-          .formatted(slot, first, last, signature, info.getIsVote() ? " (vote)" : "");
+          .formatted(
+              slot, firstShredIndex, lastShredIndex, signature, info.getIsVote() ? " (vote)" : "");
     }
     ObjectNode line =
-        event("transaction", slot).put("signature", signature).put("vote", info.getIsVote());
-    ArrayNode keys = line.put("first_shred", first).put("last_shred", last).putArray("accounts");
+        newEvent("transaction", slot).put("signature", signature).put("vote", info.getIsVote());
+    ArrayNode keys =
+        line.put("first_shred", firstShredIndex)
+            .put("last_shred", lastShredIndex)
+            .putArray("accounts");
     info.getTransaction()
         .getMessage()
         .getAccountKeysList()
@@ -222,7 +227,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {
       return json
-          ? event("taken_back", slot).put("why", update.getDeadError()).toString()
+          ? newEvent("taken_back", slot).put("why", update.getDeadError()).toString()
           : "slot " + slot + " dead: " + update.getDeadError();
     }
     String status =
@@ -232,11 +237,11 @@ public final class StreamCommand implements Callable<Integer>, Validated {
           default -> (json ? "" : "status ") + update.getStatusValue();
         };
     return json
-        ? event("slot", slot).put("status", status).toString()
+        ? newEvent("slot", slot).put("status", status).toString()
         : "slot " + slot + " " + status;
   }
 
-  private static ObjectNode event(String name, long slot) {
+  private static ObjectNode newEvent(String name, long slot) {
     return JsonNodeFactory.instance.objectNode().put("event", name).put("slot", slot);
   }
 }

@@ -23,20 +23,20 @@ public record LoadReport(
   private static final double NS_PER_MS = 1e6;
   private static final double NS_PER_US = 1e3;
 
-  private long submitted() {
-    long submitted = 0;
+  private long submittedTransactions() {
+    long submittedTransactions = 0;
     for (Submission submission : Submission.values()) {
-      submitted += counters.submissions(submission);
+      submittedTransactions += counters.submissions(submission);
     }
-    return submitted;
+    return submittedTransactions;
   }
 
-  private long lost() {
-    long lost = 0;
+  private long lostAttempts() {
+    long lostAttempts = 0;
     for (LossReason reason : LossReason.values()) {
-      lost += counters.losses(reason);
+      lostAttempts += counters.losses(reason);
     }
-    return lost;
+    return lostAttempts;
   }
 
   private static String label(Enum<?> constant) {
@@ -48,10 +48,10 @@ public record LoadReport(
     out.printf(
         Locale.ROOT,
         "transactions  %d of %d bytes in %.2f s, %.0f per second%n",
-        submitted(),
+        submittedTransactions(),
         transactionBytes,
         seconds,
-        submitted() / seconds);
+        submittedTransactions() / seconds);
     for (Submission submission : Submission.values()) {
       long count = counters.submissions(submission);
       if (count > 0) {
@@ -66,14 +66,18 @@ public record LoadReport(
     }
     out.printf(
         "attempts      %d to %d target%s = %d acknowledged + %d lost%n",
-        counters.queued(), targets, targets == 1 ? "" : "s", counters.acknowledged(), lost());
+        counters.queued(),
+        targets,
+        targets == 1 ? "" : "s",
+        counters.acknowledged(),
+        lostAttempts());
     for (LossReason reason : LossReason.values()) {
       long count = counters.losses(reason);
       if (count > 0) {
         out.printf("  %-15s %d%n", label(reason), count);
       }
     }
-    printPercentiles(out, "waited", meter.waited());
+    printPercentiles(out, "waited", meter.queueingTimes());
     printPercentiles(out, "acknowledged", meter.acknowledgementTimes());
   }
 
@@ -94,7 +98,7 @@ public record LoadReport(
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("event", "final");
-    json.put("transactions", submitted());
+    json.put("transactions", submittedTransactions());
     json.put("bytes_each", transactionBytes);
     json.put("targets", targets);
     json.put("seconds", seconds);
@@ -112,7 +116,7 @@ public record LoadReport(
     for (LossReason each : LossReason.values()) {
       losses.put(label(each), counters.losses(each));
     }
-    json.set("waited_us", percentilesJson(meter.waited()));
+    json.set("waited_us", percentilesJson(meter.queueingTimes()));
     json.set("acknowledged_us", percentilesJson(meter.acknowledgementTimes()));
     return json;
   }

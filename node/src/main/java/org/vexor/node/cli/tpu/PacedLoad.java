@@ -14,19 +14,19 @@ import org.vexor.tpu.send.TransactionSender;
 public final class PacedLoad {
   /// The maximum number of transfers that are signed in advance. Further ones are signed while
   /// sending, at about 20 µs each.
-  private static final int SIGNED_AHEAD = 200_000;
+  private static final int MAX_PRESIGNED = 200_000;
 
   /// The maximum number of pending transactions when the rate is 0 (unlimited).
   private static final int MAX_PENDING = 8_192;
 
-  private static final long PAUSE_NS = 100_000;
+  private static final long POLL_INTERVAL_NS = 100_000;
   private static final double NS_PER_SECOND = 1e9;
 
   private final TransferLoad transfers;
   private final List<TpuTarget> targets;
   private final int count;
   private final int rate;
-  private final Queue<SendRequest> signed = new ArrayDeque<>();
+  private final Queue<SendRequest> presignedRequests = new ArrayDeque<>();
   private final int transactionBytes;
 
   /// Creates the load, and signs the first transfers in advance.
@@ -37,13 +37,13 @@ public final class PacedLoad {
     this.targets = List.copyOf(targets);
     this.count = count;
     this.rate = rate;
-    while (signed.size() < Math.min(count, SIGNED_AHEAD)) {
-      signed.add(request());
+    while (presignedRequests.size() < Math.min(count, MAX_PRESIGNED)) {
+      presignedRequests.add(signNextRequest());
     }
-    this.transactionBytes = signed.element().transaction().length;
+    this.transactionBytes = presignedRequests.element().transaction().length;
   }
 
-  private SendRequest request() {
+  private SendRequest signNextRequest() {
     Transaction transfer = transfers.next();
     return SendRequest.of(
             transfer.signatures().getFirst(), transfer.toByteArray(), SendRequest.NO_LIMIT)
@@ -60,27 +60,28 @@ public final class PacedLoad {
   /// @return the seconds from the first to the last submission; always positive
   public double send(TransactionSender sender, long timeoutSeconds) {
     long startNs = System.nanoTime();
-    for (int sent = 0; sent < count; sent++) {
-      SendRequest next = signed.isEmpty() ? request() : signed.remove();
-      awaitNextSend(sender, startNs, sent);
+    for (int sentCount = 0; sentCount < count; sentCount++) {
+      SendRequest next =
+          presignedRequests.isEmpty() ? signNextRequest() : presignedRequests.remove();
+      awaitNextSend(sender, startNs, sentCount);
       var _ = sender.submit(next);
     }
     double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
     while (sender.pending() > 0 && System.nanoTime() < deadlineNs) {
-      LockSupport.parkNanos(PAUSE_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     return Math.max(seconds, 1 / NS_PER_SECOND);
   }
 
-  private void awaitNextSend(TransactionSender sender, long startNs, int sent) {
+  private void awaitNextSend(TransactionSender sender, long startNs, int sentCount) {
     if (rate == 0) {
       while (sender.pending() >= MAX_PENDING) {
-        LockSupport.parkNanos(PAUSE_NS);
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       return;
     }
-    long dueNs = startNs + (long) (sent * (NS_PER_SECOND / rate));
+    long dueNs = startNs + (long) (sentCount * (NS_PER_SECOND / rate));
     long remainingNs = dueNs - System.nanoTime();
     while (remainingNs > 0) {
       LockSupport.parkNanos(remainingNs);

@@ -14,7 +14,7 @@ public final class SendMeter implements SendListener {
   /// The highest value that the histograms can record. No send attempt takes this long.
   private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
-  private final Histogram waited = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
+  private final Histogram queueingTimes = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
   private final Histogram acknowledgementTimes =
       new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
 
@@ -24,7 +24,7 @@ public final class SendMeter implements SendListener {
 
   @Override
   public void sent(Signature signature, TpuTarget target, long waitedNs) {
-    record(waited, waitedNs);
+    record(queueingTimes, waitedNs);
   }
 
   @Override
@@ -33,8 +33,8 @@ public final class SendMeter implements SendListener {
   }
 
   /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.
-  public Histogram waited() {
-    return waited;
+  public Histogram queueingTimes() {
+    return queueingTimes;
   }
 
   /// Returns the times from when QUIC accepted the transaction until the server acknowledged it, in

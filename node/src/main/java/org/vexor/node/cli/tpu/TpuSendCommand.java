@@ -126,10 +126,10 @@ final class TpuSendCommand implements Callable<Integer> {
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
     Selection selection = backend.selection(Endpoint.of(local), EngineOptions.DEFAULT);
     var meter = new SendMeter();
-    SendResult sent = send(load, targets, keypair, local, selection, meter);
+    SendResult result = send(load, targets, keypair, local, selection, meter);
     var report =
         new LoadReport(
-            sent.counters(), meter, load.transactionBytes(), targets.size(), sent.seconds());
+            result.counters(), meter, load.transactionBytes(), targets.size(), result.seconds());
     if (json) {
       spec.commandLine().getOut().println(report.json());
     } else {
@@ -140,7 +140,7 @@ final class TpuSendCommand implements Callable<Integer> {
     connectErrors.forEach(
         (address, reason) -> messages.println("no connection to " + address + ": " + reason));
     messages.flush();
-    return sent.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
+    return result.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
   }
 
   /// Records the error when connecting to a target fails, and removes it when the target connects.
@@ -179,7 +179,7 @@ final class TpuSendCommand implements Callable<Integer> {
         QuicSender sender =
             QuicSender.start(
                 routes.paths(),
-                options(),
+                senderOptions(),
                 LeaderSource.NONE,
                 meter,
                 routes.paths().timer(),
@@ -204,7 +204,7 @@ final class TpuSendCommand implements Callable<Integer> {
   /// Returns the sender's options. Resending is disabled, so that losses appear in the report. A
   /// target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present any
   /// certificate.
-  private SenderOptions options() {
+  private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)
         .withPending(count)
@@ -216,10 +216,11 @@ final class TpuSendCommand implements Callable<Integer> {
   private List<TpuTarget> parseTargets() throws UserException {
     var targets = new ArrayList<TpuTarget>();
     for (String text : to) {
-      int at = text.indexOf('@');
+      int atSignIndex = text.indexOf('@');
       try {
-        Pubkey key = at < 0 ? Pubkey.ZERO : Pubkey.fromBase58(text.substring(0, at));
-        Endpoint endpoint = Endpoint.parse(text.substring(at + 1));
+        Pubkey key =
+            atSignIndex < 0 ? Pubkey.ZERO : Pubkey.fromBase58(text.substring(0, atSignIndex));
+        Endpoint endpoint = Endpoint.parse(text.substring(atSignIndex + 1));
         targets.add(new TpuTarget(key, endpoint.toSocketAddress()));
       } catch (IllegalArgumentException e) {
         throw new UserException("--to " + text + ": " + e.getMessage(), e);

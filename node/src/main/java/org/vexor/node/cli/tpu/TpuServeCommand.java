@@ -198,7 +198,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     }
     out.println(json ? report.summaryJson() : report.summaryLine());
     out.flush();
-    stop.finished();
+    stop.markFinished();
   }
 
   @Override

@@ -22,10 +22,10 @@ import org.vexor.solana.transaction.TransactionSigner;
 /// use the version 1 format. Not thread-safe.
 public final class TransferLoad {
   /// The maximum size of a legacy transaction (`PACKET_DATA_SIZE` of solana-packet).
-  private static final int LEGACY_BYTES = 1_232;
+  private static final int MAX_LEGACY_BYTES = 1_232;
 
   /// The maximum size of a version 1 transaction (SIMD-0385).
-  private static final int MAX_BYTES = 4_096;
+  private static final int MAX_V1_BYTES = 4_096;
 
   /// The address of version 2 of the SPL Memo program.
   private static final Pubkey MEMO_PROGRAM =
@@ -39,7 +39,7 @@ public final class TransferLoad {
   /// The length of the memo in bytes; negative if the transactions have no memo.
   private final int memoBytes;
 
-  private long generated;
+  private long generatedCount;
 
   private record Payer(Ed25519Signer signer) implements TransactionSigner {
     @Override
@@ -63,35 +63,40 @@ public final class TransferLoad {
     this.payer = new Payer(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();
     this.blockhash = blockhash;
-    this.versionOne = bytes > LEGACY_BYTES;
+    this.versionOne = bytes > MAX_LEGACY_BYTES;
     this.memoBytes = bytes == 0 ? -1 : memoLengthFor(bytes);
   }
 
   /// Returns the length of the longest memo with which a transaction has at most `bytes` bytes, or
   /// a negative number if not even an empty memo fits.
   private int memoLengthFor(int bytes) {
-    int smallest = transaction(1, -1).lengthBytes();
-    if (bytes < smallest || bytes > MAX_BYTES) {
+    int minBytes = signTransfer(1, -1).lengthBytes();
+    if (bytes < minBytes || bytes > MAX_V1_BYTES) {
       throw new IllegalArgumentException(
-          "the transaction size must be " + smallest + " to " + MAX_BYTES + " bytes, not " + bytes);
+          "the transaction size must be "
+              + minBytes
+              + " to "
+              + MAX_V1_BYTES
+              + " bytes, not "
+              + bytes);
     }
-    int memoLength = bytes - transaction(1, 0).lengthBytes();
+    int memoLength = bytes - signTransfer(1, 0).lengthBytes();
     // A longer memo may need a longer length prefix, so shorten it until the transaction fits.
-    while (memoLength >= 0 && transaction(1, memoLength).lengthBytes() > bytes) {
+    while (memoLength >= 0 && signTransfer(1, memoLength).lengthBytes() > bytes) {
       memoLength--;
     }
     return memoLength;
   }
 
   /// Builds and signs a transfer. A negative `memoLength` omits the memo instruction.
-  private Transaction transaction(long lamports, int memoLength) {
+  private Transaction signTransfer(long lamports, int memoLength) {
     var builder =
         new MessageBuilder(payer.pubkey())
             .add(SystemProgram.transfer(payer.pubkey(), recipient, lamports));
     if (memoLength >= 0) {
-      byte[] text = new byte[memoLength];
-      Arrays.fill(text, "x".getBytes(StandardCharsets.US_ASCII)[0]);
-      builder.add(new Instruction(MEMO_PROGRAM, List.of(), Octets.of(text)));
+      byte[] memo = new byte[memoLength];
+      Arrays.fill(memo, "x".getBytes(StandardCharsets.US_ASCII)[0]);
+      builder.add(new Instruction(MEMO_PROGRAM, List.of(), Octets.of(memo)));
     }
     Message message =
         versionOne
@@ -102,7 +107,7 @@ public final class TransferLoad {
 
   /// Returns the next signed transfer.
   public Transaction next() {
-    generated++;
-    return transaction(generated, memoBytes);
+    generatedCount++;
+    return signTransfer(generatedCount, memoBytes);
   }
 }

@@ -107,7 +107,7 @@ final class TunnelIpCommand implements Callable<Integer> {
     }
     var options =
         new RouteOptions(includedNetworks, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
-    return session.runMarked(
+    return session.runWithMarkedSockets(
         (proxy, events) -> new IpMode(proxy, events, name, template, scope, options));
   }
 }

@@ -62,21 +62,23 @@ final class TunnelSession {
   /// Runs a tunnel until it is stopped.
   ///
   /// @throws UserException if the configuration is invalid, or a port cannot be bound
-  int run(TunnelMode.Factory mode) throws UserException {
-    return run(mode, ProxyClient::start);
+  int run(TunnelMode.Factory modeFactory) throws UserException {
+    return run(modeFactory, ProxyClient::start);
   }
 
   /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
   /// the proxy carry a firewall mark (`SO_MARK`), so that they bypass the tunnel.
-  int runMarked(TunnelMode.Factory mode) throws UserException {
+  int runWithMarkedSockets(TunnelMode.Factory modeFactory) throws UserException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
-      return run(mode, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
+      return run(
+          modeFactory, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
     } catch (IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private int run(TunnelMode.Factory mode, Function<ClientOptions, ProxyClient> clientFactory)
+  private int run(
+      TunnelMode.Factory modeFactory, Function<ClientOptions, ProxyClient> clientFactory)
       throws UserException {
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
@@ -84,12 +86,14 @@ final class TunnelSession {
     try (ProxyClient proxy = clientFactory.apply(accessOptions.access().options());
         var tunnel =
             new TunnelRunner(
-                proxy, new TunnelEvents(accessOptions.access().toString(), this::print), mode)) {
+                proxy,
+                new TunnelEvents(accessOptions.access().toString(), this::print),
+                modeFactory)) {
       serve(proxy, tunnel, stop);
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     } finally {
-      stop.finished();
+      stop.markFinished();
     }
     return 0;
   }

@@ -61,24 +61,25 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
     if (tunnels < 1) {
       throw new UserException("--tunnels " + tunnels + ": must be at least 1");
     }
-    Endpoint address;
+    Endpoint listenAddress;
     Optional<SocksLogin> login;
     try {
-      address = Endpoint.parse(listen);
+      listenAddress = Endpoint.parse(listen);
       login = login();
     } catch (IllegalArgumentException e) {
       throw new UserException("--listen: " + e.getMessage(), e);
     } catch (ConfigException e) {
       throw new UserException("--socks-auth: " + e.getMessage(), e);
     }
-    if (login.isEmpty() && !address.address().isLoopbackAddress()) {
+    if (login.isEmpty() && !listenAddress.address().isLoopbackAddress()) {
       throw new UserException(
           "--listen "
-              + address
+              + listenAddress
               + " is not a loopback address, so authentication is required: set --socks-auth");
     }
     var limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
-    return session.run((proxy, events) -> new SocksMode(proxy, events, address, limits, login));
+    return session.run(
+        (proxy, events) -> new SocksMode(proxy, events, listenAddress, limits, login));
   }
 
   private Optional<SocksLogin> login() throws ConfigException {

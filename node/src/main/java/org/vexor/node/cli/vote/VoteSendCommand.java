@@ -121,14 +121,14 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    Keypair payer = TransactionFiles.keypair("--identity", identity);
+    Keypair identityKeypair = TransactionFiles.keypair("--identity", identity);
     Keypair voter =
         authorizedVoter == null
-            ? payer
+            ? identityKeypair
             : TransactionFiles.keypair("--authorized-voter", authorizedVoter);
-    Pubkey account;
+    Pubkey voteAccountKey;
     try {
-      account = Pubkey.fromBase58(voteAccount);
+      voteAccountKey = Pubkey.fromBase58(voteAccount);
     } catch (IllegalArgumentException e) {
       throw new UserException("--vote-account: " + e.getMessage(), e);
     }
@@ -139,16 +139,16 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     Optional<Vote> alpenglowVote = content.alpenglowVote();
     if (alpenglowVote.isPresent()) {
       masque.requireNoBypass();
-      masque.warn(messages);
+      masque.printWarnings(messages);
       if (masque.enabledConfig().isPresent()) {
         messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
       }
-      return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
+      return new AlpenglowVoteRunner(cluster, spec.commandLine().getOut(), messages)
           .send(
               alpenglowVote.get(),
-              payer,
+              identityKeypair,
               voter,
-              account,
+              voteAccountKey,
               guardDirectory,
               Duration.ofSeconds(timeoutSeconds));
     }
@@ -162,22 +162,30 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
     try (RpcClient client = cluster.rpc();
         MasqueOptions.Outbound outbound = masque.open(messages);
-        VoteGuard guard = VoteGuard.open(guardDirectory, account)) {
-      AlpenglowVote.requireTowerCluster(client);
+        VoteGuard guard = VoteGuard.open(guardDirectory, voteAccountKey)) {
+      AlpenglowVoteRunner.requireTowerCluster(client);
       if (guard.last().isEmpty()) {
-        AlpenglowVote.warnOfNewHistory(guardDirectory, messages);
+        AlpenglowVoteRunner.warnOfNewHistory(guardDirectory, messages);
       }
       ClusterRpc rpc = new ClusterRpc(client);
-      Optional<ClusterLink> link = cluster.link(gossip ? payer : Keypair.generate(), messages);
+      Optional<ClusterLink> link =
+          cluster.link(gossip ? identityKeypair : Keypair.generate(), messages);
       try (Landing landing =
               cluster.landing(
-                  rpc, link, outbound.egress(), payer, HistoryListener.NONE, messages::println);
+                  rpc,
+                  link,
+                  outbound.egress(),
+                  identityKeypair,
+                  HistoryListener.NONE,
+                  messages::println);
           @Nullable VoteQuic quicSender = quic ? landing.votes(messages::println) : null;
           VotePorts ports = new VotePorts(outbound.egress(), cluster.local())) {
         VoteSender sender =
             new VoteSender(
                 new VoteSender.Voter(
-                    TransactionSigner.of(payer), TransactionSigner.of(voter), account),
+                    TransactionSigner.of(identityKeypair),
+                    TransactionSigner.of(voter),
+                    voteAccountKey),
                 guard,
                 nowNs -> landing.plan(),
                 new VoteWays(
@@ -186,7 +194,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                     gossip ? link.map(ClusterLink::votes) : Optional.empty()));
         VoteOutcome outcome =
             sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
-        return report(outcome, rpc, account);
+        return report(outcome, rpc, voteAccountKey);
       }
     } catch (IOException | PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -195,7 +203,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
 
   /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit
   /// code.
-  private int report(VoteOutcome outcome, ClusterRpc rpc, Pubkey account) throws RpcException {
+  private int report(VoteOutcome outcome, ClusterRpc rpc, Pubkey voteAccountKey)
+      throws RpcException {
     PrintWriter out = spec.commandLine().getOut();
     return switch (outcome) {
       case VoteOutcome.Refused refused -> {
@@ -231,13 +240,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
         }
         out.flush();
-        boolean hasLanded = awaitLanding(sent, rpc, out);
-        if (!hasLanded && rpc.voteAccountStake(account).orElse(0) == 0) {
+        boolean hasSucceeded = awaitLanding(sent, rpc, out);
+        if (!hasSucceeded && rpc.voteAccountStake(voteAccountKey).orElse(0) == 0) {
           out.println(
               "  the vote account has no stake in this epoch, so leaders silently drop its votes");
           out.flush();
         }
-        yield hasLanded ? 0 : 1;
+        yield hasSucceeded ? 0 : 1;
       }
     };
   }

@@ -22,11 +22,11 @@ import org.vexor.quic.tls.LocalAuthority;
 final class AggregateCommandTest {
   @TempDir private Path directory;
 
-  private String file(String name) {
+  private String pathOf(String name) {
     return directory.resolve(name).toString();
   }
 
-  private boolean contains(String name, String text) {
+  private boolean fileContains(String name, String text) {
     try {
       return Files.readString(directory.resolve(name)).contains(text);
     } catch (IOException _) {
@@ -41,35 +41,41 @@ final class AggregateCommandTest {
         .save(directory);
     try (var aggregator =
         VexorProcess.start(
-            "aggregate", "--listen", "0", "--cert", file("cert.pem"), "--key", file("key.pem"))) {
+            "aggregate",
+            "--listen",
+            "0",
+            "--cert",
+            pathOf("cert.pem"),
+            "--key",
+            pathOf("key.pem"))) {
       aggregator.await(() -> aggregator.out().size() == 3);
       String url = aggregator.out().getLast().replaceFirst(".* ", "");
       assertTrue(url.startsWith("https://"), url);
       try (var node =
           VexorProcess.startWith(
-              Map.of("SSL_CERT_FILE", file("ca.pem")),
+              Map.of("SSL_CERT_FILE", pathOf("ca.pem")),
               "run",
               "--expected-shred-version=1",
               "--tvu-bind=127.0.0.1:0",
               "--backend=udp",
               "--report-as=a",
               "--report-to=" + url,
-              "--log=" + file("log"),
+              "--log=" + pathOf("log"),
               "--log-level=tvu=debug",
               "--events=/dev/full",
-              "--status-socket=" + file("socket"))) {
+              "--status-socket=" + pathOf("socket"))) {
         aggregator.awaitErr("node a connected"::equals);
         node.await(
             () ->
-                contains("log", "warning output events: cannot write")
-                    && contains("log", "debug   tvu: "));
-        assertEquals(1, CliRun.of("status", "--check", "--socket", file("socket")).exitCode());
+                fileContains("log", "warning output events: cannot write")
+                    && fileContains("log", "debug   tvu: "));
+        assertEquals(1, CliRun.of("status", "--check", "--socket", pathOf("socket")).exitCode());
         Files.delete(directory.resolve("log"));
         assertEquals(
             0, new ProcessBuilder("sh", "-c", "kill -USR1 " + node.pid()).start().waitFor());
-        node.await(() -> contains("log", ""));
+        node.await(() -> fileContains("log", ""));
         assertEquals(0, node.terminate());
-        assertTrue(contains("log", "lines were not written before exit"));
+        assertTrue(fileContains("log", "lines were not written before exit"));
       }
       aggregator.awaitErr("warning: node a stopped reporting"::equals);
     }

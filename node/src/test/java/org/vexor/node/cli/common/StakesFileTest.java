@@ -28,13 +28,13 @@ final class StakesFileTest {
   }
 
   @Test
-  void skipsAHeaderAndRefusesConflictingDuplicates() {
+  void skipsAHeaderAndRejectsConflictingDuplicates() {
     String line = Pubkey.ZERO + ",5\n";
     assertEquals(Map.of(Pubkey.ZERO, 5L), StakesJson.parse("identity,stake\n" + line + line));
-    var refused =
+    var error =
         assertThrows(
             IllegalArgumentException.class, () -> StakesJson.parse(line + Pubkey.ZERO + ",7"));
-    assertTrue(String.valueOf(refused.getMessage()).startsWith("line 2: duplicate"));
+    assertTrue(String.valueOf(error.getMessage()).startsWith("line 2: duplicate"));
   }
 
   @ParameterizedTest
@@ -48,7 +48,7 @@ final class StakesFileTest {
         "Identity Activated Stake\nKEY 5",
         "rank;vote account;identity;commission;stake (lamports)\n1;Vote111111111111111111111111111111111111111;KEY;7;5"
       })
-  void readsTables(String text) {
+  void readsVariousTableFormats(String text) {
     assertEquals(
         Map.of(Pubkey.ZERO, 5L), StakesJson.parse(text.replace("KEY", Pubkey.ZERO.toString())));
   }
@@ -66,11 +66,11 @@ final class StakesFileTest {
         "KEY,\"5",
         "KEY,1.5E+9"
       })
-  void refusesAmbiguousRowsWithTheirLine(String text) {
-    var refused =
+  void rejectsAmbiguousRowsAndReportsTheLineNumber(String text) {
+    var error =
         assertThrows(
             IllegalArgumentException.class,
             () -> StakesJson.parse(text.replace("KEY", Pubkey.ZERO.toString())));
-    assertTrue(String.valueOf(refused.getMessage()).startsWith("line " + text.lines().count()));
+    assertTrue(String.valueOf(error.getMessage()).startsWith("line " + text.lines().count()));
   }
 }

@@ -23,20 +23,20 @@ import org.vexor.testkit.rpc.StubRpc;
 
 /// Tests `vexor doctor` against clusters on loopback.
 final class DoctorClusterTest {
-  private static CliRun doctor(Object entrypoint, Object rpc, int seconds) {
+  private static CliRun doctor(Object entrypoint, Object rpc, int timeoutSeconds) {
     return CliRun.of(
         "doctor",
         "--json",
         "--entrypoint=" + entrypoint,
         "--rpc=" + rpc + "/?api-key=hunter2",
         "--tvu-bind=127.0.0.1:0",
-        "--cluster-timeout=" + seconds);
+        "--cluster-timeout=" + timeoutSeconds);
   }
 
   /// Asserts that each of `checks` has the given state, and that the output does not contain the
   /// API key from the RPC URL.
   private static void assertState(CliRun run, String state, String... checks) throws IOException {
-    List<String> found =
+    List<String> checksInState =
         new ObjectMapper()
             .readTree(run.out())
             .path("checks")
@@ -44,7 +44,7 @@ final class DoctorClusterTest {
             .filter(check -> check.path("state").asText().equals(state))
             .map(check -> check.path("check").asText())
             .toList();
-    assertTrue(found.containsAll(List.of(checks)), run.out() + run.err());
+    assertTrue(checksInState.containsAll(List.of(checks)), run.out() + run.err());
     assertFalse((run.out() + run.err()).contains("hunter2"));
   }
 
@@ -95,9 +95,9 @@ final class DoctorClusterTest {
 
   @Test
   void checksThatCannotBeMadeAreNotReportedAsPassed() throws IOException {
-    try (var closed = new Socket()) {
-      closed.bind(Endpoint.loopback(0).toSocketAddress());
-      Endpoint closedPort = Endpoint.loopback(closed.getLocalPort());
+    try (var nonListeningSocket = new Socket()) {
+      nonListeningSocket.bind(Endpoint.loopback(0).toSocketAddress());
+      Endpoint closedPort = Endpoint.loopback(nonListeningSocket.getLocalPort());
       CliRun run = doctor(closedPort, "http://" + closedPort, 1);
       assertState(run, "problem", "entrypoint", "rpc");
       assertState(run, "unknown", "tvu_port", "clock", "shreds", "certificate");

@@ -44,7 +44,7 @@ final class DoctorCommandTest {
           "rss",
           "offloads");
 
-  static Optional<JsonNode> find(JsonNode diagnosis, String topic) {
+  static Optional<JsonNode> findByTopic(JsonNode diagnosis, String topic) {
     return StreamSupport.stream(diagnosis.path("findings").spliterator(), false)
         .filter(finding -> finding.path("topic").asText().equals(topic))
         .findFirst();
@@ -56,7 +56,7 @@ final class DoctorCommandTest {
     assertEquals("", run.err());
     JsonNode json = new ObjectMapper().readTree(run.out());
     for (String topic : TOPICS) {
-      JsonNode finding = find(json, topic).orElseThrow(() -> new AssertionError(topic));
+      JsonNode finding = findByTopic(json, topic).orElseThrow(() -> new AssertionError(topic));
       assertTrue(
           Set.of("ok", "warn", "problem", "unknown").contains(finding.path("state").asText()));
       assertTrue(!finding.path("fact").asText().isEmpty(), topic);
@@ -75,15 +75,16 @@ final class DoctorCommandTest {
     assertTrue(run.out().endsWith("\nexit $failed\n"), run.out());
     assertEquals("", run.err());
     Path script = Files.writeString(directory.resolve("fix.sh"), run.out());
-    Process check = new ProcessBuilder("sh", "-n", script.toString()).inheritIO().start();
-    assertEquals(0, check.waitFor());
+    Process syntaxCheck = new ProcessBuilder("sh", "-n", script.toString()).inheritIO().start();
+    assertEquals(0, syntaxCheck.waitFor());
   }
 
   @Test
   void reportsAMissingInterface() throws Exception {
     CliRun run = CliRun.of("doctor", "--json", "--interface", "gone7");
     assertEquals(1, run.exitCode());
-    JsonNode finding = find(new ObjectMapper().readTree(run.out()), "interface").orElseThrow();
+    JsonNode finding =
+        findByTopic(new ObjectMapper().readTree(run.out()), "interface").orElseThrow();
     assertEquals("interface gone7 does not exist", finding.path("fact").asText());
   }
 
@@ -97,12 +98,12 @@ final class DoctorCommandTest {
     JsonNode json = new ObjectMapper().readTree(run.out());
     assertTrue(!json.path("best").asBoolean() && json.path("http").isNull());
     assertEquals("dns", json.path("versions").path(0).path("obstacle").asText());
-    assertEquals("problem", find(json, "dns").orElseThrow().path("state").asText());
+    assertEquals("problem", findByTopic(json, "dns").orElseThrow().path("state").asText());
   }
 
   @Test
   void invalidArgumentsGiveOneErrorLine() {
-    for (String[] wrong :
+    for (String[] invalidArguments :
         List.of(
             new String[] {"doctor", "--echo", "127.0.0.1:7"},
             new String[] {"doctor", "--proxy", "127.0.0.1:9", "--echo", "nowhere"},
@@ -110,7 +111,7 @@ final class DoctorCommandTest {
             new String[] {"doctor", "--json", "--fix-script"},
             new String[] {"doctor", "--tvu-bind", "nowhere"},
             new String[] {"doctor", "--backend", "carrier-pigeon"})) {
-      CliRun run = CliRun.of(wrong);
+      CliRun run = CliRun.of(invalidArguments);
       assertEquals(2, run.exitCode(), run.err());
       assertEquals(1, run.errLines().size(), run.err());
       assertEquals("", run.out());

@@ -23,7 +23,7 @@ final class DoctorSituationsTest {
   /// @param wrappers the command line that precedes `java`, such as `setpriv` with its options
   /// @param mainClass the name of the class to run
   /// @param mainArguments the arguments that precede `doctor`
-  private static JsonNode doctor(List<String> wrappers, String main, String... mainArguments)
+  private static JsonNode doctor(List<String> wrappers, String mainClass, String... mainArguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(wrappers);
     command.addAll(
@@ -34,7 +34,7 @@ final class DoctorSituationsTest {
             "-Dvexor.script=vexor",
             "-cp",
             System.getProperty("java.class.path", ""),
-            main));
+            mainClass));
     command.addAll(Arrays.asList(mainArguments));
     command.addAll(List.of("doctor", "--json", "--interface", "lo"));
     Process process =
@@ -46,32 +46,32 @@ final class DoctorSituationsTest {
   }
 
   private static String state(JsonNode diagnosis, String topic) {
-    return DoctorCommandTest.find(diagnosis, topic).orElseThrow().path("state").asText();
+    return DoctorCommandTest.findByTopic(diagnosis, topic).orElseThrow().path("state").asText();
   }
 
   private static String fact(JsonNode diagnosis, String topic) {
-    return DoctorCommandTest.find(diagnosis, topic).orElseThrow().path("fact").asText();
+    return DoctorCommandTest.findByTopic(diagnosis, topic).orElseThrow().path("fact").asText();
   }
 
-  private static JsonNode attempt(JsonNode diagnosis) {
+  private static JsonNode firstBackendAttempt(JsonNode diagnosis) {
     return diagnosis.path("attempts").path(0);
   }
 
   @Test
   void eachMissingCapabilityIsReportedAndDisablesAfXdp() throws Exception {
-    for (String name : List.of("net_raw", "ipc_lock")) {
+    for (String capability : List.of("net_raw", "ipc_lock")) {
       JsonNode diagnosis =
           doctor(
-              List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + name),
+              List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + capability),
               Main.class.getName());
-      boolean isMemlockCase = name.equals("ipc_lock");
+      boolean isMemlockCase = capability.equals("ipc_lock");
       assertEquals(isMemlockCase ? "ok" : "problem", state(diagnosis, "capabilities"));
       assertEquals(isMemlockCase ? "problem" : "ok", state(diagnosis, "memlock"));
-      assertEquals("AF_XDP", attempt(diagnosis).path("backend").asText());
-      assertFalse(attempt(diagnosis).path("open").asBoolean(), diagnosis::toString);
-      String outcome = attempt(diagnosis).path("outcome").asText();
+      assertEquals("AF_XDP", firstBackendAttempt(diagnosis).path("backend").asText());
+      assertFalse(firstBackendAttempt(diagnosis).path("open").asBoolean(), diagnosis::toString);
+      String outcome = firstBackendAttempt(diagnosis).path("outcome").asText();
       assertTrue(outcome.contains(isMemlockCase ? "CAP_IPC_LOCK" : "lacks CAP_NET_RAW"), outcome);
-      assertFalse(attempt(diagnosis).path("remedy").asText().isEmpty());
+      assertFalse(firstBackendAttempt(diagnosis).path("remedy").asText().isEmpty());
     }
   }
 
@@ -81,7 +81,7 @@ final class DoctorSituationsTest {
     // class path.
     JsonNode diagnosis =
         doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
-    JsonNode finding = DoctorCommandTest.find(diagnosis, "capabilities").orElseThrow();
+    JsonNode finding = DoctorCommandTest.findByTopic(diagnosis, "capabilities").orElseThrow();
     assertEquals(
         "AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF",
         finding.path("meaning").asText());
@@ -96,7 +96,8 @@ final class DoctorSituationsTest {
   @Test
   void aSeccompErrnoIsDistinguishedFromAMissingCapability() throws Exception {
     // bpf() fails with EPERM (1), and io_uring_setup() with ENOSYS (38).
-    JsonNode diagnosis = doctor(List.of(), RefusedCalls.class.getName(), "BPF=1,IO_URING_SETUP=38");
+    JsonNode diagnosis =
+        doctor(List.of(), SeccompLauncher.class.getName(), "BPF=1,IO_URING_SETUP=38");
     assertEquals("ok", state(diagnosis, "capabilities"));
     assertEquals("problem", state(diagnosis, "seccomp"));
     String fact = fact(diagnosis, "seccomp");
@@ -110,7 +111,7 @@ final class DoctorSituationsTest {
   @Test
   void aFatalSeccompFilterIsDetectedInAChildProcess() throws Exception {
     JsonNode diagnosis =
-        doctor(List.of(), RefusedCalls.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
+        doctor(List.of(), SeccompLauncher.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
     String fact = fact(diagnosis, "seccomp");
     assertTrue(fact.contains("kills the process for bpf() (SIGSYS)"), fact);
     assertTrue(fact.contains("kills the process for io_uring_enter() (SIGSYS)"), fact);

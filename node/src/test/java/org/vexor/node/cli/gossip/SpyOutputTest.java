@@ -59,9 +59,9 @@ final class SpyOutputTest {
 
   /// Returns a contact with the gossip address `10.0.0.<nodeNumber>:8001` and a timestamp of 20 ms
   /// times `nodeNumber`.
-  private static KnownContact contact(int number, ClientVersion version, long stake) {
+  private static KnownContact contact(int nodeNumber, ClientVersion version, long stake) {
     byte[] key = new byte[Pubkey.LENGTH];
-    key[0] = (byte) number;
+    key[0] = (byte) nodeNumber;
     return new KnownContact(
         ContactInfo.of(
             Pubkey.of(key),
@@ -69,8 +69,8 @@ final class SpyOutputTest {
             1,
             4242,
             version,
-            Map.of(SocketKey.GOSSIP, Endpoint.parse("10.0.0." + number + ":8001"))),
-        20L * number,
+            Map.of(SocketKey.GOSSIP, Endpoint.parse("10.0.0." + nodeNumber + ":8001"))),
+        20L * nodeNumber,
         stake);
   }
 }

@@ -36,30 +36,30 @@ final class KeygenCommandTest {
   void replacesAKeyOnlyWhenForced() throws Exception {
     Path file = directory.resolve("id.json");
     CliRun.of("keygen", file.toString());
-    String first = Files.readString(file);
+    String originalContent = Files.readString(file);
     CliRun refused = CliRun.of("keygen", file.toString());
     assertEquals(2, refused.exitCode());
     assertTrue(refused.err().contains("--force"), refused.err());
-    assertEquals(first, Files.readString(file));
+    assertEquals(originalContent, Files.readString(file));
     assertEquals(0, CliRun.of("keygen", "--force", file.toString()).exitCode());
-    assertNotEquals(first, Files.readString(file));
+    assertNotEquals(originalContent, Files.readString(file));
   }
 
   @Test
   void invalidArgumentsGiveOneErrorLine() throws Exception {
     Path empty = Files.createFile(directory.resolve("empty.json"));
-    Path words = Files.writeString(directory.resolve("words.json"), "[\"secret\", 1]");
-    String[][] wrong = {
+    Path malformed = Files.writeString(directory.resolve("words.json"), "[\"secret\", 1]");
+    String[][] invalidArguments = {
       {},
       {"--show", directory.resolve("absent.json").toString()},
       {"--show", empty.toString()},
-      {"--show", words.toString()},
+      {"--show", malformed.toString()},
       {"--show", directory.toString()},
-      {"--show", "--force", words.toString()},
+      {"--show", "--force", malformed.toString()},
       {directory.resolve("no/such/folder.json").toString()},
       {"one.json", "two.json"},
     };
-    for (String[] arguments : wrong) {
+    for (String[] arguments : invalidArguments) {
       var command = new ArrayList<>(List.of("keygen"));
       command.addAll(List.of(arguments));
       CliRun run = CliRun.of(command.toArray(String[]::new));

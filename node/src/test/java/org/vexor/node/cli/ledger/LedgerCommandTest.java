@@ -18,7 +18,7 @@ import org.vexor.testkit.net.RequiresRoot;
 final class LedgerCommandTest {
   @TempDir private Path directory;
 
-  private static CliRun succeed(String... arguments) {
+  private static CliRun runSuccessfully(String... arguments) {
     CliRun run = CliRun.of(arguments);
     assertEquals(0, run.exitCode(), run.err());
     return run;
@@ -28,21 +28,22 @@ final class LedgerCommandTest {
   void importsInspectsVerifiesAndExports() {
     String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
     String ledger = directory.resolve("ledger").toString();
-    String out = succeed("ledger", "import", ledger, capture).out();
+    String out = runSuccessfully("ledger", "import", ledger, capture).out();
     assertEquals("1,088 shreds added, 0 duplicates, 0 invalid datagrams\n", out);
-    out = succeed("ledger", "import", ledger, capture).out();
+    out = runSuccessfully("ledger", "import", ledger, capture).out();
     assertEquals("0 shreds added, 1,088 duplicates, 0 invalid datagrams\n", out);
-    out = succeed("ledger", "info", ledger).out();
+    out = runSuccessfully("ledger", "info", ledger).out();
     assertTrue(out.startsWith("3 slots from 157 to 159, 1,088 shreds in 1 file"), out);
     assertEquals(
-        "1,088 shreds intact, 0 bytes damaged\n", succeed("ledger", "verify", ledger).out());
+        "1,088 shreds intact, 0 bytes damaged\n",
+        runSuccessfully("ledger", "verify", ledger).out());
 
     for (String name : new String[] {"all.pcap", "all.bin.gz"}) {
       String file = directory.resolve(name).toString();
-      succeed("ledger", "export", ledger, file);
+      runSuccessfully("ledger", "export", ledger, file);
       assertEquals(
-          succeed("shreds", "decode", capture).out(),
-          succeed("shreds", "decode", file).out(),
+          runSuccessfully("shreds", "decode", capture).out(),
+          runSuccessfully("shreds", "decode", file).out(),
           name);
       assertEquals(
           2,
@@ -50,8 +51,8 @@ final class LedgerCommandTest {
           "export must not overwrite an existing file");
     }
     assertEquals(
-        succeed("shreds", "decode", "--json", capture).out(),
-        succeed("ledger", "slot", "--json", ledger, "157-159").out());
+        runSuccessfully("shreds", "decode", "--json", capture).out(),
+        runSuccessfully("ledger", "slot", "--json", ledger, "157-159").out());
   }
 
   @Test
@@ -66,7 +67,7 @@ final class LedgerCommandTest {
   @Test
   @RequiresRoot
   void reportsAReadOnlyFileSystem() throws Exception {
-    List<String> onReadOnlyDisk =
+    List<String> readOnlyMountWrapper =
         List.of(
             "unshare",
             "--mount",
@@ -76,7 +77,7 @@ final class LedgerCommandTest {
             directory.toString());
     try (VexorProcess node =
         VexorProcess.startWithWrapper(
-            onReadOnlyDisk,
+            readOnlyMountWrapper,
             "run",
             "--shred-version=5",
             "--tvu-bind=127.0.0.1:0",
@@ -96,7 +97,7 @@ final class LedgerCommandTest {
     assertEquals(
         "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
     String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
-    succeed("ledger", "import", ledger, capture);
+    runSuccessfully("ledger", "import", ledger, capture);
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "9-5").exitCode());
     Path file;

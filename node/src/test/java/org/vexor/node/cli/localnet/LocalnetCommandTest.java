@@ -52,7 +52,7 @@ final class LocalnetCommandTest {
 
   @Test
   void valuesOutOfRangeGiveOneErrorLine() {
-    for (String[] wrong :
+    for (String[] invalidOption :
         new String[][] {
           {"--nodes", "1"},
           {"--nodes", "51"},
@@ -65,10 +65,10 @@ final class LocalnetCommandTest {
           {"--cut-off", "6"},
           {"--cut-off", "one"}
         }) {
-      CliRun run = CliRun.of("localnet", wrong[0], wrong[1]);
+      CliRun run = CliRun.of("localnet", invalidOption[0], invalidOption[1]);
       assertEquals(2, run.exitCode(), run.out());
       assertEquals(1, run.errLines().size(), run.err());
-      assertTrue(run.err().contains(wrong[0]), run.err());
+      assertTrue(run.err().contains(invalidOption[0]), run.err());
     }
   }
 }

@@ -55,8 +55,9 @@ final class LocalnetRpcTest {
         .members()
         .forEach(member -> stakes.put(member.identity().publicKey(), member.lamports()));
     assertEquals(stakes, rpc.stakes());
-    var second = cluster.localnet().cluster().members().get(1);
-    assertEquals(second.lamports(), rpc.voteAccountStake(second.voteAccount()).orElseThrow());
+    var secondMember = cluster.localnet().cluster().members().get(1);
+    assertEquals(
+        secondMember.lamports(), rpc.voteAccountStake(secondMember.voteAccount()).orElseThrow());
   }
 
   @Test
@@ -84,7 +85,7 @@ final class LocalnetRpcTest {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     Pubkey payee = Keypair.generate().publicKey();
     assertTrue(client.call("getAccountInfo", payer.pubkey().toString()).path("value").isNull());
-    RpcException unfunded = assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+    RpcException unfunded = assertThrows(RpcException.class, () -> sendTransfer(payer, payee, SOL));
     assertTrue(
         unfunded.toString().contains("Attempt to debit an account but found no record"),
         unfunded.toString());
@@ -92,12 +93,12 @@ final class LocalnetRpcTest {
     JsonNode airdrop = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
     cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
     assertEquals(2 * SOL, processedBalance(payer.pubkey()));
-    cluster.awaitBlockWith(send(payer, payee, SOL));
+    cluster.awaitBlockWith(sendTransfer(payer, payee, SOL));
     assertEquals(SOL, processedBalance(payee));
     // The payer also paid a fee of 5,000 lamports.
     assertEquals(SOL - 5_000, processedBalance(payer.pubkey()));
     RpcException insufficientFunds =
-        assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+        assertThrows(RpcException.class, () -> sendTransfer(payer, payee, SOL));
     assertTrue(
         insufficientFunds.toString().contains("custom program error: 0x1"),
         insufficientFunds.toString());
@@ -119,15 +120,16 @@ final class LocalnetRpcTest {
         .asLong();
   }
 
-  private Signature send(TransactionSigner from, Pubkey to, long lamports) throws RpcException {
+  private Signature sendTransfer(TransactionSigner from, Pubkey to, long lamports)
+      throws RpcException {
     Transaction transaction =
         Transaction.sign(
             new MessageBuilder(from.pubkey())
                 .add(SystemProgram.transfer(from.pubkey(), to, lamports))
                 .buildLegacy(rpc.latestBlockhash("processed").blockhash()),
             List.of(from));
-    String text = Base64.getEncoder().encodeToString(transaction.toByteArray());
+    String base64 = Base64.getEncoder().encodeToString(transaction.toByteArray());
     return Signature.fromBase58(
-        client.call("sendTransaction", text, Map.of("encoding", "base64")).asText());
+        client.call("sendTransaction", base64, Map.of("encoding", "base64")).asText());
   }
 }

@@ -58,11 +58,11 @@ public final class RunningLocalnet implements AutoCloseable {
             NO_OP_LISTENER);
     thread = Thread.ofPlatform().daemon().unstarted(localnet::run);
     thread.start();
-    server = serve();
+    server = startRpcServer();
   }
 
   /// Starts a JSON-RPC server for this localnet on a free port. The caller must close it.
-  public RpcServer serve() {
+  public RpcServer startRpcServer() {
     try {
       return RpcServer.start(
           new LocalnetRpc(localnet),
@@ -89,11 +89,11 @@ public final class RunningLocalnet implements AutoCloseable {
         () -> localnet.view().slotOf(signature).isPresent());
   }
 
-  private static void await(String what, BooleanSupplier condition) {
+  private static void await(String description, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - startNs > TIMEOUT_NS) {
-        throw new IllegalStateException("timed out after 20 s waiting for " + what);
+        throw new IllegalStateException("timed out after 20 s waiting for " + description);
       }
       LockSupport.parkNanos(5_000_000);
     }

@@ -17,14 +17,14 @@ final class ProxyCommandTest {
 
   @Test
   void printsItsTemplateAndCaAndExits() {
-    Path pki = directory.resolve("own");
+    Path pkiDirectory = directory.resolve("own");
     CliRun run =
         CliRun.of(
             "proxy",
             "--listen",
             "127.0.0.1:0",
             "--self-signed",
-            pki.toString(),
+            pkiDirectory.toString(),
             "--seconds",
             "1",
             "--status-socket",
@@ -32,32 +32,40 @@ final class ProxyCommandTest {
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(
         run.out().contains("/.well-known/masque/udp/{target_host}/{target_port}/"), run.out());
-    assertTrue(run.out().contains(pki.resolve("ca.pem").toString()), run.out());
+    assertTrue(run.out().contains(pkiDirectory.resolve("ca.pem").toString()), run.out());
     assertTrue(run.out().contains("tunnels_udp"), run.out());
-    assertTrue(Files.exists(pki.resolve("key.pem")));
+    assertTrue(Files.exists(pkiDirectory.resolve("key.pem")));
   }
 
   @Test
   void invalidArgumentsGiveOneErrorLine() throws Exception {
-    Path config = Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
-    Path auth = Files.writeString(directory.resolve("auth"), "basic bob\n");
+    Path misspelledConfig =
+        Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
+    Path authWithoutPassword = Files.writeString(directory.resolve("auth"), "basic bob\n");
     Path emptyAuth = Files.writeString(directory.resolve("nobody"), "# none\n");
-    String pki = directory.resolve("own").toString();
+    String pkiDirectory = directory.resolve("own").toString();
     String loopback = "127.0.0.1:0";
-    String[][] wrong = {
+    String[][] invalidArguments = {
       {},
-      {"--listen", "nowhere", "--self-signed", pki},
+      {"--listen", "nowhere", "--self-signed", pkiDirectory},
       {"--listen", loopback},
-      {"--listen", "0.0.0.0:0", "--self-signed", pki},
-      {"--listen", loopback, "--self-signed", pki, "--allow", "10.0.0.1/8"},
-      {"--listen", loopback, "--self-signed", pki, "--auth", auth.toString()},
-      {"--listen", loopback, "--self-signed", pki, "--auth", emptyAuth.toString()},
+      {"--listen", "0.0.0.0:0", "--self-signed", pkiDirectory},
+      {"--listen", loopback, "--self-signed", pkiDirectory, "--allow", "10.0.0.1/8"},
+      {
+        "--listen",
+        loopback,
+        "--self-signed",
+        pkiDirectory,
+        "--auth",
+        authWithoutPassword.toString()
+      },
+      {"--listen", loopback, "--self-signed", pkiDirectory, "--auth", emptyAuth.toString()},
       {"--listen", loopback, "--cert", "/absent.pem", "--key", "/absent.pem"},
-      {"--listen", loopback, "--self-signed", pki, "--cores", "0"},
-      {"--config", config.toString()},
+      {"--listen", loopback, "--self-signed", pkiDirectory, "--cores", "0"},
+      {"--config", misspelledConfig.toString()},
       {"--config", directory.resolve("absent.toml").toString()},
     };
-    for (String[] arguments : wrong) {
+    for (String[] arguments : invalidArguments) {
       var command = new ArrayList<>(List.of("proxy", "--seconds", "1"));
       command.addAll(List.of(arguments));
       CliRun run = CliRun.of(command.toArray(String[]::new));

@@ -24,22 +24,22 @@ final class ProxyLogTest {
   @Test
   void theProxyLogsItsStatusLines() throws Exception {
     assertEquals(List.of(), run("proxy", "--self-signed=" + directory));
-    assertTrue(log().contains(" info    proxy on 127.0.0.1:"), log());
-    assertTrue(log().contains("tunnels_udp"), log());
+    assertTrue(readLog().contains(" info    proxy on 127.0.0.1:"), readLog());
+    assertTrue(readLog().contains("tunnels_udp"), readLog());
   }
 
   @Test
   void aQuietTunnelLogsOnlyWarnings() throws Exception {
     assertEquals(List.of(), tunnelToAClosedPort("--quiet"));
-    assertTrue(log().contains(" warning proxy unreachable"), log());
-    assertFalse(log().contains(" info "), log());
+    assertTrue(readLog().contains(" warning proxy unreachable"), readLog());
+    assertFalse(readLog().contains(" info "), readLog());
   }
 
   @Test
   void jsonEventsStayOnStandardOutput() throws Exception {
     List<String> out = tunnelToAClosedPort("--json");
     assertTrue(out.getLast().startsWith("{\"event\":\"summary\""), out::toString);
-    assertTrue(log().contains(" info    127.0.0.1:"), log());
+    assertTrue(readLog().contains(" info    127.0.0.1:"), readLog());
   }
 
   /// Runs `vexor tunnel socks` with a proxy port that is bound but not listening, and returns the
@@ -67,7 +67,7 @@ final class ProxyLogTest {
     }
   }
 
-  private String log() throws IOException {
+  private String readLog() throws IOException {
     return Files.readString(directory.resolve("log"));
   }
 }

@@ -17,7 +17,7 @@ final class FinalityEventsTest {
 
   /// Prints a finalized block, a gap and an unverified block. In the returned lines, double quotes
   /// are replaced with single quotes, and the block ID with `ID`.
-  private static List<String> lines(boolean json) {
+  private static List<String> printSampleEvents(boolean json) {
     var text = new StringWriter();
     var events = new FinalityEvents(new PrintWriter(text), json);
     events.finalized(
@@ -37,7 +37,7 @@ final class FinalityEventsTest {
             "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
             "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable'}",
             "{'event':'finalized','slot':11,'block_id':'ID','finality':'named','verified':false}"),
-        lines(true));
+        printSampleEvents(true));
   }
 
   @Test
@@ -46,6 +46,6 @@ final class FinalityEventsTest {
         List.of(
             "gap in slots 12 to 20: no peer served the missing blocks in time",
             "slot 11 final: certificate not verified"),
-        lines(false).subList(1, 3));
+        printSampleEvents(false).subList(1, 3));
   }
 }

@@ -32,14 +32,14 @@ import org.vexor.testkit.rpc.StubRpc;
 final class JoinTest {
   private static final int SHRED_VERSION = 77;
 
-  @TempDir private Path temporary;
+  @TempDir private Path tempDirectory;
 
   @Test
   void joinsAndRestoresItsPeersAfterAKill() throws Exception {
-    Path contacts = temporary.resolve("contacts.bin");
+    Path contacts = tempDirectory.resolve("contacts.bin");
     Path directory =
         Files.createDirectory(
-            temporary.resolve("private"),
+            tempDirectory.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
     Keypair leader = Keypair.generate();
@@ -54,14 +54,15 @@ final class JoinTest {
           VexorProcess node = VexorProcess.start(arguments.toArray(String[]::new))) {
         node.awaitErr("gossip: 2 peers"::equals);
         node.await(() -> entrypoint.node().contacts().size() == 2);
-        String port = node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
+        String tvuAddress =
+            node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
         assertTrue(
             entrypoint.node().contacts().stream()
                 .anyMatch(
                     peer ->
                         peer.info()
                             .socket(SocketKey.TVU)
-                            .equals(Optional.of(Endpoint.parse(port)))),
+                            .equals(Optional.of(Endpoint.parse(tvuAddress)))),
             "the node must advertise its TVU address in gossip");
         CliRun status = CliRun.of("status", "--json", "--socket", socket);
         List<String> rows =

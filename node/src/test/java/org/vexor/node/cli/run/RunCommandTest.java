@@ -21,7 +21,7 @@ import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 
 final class RunCommandTest {
-  @TempDir private Path temporary;
+  @TempDir private Path tempDirectory;
 
   /// An end-to-end test: starts a node, sends it shreds with `vexor shreds replay`, reads its
   /// status and metrics, and checks the counters that it prints at shutdown.
@@ -29,10 +29,10 @@ final class RunCommandTest {
   void receivesBlocksReportsStatusAndReconcilesCounters() throws Exception {
     Path directory =
         Files.createDirectory(
-            temporary.resolve("private"),
+            tempDirectory.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
@@ -50,22 +50,26 @@ final class RunCommandTest {
             "0",
             "--status-socket",
             socket)) {
-      String port = node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
+      String tvuAddress =
+          node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
       CliRun replay =
-          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "20000");
+          CliRun.of(
+              "shreds", "replay", capture.file().toString(), "--to", tvuAddress, "--rate", "20000");
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(() -> node.out().size() == 5);
       JsonNode status = status(socket);
       CliRun text = CliRun.of("status", "--socket", socket);
       assertTrue(text.out().contains("not tried, udp was requested"), text.out());
-      String metrics = fetch(node.awaitErr(line -> line.startsWith("  metrics ")));
+      String metrics = fetchUrlInLogLine(node.awaitErr(line -> line.startsWith("  metrics ")));
       assertTrue(metrics.contains("\nvexor_tvu_blocks_complete_total 5\n"), metrics);
       assertEquals(0, node.terminate());
 
       assertEquals("TVU started with UDP", node.err().getFirst());
       assertTrue(
-          node.err().contains("  not AF_XDP    not tried, udp was requested"), message(node));
-      assertTrue(node.out().stream().allMatch(line -> line.contains(" complete: ")), message(node));
+          node.err().contains("  not AF_XDP    not tried, udp was requested"),
+          describeOutput(node));
+      assertTrue(
+          node.out().stream().allMatch(line -> line.contains(" complete: ")), describeOutput(node));
       assertEquals(
           List.of(
               "AF_XDP off",
@@ -76,7 +80,7 @@ final class RunCommandTest {
               "threads ready",
               "output log ready",
               "output stdout ready"),
-          status.path("components").valueStream().map(RunCommandTest::state).toList());
+          status.path("components").valueStream().map(RunCommandTest::nameAndState).toList());
       assertEquals(
           capture.shreds(), status.path("engine").path("totals").path("received_packets").asLong());
       String summary = node.awaitErr(line -> line.startsWith("datagrams "));
@@ -92,7 +96,7 @@ final class RunCommandTest {
     return new ObjectMapper().readTree(run.out());
   }
 
-  private static String fetch(String line) throws Exception {
+  private static String fetchUrlInLogLine(String line) throws Exception {
     URI uri = URI.create(line.strip().split(" +", -1)[1]);
     try (HttpClient client = HttpClient.newHttpClient()) {
       return client
@@ -101,11 +105,11 @@ final class RunCommandTest {
     }
   }
 
-  private static String state(JsonNode component) {
+  private static String nameAndState(JsonNode component) {
     return component.path("component").asText() + " " + component.path("state").asText();
   }
 
-  private static String message(VexorProcess node) {
+  private static String describeOutput(VexorProcess node) {
     return node.out() + "\n" + node.err();
   }
 
@@ -139,7 +143,7 @@ final class RunCommandTest {
   void honoursQuietAndLogFormat() throws Exception {
     Path directory =
         Files.createDirectory(
-            temporary.resolve("quiet"),
+            tempDirectory.resolve("quiet"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Path socket = directory.resolve("status.sock");
     String[] nodeArguments = {
@@ -147,8 +151,8 @@ final class RunCommandTest {
     };
     try (VexorProcess quiet =
             VexorProcess.start(
-                with(nodeArguments, "--quiet", "--status-socket", socket.toString()));
-        VexorProcess json = VexorProcess.start(with(nodeArguments, "--log-format", "json"))) {
+                concat(nodeArguments, "--quiet", "--status-socket", socket.toString()));
+        VexorProcess json = VexorProcess.start(concat(nodeArguments, "--log-format", "json"))) {
       JsonNode first = new ObjectMapper().readTree(json.awaitErr(line -> line.contains("TVU")));
       assertEquals("TVU started with UDP", first.path("message").asText());
       assertEquals("info", first.path("level").asText());
@@ -158,17 +162,17 @@ final class RunCommandTest {
           List.of("warning: leader signatures are NOT checked"),
           quiet.err().stream().map(line -> line.replaceFirst(": set .*", "")).toList());
     }
-    CliRun invalidRun = CliRun.of(with(nodeArguments, "--quiet", "--threads", "many"));
+    CliRun invalidRun = CliRun.of(concat(nodeArguments, "--quiet", "--threads", "many"));
     assertEquals(1, invalidRun.errLines().size(), invalidRun.err());
   }
 
-  private static String[] with(String[] arguments, String... more) {
+  private static String[] concat(String[] arguments, String... more) {
     return Stream.of(arguments, more).flatMap(Stream::of).toArray(String[]::new);
   }
 
   @Test
   void statusWithoutANodeGivesOneErrorLine() {
-    CliRun run = CliRun.of("status", "--socket", temporary.resolve("none.sock").toString());
+    CliRun run = CliRun.of("status", "--socket", tempDirectory.resolve("none.sock").toString());
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());
     assertTrue(run.err().contains("cannot connect to the status socket"), run.err());

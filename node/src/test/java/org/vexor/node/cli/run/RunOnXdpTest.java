@@ -29,11 +29,11 @@ import org.vexor.testkit.net.VirtualHosts;
 final class RunOnXdpTest {
   private static final int SLOTS = 40;
 
-  @TempDir private Path temporary;
+  @TempDir private Path tempDirectory;
 
   @Test
   void completesBlocksAndReportsAfXdp() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -60,12 +60,12 @@ final class RunOnXdpTest {
   /// datagram must be counted as either received or lost.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       replay(hosts, capture, "0");
-      node.await(() -> offered() == capture.shreds());
+      node.await(() -> receivedOrDroppedCount() == capture.shreds());
       node.terminate();
       long received = firstLoggedNumber("datagrams (\\d+) = .*", node).orElseThrow();
       long lost = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
@@ -74,7 +74,7 @@ final class RunOnXdpTest {
   }
 
   /// Returns the number of datagrams that the node has received or dropped.
-  private long offered() {
+  private long receivedOrDroppedCount() {
     try {
       JsonNode engine = status().path("engine");
       long lost = engine.path("drops").valueStream().mapToLong(JsonNode::asLong).sum();
@@ -94,7 +94,7 @@ final class RunOnXdpTest {
 
   @Test
   void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -117,7 +117,7 @@ final class RunOnXdpTest {
   @ValueSource(strings = {"af_xdp", "udp"})
   void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
       throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 4);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 4);
     try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
       hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
       try (var node =
@@ -141,18 +141,18 @@ final class RunOnXdpTest {
                     >= capture.shreds() / 2);
         // The fourth UDP counter is OutDatagrams. It has a single digit if the forwarded shreds
         // bypassed the kernel's UDP stack.
-        boolean kernelSentOnlyProbes =
+        boolean kernelSentFewDatagrams =
             Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
                 .matcher(hosts.right().run("cat", "/proc/net/snmp"))
                 .find();
-        assertEquals(backend.equals("af_xdp"), kernelSentOnlyProbes);
+        assertEquals(backend.equals("af_xdp"), kernelSentFewDatagrams);
       }
     }
   }
 
   private VexorProcess startNode(VirtualHosts hosts, GeneratedCapture capture) throws Exception {
     Files.createDirectory(
-        socket().getParent(),
+        statusSocket().getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     return VexorProcess.startWithWrapper(
         List.of("ip", "netns", "exec", hosts.right().namespace()),
@@ -166,11 +166,11 @@ final class RunOnXdpTest {
         "--threads",
         "dedicated",
         "--status-socket",
-        socket().toString());
+        statusSocket().toString());
   }
 
-  private Path socket() {
-    return temporary.resolve("private").resolve("status.sock");
+  private Path statusSocket() {
+    return tempDirectory.resolve("private").resolve("status.sock");
   }
 
   /// Sends the capture to the node from the other namespace, on the calling thread.
@@ -178,15 +178,15 @@ final class RunOnXdpTest {
   /// @param rate the value of `--rate`; `0` sends at full speed
   private static void replay(VirtualHosts hosts, GeneratedCapture capture, String rate) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
-      String to = hosts.right().ipv4() + ":9004";
+      String tvuAddress = hosts.right().ipv4() + ":9004";
       String file = capture.file().toString();
-      CliRun run = CliRun.of("shreds", "replay", file, "--to", to, "--rate", rate);
+      CliRun run = CliRun.of("shreds", "replay", file, "--to", tvuAddress, "--rate", rate);
       assertEquals(0, run.exitCode(), run.err());
     }
   }
 
   private JsonNode status() throws Exception {
-    CliRun run = CliRun.of("status", "--json", "--socket", socket().toString());
+    CliRun run = CliRun.of("status", "--json", "--socket", statusSocket().toString());
     assertEquals(0, run.exitCode(), run.err());
     return new ObjectMapper().readTree(run.out());
   }

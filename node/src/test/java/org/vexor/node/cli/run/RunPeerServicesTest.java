@@ -88,17 +88,18 @@ final class RunPeerServicesTest {
       ContactInfo info = entrypoint.node().contacts().getFirst().info();
       Endpoint repairAddress = info.socket(SocketKey.SERVE_REPAIR).orElseThrow();
       assertEquals(repairAddress.toString(), logLine.strip().split(" +", -1)[1]);
-      RepairDesk desk = new RepairDesk();
-      RepairClient client = newRepairClient(desk, new RepairPeer(info.owner(), repairAddress, 0));
+      RepairDesk repairQueue = new RepairDesk();
+      RepairClient client =
+          newRepairClient(repairQueue, new RepairPeer(info.owner(), repairAddress, 0));
       MissingShred missing = new MissingShred(SLOT, 31, false);
       byte[][] received = new byte[1][];
       node.await(
           () -> {
-            boolean _ = desk.report(missing);
+            boolean _ = repairQueue.report(missing);
             int _ = client.doWork();
-            byte[] next = desk.nextRepaired();
-            received[0] = next == null ? new byte[0] : next;
-            return next != null;
+            byte[] repaired = repairQueue.nextRepaired();
+            received[0] = repaired == null ? new byte[0] : repaired;
+            return repaired != null;
           });
       client.onClose();
       assertArrayEquals(shred, received[0]);
@@ -113,8 +114,8 @@ final class RunPeerServicesTest {
   @Test
   void retransmitsToItsChild(@TempDir Path directory) throws Exception {
     Keypair leader = Keypair.generate();
-    Path key = directory.resolve("identity.json");
-    Keypair identity = KeypairFile.generate(key, false);
+    Path keypairFile = directory.resolve("identity.json");
+    Keypair identity = KeypairFile.generate(keypairFile, false);
     Path stakes = directory.resolve("stakes.txt");
     Files.writeString(stakes, identity.publicKey() + " 1000000000000000000\n");
     List<byte[]> received = new ArrayList<>();
@@ -132,11 +133,12 @@ final class RunPeerServicesTest {
                   "--backend=udp",
                   "--tvu-bind=127.0.0.1:0",
                   "--entrypoint=" + gossip,
-                  "--identity=" + key,
+                  "--identity=" + keypairFile,
                   "--leader=" + leader.publicKey(),
                   "--stakes=" + stakes,
                   "--retransmit")) {
-        String port = node.awaitErr(line -> line.startsWith("  tvu ")).strip().split(" +", -1)[1];
+        String tvuAddress =
+            node.awaitErr(line -> line.startsWith("  tvu ")).strip().split(" +", -1)[1];
         Shredder shredder = new Shredder(new Ed25519Signer(leader)::sign, SHRED_VERSION);
         long[] slot = {SLOT};
         List<byte[]> sent = new ArrayList<>();
@@ -153,7 +155,7 @@ final class RunPeerServicesTest {
                   (bytes, offset, length) -> {
                     byte[] shred = Arrays.copyOfRange(bytes, offset, offset + length);
                     sent.add(shred);
-                    child.send(MemorySegment.ofArray(shred), 0, length, Endpoint.parse(port));
+                    child.send(MemorySegment.ofArray(shred), 0, length, Endpoint.parse(tvuAddress));
                   });
               int _ = engine.doWork();
               return !received.isEmpty();
@@ -173,14 +175,14 @@ final class RunPeerServicesTest {
     assertTrue(run.err().contains("--retransmit: needs --entrypoint"), run.err());
   }
 
-  private static RepairClient newRepairClient(RepairDesk desk, RepairPeer peer) {
+  private static RepairClient newRepairClient(RepairDesk repairQueue, RepairPeer peer) {
     return new RepairClient(
         new RepairClient.Wiring(
             new ChannelEngine(EngineOptions.DEFAULT),
             PortOptions.bind(Endpoint.loopback(0)),
             new Ed25519Signer(Keypair.generate()),
             new Ed25519Verifier(),
-            desk,
+            repairQueue,
             () -> List.of(peer),
             System::nanoTime,
             System::currentTimeMillis,
@@ -188,16 +190,16 @@ final class RunPeerServicesTest {
   }
 
   private static GossipService startEntrypoint(Map<SocketKey, Endpoint> sockets) {
-    Map<SocketKey, Endpoint> all = new EnumMap<>(SocketKey.class);
-    all.putAll(sockets);
-    all.put(SocketKey.GOSSIP, Endpoint.loopback(0));
+    Map<SocketKey, Endpoint> allSockets = new EnumMap<>(SocketKey.class);
+    allSockets.putAll(sockets);
+    allSockets.put(SocketKey.GOSSIP, Endpoint.loopback(0));
     return GossipService.start(
         new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256)),
         PortOptions.bind(Endpoint.loopback(0)),
         Keypair.generate(),
         GossipOptions.of(
             SHRED_VERSION,
-            all,
+            allSockets,
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
             List.of()),
         GossipListener.NONE,

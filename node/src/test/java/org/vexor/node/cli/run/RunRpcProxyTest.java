@@ -148,10 +148,10 @@ final class RunRpcProxyTest {
 
   private void assertSendsTransaction(RpcClient client, VexorProcess node) throws Exception {
     Transaction transaction = transfer();
-    String text = Base64.getEncoder().encodeToString(transaction.toByteArray());
+    String base64 = Base64.getEncoder().encodeToString(transaction.toByteArray());
     String signature = transaction.signatures().getFirst().toString();
     assertEquals(
-        signature, client.call("sendTransaction", text, Map.of("encoding", "base64")).asText());
+        signature, client.call("sendTransaction", base64, Map.of("encoding", "base64")).asText());
     byte[] arrived = received.poll(2, TimeUnit.MINUTES);
     assertTrue(arrived != null, () -> "the leader did not receive the transaction; " + node.err());
     assertArrayEquals(transaction.toByteArray(), arrived);

@@ -26,16 +26,16 @@ import picocli.CommandLine;
 
 /// Tests the additional shred sources of `vexor run --source`.
 final class RunSourcesTest {
-  @TempDir private Path temporary;
+  @TempDir private Path tempDirectory;
 
   @Test
   void receivesFromEverySourceAndReportsWhichWasFirst() throws Exception {
     Path directory =
         Files.createDirectory(
-            temporary.resolve("private"),
+            tempDirectory.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
-    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
@@ -47,21 +47,30 @@ final class RunSourcesTest {
             "--source=private+udp://127.0.0.1:0",
             "--status-socket=" + socket)) {
       node.await(() -> node.out().size() == 5);
-      JsonNode udp = statusRow(socket, "source private+udp://127.0.0.1:0");
-      String port = udp.path("why").asText().replace("at ", "");
+      JsonNode udpSourceRow = statusRow(socket, "source private+udp://127.0.0.1:0");
+      String udpSourceAddress = udpSourceRow.path("why").asText().replace("at ", "");
       CliRun replay =
-          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "5000");
+          CliRun.of(
+              "shreds",
+              "replay",
+              capture.file().toString(),
+              "--to",
+              udpSourceAddress,
+              "--rate",
+              "5000");
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(
           () ->
-              statusRow(socket, udp.path("component").asText())
+              statusRow(socket, udpSourceRow.path("component").asText())
                       .path("figures")
                       .path("shreds")
                       .asLong()
                   == capture.shreds());
-      JsonNode file = statusRow(socket, "source file:" + capture.file()).path("figures");
-      assertEquals(capture.shreds(), file.path("first").asLong());
-      assertTrue(file.path("ahead_median_us").asDouble() > 0, file.toString());
+      JsonNode fileSourceMetrics =
+          statusRow(socket, "source file:" + capture.file()).path("figures");
+      assertEquals(capture.shreds(), fileSourceMetrics.path("first").asLong());
+      assertTrue(
+          fileSourceMetrics.path("ahead_median_us").asDouble() > 0, fileSourceMetrics.toString());
       assertEquals(0, node.terminate());
       String summary =
           node.awaitErr(line -> line.startsWith("source file:"))
@@ -100,24 +109,24 @@ final class RunSourcesTest {
               .warmUp(Optional.empty());
       CommandLine.populateCommand(new SourceOptions(), "--source", "private+udp://127.0.0.1:7733")
           .configure(config, IdleMode.SLEEP, Optional.empty(), Optional.empty());
-      NodeConfig serving = config.build();
-      var refused = assertThrows(ConfigException.class, () -> VexorNode.start(serving));
-      assertTrue(String.valueOf(refused.getMessage()).endsWith("add --no-serve-repair"));
+      NodeConfig configServingRepair = config.build();
+      var error = assertThrows(ConfigException.class, () -> VexorNode.start(configServingRepair));
+      assertTrue(String.valueOf(error.getMessage()).endsWith("add --no-serve-repair"));
       assertFalse(config.serveRepair(false).build().servesRepair());
     }
   }
 
   @Test
   void anInvalidSourceGivesOneErrorLine() {
-    String[] wrong = {
+    String[] invalidUrls = {
       "9004",
       "udp:127.0.0.1:9",
       "udp://127.0.0.1",
       "file:",
-      "file:" + temporary + "/none",
+      "file:" + tempDirectory + "/none",
       "tcp://a:1"
     };
-    for (String url : wrong) {
+    for (String url : invalidUrls) {
       CliRun run =
           CliRun.of("run", "--shred-version=1", "--tvu-bind=127.0.0.1:0", "--source=" + url);
       assertEquals(2, run.exitCode(), run.err());

@@ -45,22 +45,22 @@ final class RunWithMasqueTest {
     return VexorProcess.start(arguments.toArray(String[]::new));
   }
 
-  private static List<String> threads(VexorProcess process) throws IOException {
+  private static List<String> threadNames(VexorProcess process) throws IOException {
     var names = new ArrayList<String>();
     Path tasks = Path.of("/proc", Long.toString(process.pid()), "task");
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(tasks)) {
-      for (Path task : all) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(tasks)) {
+      for (Path task : entries) {
         names.add(Files.readString(task.resolve("comm")).strip());
       }
     }
     return names;
   }
 
-  private static long sockets(VexorProcess process) throws IOException {
+  private static long socketCount(VexorProcess process) throws IOException {
     long count = 0;
     Path fdDirectory = Path.of("/proc", Long.toString(process.pid()), "fd");
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(fdDirectory)) {
-      for (Path each : all) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(fdDirectory)) {
+      for (Path each : entries) {
         count += Files.readSymbolicLink(each).toString().startsWith("socket:") ? 1 : 0;
       }
     }
@@ -83,12 +83,12 @@ final class RunWithMasqueTest {
       String line =
           nodeWithProxy.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
       assertTrue(line.endsWith("; continuing without the proxy"), line);
-      List<String> threadsWithoutProxy = threads(nodeWithoutProxy);
+      List<String> threadsWithoutProxy = threadNames(nodeWithoutProxy);
       assertTrue(
           threadsWithoutProxy.stream().noneMatch(name -> name.startsWith("masque")),
           threadsWithoutProxy::toString);
-      assertEquals(1, sockets(nodeWithoutProxy), "the only open socket must be the TVU port");
-      assertTrue(threads(nodeWithProxy).stream().anyMatch(name -> name.startsWith("masque")));
+      assertEquals(1, socketCount(nodeWithoutProxy), "the only open socket must be the TVU port");
+      assertTrue(threadNames(nodeWithProxy).stream().anyMatch(name -> name.startsWith("masque")));
       assertEquals(0, nodeWithoutProxy.terminate());
       assertEquals(0, nodeWithProxy.terminate());
       assertTrue(nodeWithoutProxy.err().stream().noneMatch(each -> each.contains("MASQUE")));
@@ -108,11 +108,11 @@ final class RunWithMasqueTest {
             http = ["2"]
             policy = "require"
             """);
-    try (VexorProcess required = startNode("--config", file.toString())) {
-      String line = required.awaitErr(each -> each.contains("MASQUE"));
+    try (VexorProcess node = startNode("--config", file.toString())) {
+      String line = node.awaitErr(each -> each.contains("MASQUE"));
       assertTrue(
           line.startsWith("warning: waiting for the MASQUE proxy 127.0.0.1:9: unreachable"), line);
-      assertTrue(required.err().stream().noneMatch(each -> each.contains("TVU started")));
+      assertTrue(node.err().stream().noneMatch(each -> each.contains("TVU started")));
     }
   }
 
@@ -155,8 +155,8 @@ final class RunWithMasqueTest {
                 "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
                 "--masque-ca=" + ProxyFiles.caCertificate(directory),
                 "--masque-policy=require")) {
-      for (String socket : List.of("  gossip ", "  tvu ")) {
-        String line = node.awaitErr(each -> each.startsWith(socket));
+      for (String linePrefix : List.of("  gossip ", "  tvu ")) {
+        String line = node.awaitErr(each -> each.startsWith(linePrefix));
         assertTrue(line.contains(" 127.0.0.1:"), line);
       }
     }

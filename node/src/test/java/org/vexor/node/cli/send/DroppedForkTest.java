@@ -44,7 +44,7 @@ final class DroppedForkTest {
   private static final int BATCH_SIZE = 20;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-  private static final long PAUSE_NS = 100_000_000;
+  private static final long BATCH_INTERVAL_NS = 100_000_000;
   private static final long TIMEOUT_NS = 400_000_000_000L;
 
   /// With this seed the first node has a fifth of the stake.
@@ -65,7 +65,7 @@ final class DroppedForkTest {
   private final Map<Long, SeenBlock> blocks = new ConcurrentHashMap<>();
 
   @Test
-  void eachTransferLandsOnceOrIsExpired() throws Exception {
+  void eachTransferLandsOnceOrExpires() throws Exception {
     try (RunningLocalnet cluster = new RunningLocalnet(OPTIONS);
         RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
       cluster.localnet().view().onBlock(block -> blocks.put(block.slot(), block));
@@ -84,7 +84,7 @@ final class DroppedForkTest {
         while (landing.plan().targets().isEmpty()) {
           LockSupport.parkNanos(1_000_000);
         }
-        List<Signature> signatures = send(landing, rpc);
+        List<Signature> signatures = sendTransfers(landing, rpc);
         while (landing.open() > 0 && System.nanoTime() - startNs < TIMEOUT_NS) {
           LockSupport.parkNanos(10_000_000);
         }
@@ -109,7 +109,7 @@ final class DroppedForkTest {
   /// Sends transfers until at least [#MIN_TRANSFERS] have been sent and one of them has been in a
   /// dead fork, or the wait for that has timed out. Every second transfer uses the blockhash at the
   /// processed commitment level, which may belong to a dead fork.
-  private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
+  private static List<Signature> sendTransfers(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
@@ -131,28 +131,28 @@ final class DroppedForkTest {
             Submission.ACCEPTED,
             landing.submit(signatures.getLast(), transfer.toByteArray(), confirmed.slot() + 150));
       }
-      LockSupport.parkNanos(PAUSE_NS);
+      LockSupport.parkNanos(BATCH_INTERVAL_NS);
     }
     return signatures;
   }
 
   private static void assertOutcomes(List<TransactionStory> stories, List<SeenBlock> chain) {
-    int dropped = 0;
+    int deadForkTransferCount = 0;
     for (TransactionStory story : stories) {
-      List<Long> slots =
+      List<Long> containingSlots =
           chain.stream()
               .filter(block -> block.transactions().contains(story.signature()))
               .map(SeenBlock::slot)
               .toList();
       if (story.stage() == Stage.SEEN) {
-        assertEquals(List.of(story.seen().orElseThrow().slot()), slots, story.toString());
+        assertEquals(List.of(story.seen().orElseThrow().slot()), containingSlots, story.toString());
       } else {
         assertEquals(Stage.EXPIRED, story.stage(), story.toString());
         assertTrue(story.reason().contains("its blockhash expired"), story.reason());
-        assertEquals(List.of(), slots, story.toString());
+        assertEquals(List.of(), containingSlots, story.toString());
       }
-      dropped += story.dropped().isEmpty() ? 0 : 1;
+      deadForkTransferCount += story.dropped().isEmpty() ? 0 : 1;
     }
-    assertTrue(dropped > 0, "at least one transfer must have been in a dead fork");
+    assertTrue(deadForkTransferCount > 0, "at least one transfer must have been in a dead fork");
   }
 }

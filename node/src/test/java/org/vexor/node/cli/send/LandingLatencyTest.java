@@ -34,7 +34,7 @@ final class LandingLatencyTest {
   void countsSlotsFromTheFirstAttempt() {
     assertEquals(
         Optional.of("  slots from sending to landing  0: 2, 1: 1, 8 or more: 2"),
-        LandingLatency.text(
+        LandingLatency.formatHistogram(
             List.of(
                 landedIn(100),
                 landedIn(99),
@@ -42,6 +42,6 @@ final class LandingLatencyTest {
                 landedIn(108),
                 landedIn(500),
                 Optional.empty())));
-    assertEquals(Optional.empty(), LandingLatency.text(List.of()));
+    assertEquals(Optional.empty(), LandingLatency.formatHistogram(List.of()));
   }
 }

@@ -71,17 +71,17 @@ final class LandingTest {
     return startLanding(rpc, line -> {});
   }
 
-  private Landing startLanding(ClusterRpc upstream, Consumer<String> warnings) throws IOException {
+  private Landing startLanding(ClusterRpc senderRpc, Consumer<String> warnings) throws IOException {
     cluster.awaitBlock();
     Landing landing =
         new Landing(
-            upstream,
+            senderRpc,
             Optional.empty(),
             loops -> LeaderPaths.direct(loops, ANY_PORT, 1, Keypair.generate()),
             LandingRules.DEFAULT,
             HistoryListener.NONE,
             warnings);
-    landing.subscribeSlots(URI.create("ws:" + upstream.client().url().getSchemeSpecificPart()));
+    landing.subscribeSlots(URI.create("ws:" + senderRpc.client().url().getSchemeSpecificPart()));
     landing.start();
     await(landing::isConnected);
     return landing;
@@ -90,7 +90,7 @@ final class LandingTest {
   @Test
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
     try (Landing landing = startLanding()) {
-      List<Signature> signatures = send(landing, rpc);
+      List<Signature> signatures = submitTransfers(landing, rpc);
       await(() -> landing.open() == 0);
       for (Signature signature : signatures) {
         var story = landing.history().find(signature).orElseThrow();
@@ -102,15 +102,18 @@ final class LandingTest {
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
       assertTrue(landing.slotsHeard() > 0);
-      assertReportsDuplicates(signatures.getFirst());
+      assertDuplicatesAreReported(signatures.getFirst());
     }
   }
 
-  private void assertReportsDuplicates(Signature landed) throws Exception {
+  private void assertDuplicatesAreReported(Signature landedSignature) throws Exception {
     try (Landing landing = startLanding()) {
-      landing.landedBefore(landed, rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow());
+      landing.landedBefore(
+          landedSignature,
+          rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow());
       LandingReport report =
-          new LandingReport(landing, List.of(landed, landed), LandingRules.DEFAULT);
+          new LandingReport(
+              landing, List.of(landedSignature, landedSignature), LandingRules.DEFAULT);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).contains("2 duplicates not sent"), reportText(report));
     }
@@ -118,17 +121,17 @@ final class LandingTest {
 
   @Test
   void keepsSendingAndLogsDuringAnRpcOutage() throws Exception {
-    Queue<String> logged = new ConcurrentLinkedQueue<>();
-    RpcServer failingServer = cluster.serve();
-    try (RpcClient upstream =
+    Queue<String> warnings = new ConcurrentLinkedQueue<>();
+    RpcServer failingServer = cluster.startRpcServer();
+    try (RpcClient senderRpc =
             new RpcClient(
                 URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = startLanding(new ClusterRpc(upstream), logged::add)) {
+        Landing landing = startLanding(new ClusterRpc(senderRpc), warnings::add)) {
       failingServer.close();
-      await(() -> logged.stream().anyMatch(line -> line.contains("RPC request failed")));
-      await(() -> logged.stream().anyMatch(line -> line.contains("estimated from the clock")));
-      List<Signature> signatures = send(landing, rpc);
+      await(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
+      await(() -> warnings.stream().anyMatch(line -> line.contains("estimated from the clock")));
+      List<Signature> signatures = submitTransfers(landing, rpc);
       await(
           () ->
               signatures.stream()
@@ -139,12 +142,12 @@ final class LandingTest {
 
   private static String reportText(LandingReport report) {
     StringWriter text = new StringWriter();
-    report.text(new PrintWriter(text));
+    report.printText(new PrintWriter(text));
     return text.toString();
   }
 
   /// Submits 20 distinct transfers, each valid for the blockhash lifetime of 150 slots.
-  private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
+  private static List<Signature> submitTransfers(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     var blockhash = rpc.latestBlockhash();

@@ -19,11 +19,12 @@ import org.vexor.testkit.net.VirtualHosts;
 final class SendThroughFirewallTest {
   private static final int LEADER_PORT = 22_009;
   private static final int PROXY_PORT = 22_443;
-  private static final int COUNT = 1_500;
+  private static final int TRANSACTION_COUNT = 1_500;
 
   @TempDir private Path directory;
 
-  private static VexorProcess at(VirtualHosts.Host host, String... arguments) throws Exception {
+  private static VexorProcess startOnHost(VirtualHosts.Host host, String... arguments)
+      throws Exception {
     return VexorProcess.startWithWrapper(
         List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
@@ -46,7 +47,7 @@ final class SendThroughFirewallTest {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/sbin/nft")), "nft is not installed");
     try (VirtualHosts hosts = VirtualHosts.create("vxwall");
         VexorProcess leader =
-            at(
+            startOnHost(
                 hosts.right(),
                 "tpu",
                 "serve",
@@ -55,7 +56,7 @@ final class SendThroughFirewallTest {
                 "--bind",
                 hosts.right().ipv4() + ":" + LEADER_PORT);
         VexorProcess proxy =
-            at(
+            startOnHost(
                 hosts.right(),
                 "proxy",
                 "--listen",
@@ -70,20 +71,21 @@ final class SendThroughFirewallTest {
       proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  allowed")));
       leader.await(() -> !leader.out().isEmpty() || !leader.err().isEmpty());
       try (VexorProcess sender = startSender(hosts)) {
-        String fallback =
+        String fallbackLine =
             sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY_PORT));
-        assertTrue(fallback.contains("because the direct path failed"), fallback);
+        assertTrue(fallbackLine.contains("because the direct path failed"), fallbackLine);
         hosts.right().run("nft", "delete", "table", "inet", "wall");
         sender.awaitErr(line -> line.endsWith(": direct, because the direct path has recovered"));
         assertEquals(0, sender.awaitExit(), () -> sender.out() + " " + sender.err());
         assertTrue(
-            sender.out().contains("  delivered       " + COUNT), () -> sender.out().toString());
+            sender.out().contains("  delivered       " + TRANSACTION_COUNT),
+            () -> sender.out().toString());
       }
     }
   }
 
   private VexorProcess startSender(VirtualHosts hosts) throws Exception {
-    return at(
+    return startOnHost(
         hosts.left(),
         "tpu",
         "send",
@@ -92,7 +94,7 @@ final class SendThroughFirewallTest {
         "--to",
         hosts.right().ipv4() + ":" + LEADER_PORT,
         "--count",
-        Integer.toString(COUNT),
+        Integer.toString(TRANSACTION_COUNT),
         "--rate",
         "150",
         "--enable-masque",

@@ -34,7 +34,7 @@ final class TransactionFilesTest {
 
   @TempDir private Path directory;
 
-  private static byte[] transfer() {
+  private static byte[] signedTransfer() {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     return Transaction.sign(
             new MessageBuilder(payer.pubkey())
@@ -44,7 +44,7 @@ final class TransactionFilesTest {
         .toByteArray();
   }
 
-  private static byte[] json(byte[] bytes) {
+  private static byte[] toJsonArray(byte[] bytes) {
     int[] numbers = new int[bytes.length];
     Arrays.setAll(numbers, i -> bytes[i] & 0xff);
     return Arrays.toString(numbers).getBytes(StandardCharsets.US_ASCII);
@@ -52,23 +52,25 @@ final class TransactionFilesTest {
 
   @Test
   void readsEveryEncodingFromArgumentStdinAndFile() throws Exception {
-    byte[] bytes = transfer();
-    List<byte[]> forms =
+    byte[] bytes = signedTransfer();
+    List<byte[]> encodedForms =
         List.of(
             (Base64.getEncoder().encodeToString(bytes) + "\n").getBytes(StandardCharsets.US_ASCII),
             Base64.getMimeEncoder().encode(bytes),
             Base64.getUrlEncoder().withoutPadding().encode(bytes),
             Base58.encode(bytes).getBytes(StandardCharsets.US_ASCII),
             HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII),
-            json(bytes));
-    for (byte[] form : forms) {
-      String text = new String(form, StandardCharsets.US_ASCII);
+            toJsonArray(bytes));
+    for (byte[] encodedForm : encodedForms) {
+      String text = new String(encodedForm, StandardCharsets.US_ASCII);
       assertArrayEquals(
           bytes, TransactionFiles.transactions(text, NO_INPUT).getFirst().bytes(), text);
       assertArrayEquals(
           bytes,
-          TransactionFiles.transactions("-", new ByteArrayInputStream(form)).getFirst().bytes());
-      Path file = Files.write(directory.resolve("transaction"), form);
+          TransactionFiles.transactions("-", new ByteArrayInputStream(encodedForm))
+              .getFirst()
+              .bytes());
+      Path file = Files.write(directory.resolve("transaction"), encodedForm);
       assertArrayEquals(
           bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes(), text);
     }
@@ -88,7 +90,7 @@ final class TransactionFilesTest {
     Path text = Files.writeString(directory.resolve("note.txt"), "pay the rent");
     assertTrue(errorMessage(text.toString()).startsWith(text + ": not a valid transaction"));
     assertTrue(errorMessage(directory.resolve("missing.txt").toString()).endsWith("no such file"));
-    byte[] unsigned = transfer();
+    byte[] unsigned = signedTransfer();
     // Zero the signature, which follows the one-byte signature count.
     Arrays.fill(unsigned, 1, 65, (byte) 0);
     assertTrue(
@@ -108,8 +110,8 @@ final class TransactionFilesTest {
     assertTrue(run.out().contains(keypair.publicKey().toString()), run.err());
     assertTrue(KeypairFile.read(file).publicKey().equals(keypair.publicKey()));
     Files.writeString(exported, secret.substring(0, 80));
-    CliRun wrong = CliRun.of("keygen", file.toString(), "--from", exported.toString());
-    assertFalse(wrong.err().contains(secret.substring(0, 8)), wrong.err());
+    CliRun truncatedKeyRun = CliRun.of("keygen", file.toString(), "--from", exported.toString());
+    assertFalse(truncatedKeyRun.err().contains(secret.substring(0, 8)), truncatedKeyRun.err());
   }
 
   @Test
@@ -117,8 +119,8 @@ final class TransactionFilesTest {
     Files.createDirectories(directory.resolve("cli"));
     Files.writeString(directory.resolve("id.json"), "[]");
     SolanaConfig withoutConfigFile = new SolanaConfig(directory);
-    assertTrue(withoutConfigFile.rpc().isEmpty());
-    assertTrue(withoutConfigFile.key().isPresent());
+    assertTrue(withoutConfigFile.rpcUrl().isEmpty());
+    assertTrue(withoutConfigFile.keypairFile().isPresent());
     Files.writeString(
         directory.resolve("cli/config.yml"),
         """
@@ -130,15 +132,16 @@ final class TransactionFilesTest {
           "11111111111111111111111111111111": System Program
         """);
     SolanaConfig config = new SolanaConfig(directory);
-    assertTrue(config.rpc().orElseThrow().equals("http://127.0.0.1:8899"));
-    assertTrue(config.webSocket().isEmpty());
-    assertTrue(config.key().isEmpty());
+    assertTrue(config.rpcUrl().orElseThrow().equals("http://127.0.0.1:8899"));
+    assertTrue(config.webSocketUrl().isEmpty());
+    assertTrue(config.keypairFile().isEmpty());
   }
 
   @Test
   void readsSeveralTransactionsFromOneFile() throws Exception {
     List<String> encoded =
-        List.of(Base64.getEncoder().encodeToString(transfer()), Base58.encode(transfer()));
+        List.of(
+            Base64.getEncoder().encodeToString(signedTransfer()), Base58.encode(signedTransfer()));
     for (String text :
         List.of(
             "# payouts\r\n" + String.join("\r\n\r\n", encoded),
@@ -162,18 +165,18 @@ final class TransactionFilesTest {
 
     for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {
       Files.writeString(config.file(), text);
-      assertEquals(payer, config.key().orElseThrow());
+      assertEquals(payer, config.keypairFile().orElseThrow());
     }
     Files.writeString(config.file(), setting, StandardCharsets.UTF_16);
-    assertEquals(payer, config.key().orElseThrow());
+    assertEquals(payer, config.keypairFile().orElseThrow());
 
     // In ISO 8859-1, the non-ASCII letter in the setting's comment is not valid UTF-8.
     Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
-    assertThrows(UserException.class, config::key);
+    assertThrows(UserException.class, config::keypairFile);
     for (String text :
         List.of(setting + "keypair_path: /other", "{\"keypair_path\": \"a\"}", "keypair_path=a")) {
       Files.writeString(config.file(), text);
-      assertThrows(UserException.class, config::key, text);
+      assertThrows(UserException.class, config::keypairFile, text);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.vexor.solana.crypto.KeypairFile;
 final class TransferCommandTest {
   @TempDir private Path directory;
 
-  private static Signature transfer(RunningLocalnet cluster, Path payer, Pubkey to) {
+  private static Signature runTransfer(RunningLocalnet cluster, Path payerFile, Pubkey recipient) {
     CliRun run =
         CliRun.of(
             "transfer",
@@ -27,9 +27,9 @@ final class TransferCommandTest {
             "--ws",
             cluster.webSocket().toString(),
             "--identity",
-            payer.toString(),
+            payerFile.toString(),
             "--to",
-            to.toString(),
+            recipient.toString(),
             "--lamports",
             "5");
     assertEquals(0, run.exitCode(), () -> run.out() + run.err());
@@ -41,13 +41,13 @@ final class TransferCommandTest {
 
   @Test
   void identicalTransfersGetDifferentSignatures() throws Exception {
-    Path payer = directory.resolve("payer.json");
-    Keypair _ = KeypairFile.generate(payer, false);
-    Pubkey to = Keypair.generate().publicKey();
+    Path payerFile = directory.resolve("payer.json");
+    Keypair _ = KeypairFile.generate(payerFile, false);
+    Pubkey recipient = Keypair.generate().publicKey();
     try (RunningLocalnet cluster = new RunningLocalnet()) {
       cluster.awaitBlock();
-      Signature first = transfer(cluster, payer, to);
-      Signature second = transfer(cluster, payer, to);
+      Signature first = runTransfer(cluster, payerFile, recipient);
+      Signature second = runTransfer(cluster, payerFile, recipient);
       assertNotEquals(first, second);
       assertTrue(cluster.localnet().view().slotOf(first).isPresent());
       assertTrue(cluster.localnet().view().slotOf(second).isPresent());

@@ -24,7 +24,7 @@ import org.vexor.testkit.Fixtures;
 /// Tests `vexor shreds decode` with captures from other implementations and with invalid input.
 final class DecodeCommandTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String DEMO = "firedancer/demo-shreds.pcap";
+  private static final String DEMO_CAPTURE = "firedancer/demo-shreds.pcap";
   private static final String DEMO_LEADER = "4rBaC4tZ4bd7fDGQpWpesBSmgqYmMzkASuZsZkbHCrBK";
 
   @TempDir private Path directory;
@@ -76,9 +76,9 @@ final class DecodeCommandTest {
     "validator/agave-4.2.2-slots-47-48-lossy.bin,"
         + " validator/agave-4.2.2-slots-47-48-lossy.expected.json, true",
   })
-  void agreesWithOtherImplementations(String capture, String expectation, boolean withLeader)
+  void agreesWithOtherImplementations(String capture, String expectedJsonFile, boolean withLeader)
       throws IOException {
-    JsonNode expected = JSON.readTree(Fixtures.solanaBytes(expectation));
+    JsonNode expected = JSON.readTree(Fixtures.solanaBytes(expectedJsonFile));
     JsonNode slots = expected.isArray() ? expected : JSON.createArrayNode().add(expected);
     String file = Fixtures.solana(capture).toString();
     String leader = slots.get(0).path("leader").asText();
@@ -92,10 +92,11 @@ final class DecodeCommandTest {
     "alpenglow/update-parent.shreds.gz, alpenglow/update-parent.json",
     "validator/agave-4.5.0-slots-157-159.bin.gz, validator/agave-4.5.0-slots-157-159.expected.json",
   })
-  void agreesWithAgaveOnAlpenglowBlocks(String capture, String expectation) throws IOException {
+  void agreesWithAgaveOnAlpenglowBlocks(String capture, String expectedJsonFile)
+      throws IOException {
     JsonNode actual = decodeJson(Fixtures.solana(capture).toString());
     int blockIndex = 0;
-    for (JsonNode expected : JSON.readTree(Fixtures.solanaBytes(expectation))) {
+    for (JsonNode expected : JSON.readTree(Fixtures.solanaBytes(expectedJsonFile))) {
       if (expected.has("event")) {
         continue;
       }
@@ -136,7 +137,7 @@ final class DecodeCommandTest {
             "--json",
             "--leader",
             "11111111111111111111111111111112",
-            Fixtures.solana(DEMO).toString());
+            Fixtures.solana(DEMO_CAPTURE).toString());
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());
     assertTrue(run.err().contains("bad_signature 512"), run.err());
@@ -172,7 +173,7 @@ final class DecodeCommandTest {
 
   @Test
   void printsATextSummary() {
-    CliRun run = decode("--leader", DEMO_LEADER, Fixtures.solana(DEMO).toString());
+    CliRun run = decode("--leader", DEMO_LEADER, Fixtures.solana(DEMO_CAPTURE).toString());
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.out().startsWith("slot 0  complete"), run.out());
     assertTrue(run.out().contains("1280, 1280 with valid signatures"), run.out());
@@ -183,7 +184,7 @@ final class DecodeCommandTest {
   void aTruncatedCaptureGivesAtMostOneErrorLine() throws IOException {
     for (String name :
         List.of(
-            DEMO,
+            DEMO_CAPTURE,
             "sig/slot-410010000-fecset-000000.shreds.bin",
             "sig/testnet-417955322.shreds.json.gz",
             "firedancer/localnet-v14-slot0-shreds.ar")) {
@@ -198,14 +199,14 @@ final class DecodeCommandTest {
   void randomBytesGiveAtMostOneErrorLine() throws IOException {
     var random = new Random(11);
     for (int length : new int[] {0, 1, 2, 8, 83, 1228, 1232, 100_000}) {
-      byte[] noise = new byte[length];
-      random.nextBytes(noise);
-      assertAtMostOneErrorLine(noise, length + " random bytes");
+      byte[] randomBytes = new byte[length];
+      random.nextBytes(randomBytes);
+      assertAtMostOneErrorLine(randomBytes, length + " random bytes");
     }
   }
 
   @Test
-  void malformedShredsAndOtherPacketsGiveOneErrorLine() throws IOException {
+  void malformedShredsAndOtherPacketsGiveAtMostOneErrorLine() throws IOException {
     // The lengths of a common shred header, a gossip ping, a minimal transaction and a data shred.
     // In each packet, byte 0 is the message type of a ping and byte 64 is the shred variant.
     for (int length : new int[] {83, 132, 134, 1203}) {
@@ -218,25 +219,25 @@ final class DecodeCommandTest {
     }
   }
 
-  private void assertAtMostOneErrorLine(byte[] content, String what) throws IOException {
+  private void assertAtMostOneErrorLine(byte[] content, String description) throws IOException {
     Path file = Files.write(directory.resolve("capture"), content);
     CliRun run = decode(file.toString());
-    assertTrue(run.exitCode() == 0 || run.exitCode() == 2, what + ": " + run.exitCode());
-    assertTrue(run.errLines().size() <= 1, what + ": " + run.err());
-    assertFalse(run.err().contains("Exception"), what + ": " + run.err());
+    assertTrue(run.exitCode() == 0 || run.exitCode() == 2, description + ": " + run.exitCode());
+    assertTrue(run.errLines().size() <= 1, description + ": " + run.err());
+    assertFalse(run.err().contains("Exception"), description + ": " + run.err());
     if (run.exitCode() == 2) {
-      assertEquals(1, run.errLines().size(), what + ": " + run.err());
+      assertEquals(1, run.errLines().size(), description + ": " + run.err());
     }
   }
 
   @Test
   void invalidArgumentsGiveOneErrorLine() {
     String file = directory.resolve("absent").toString();
-    for (String[] wrong :
+    for (String[] invalidArguments :
         new String[][] {
           {}, {file}, {"--leader", "0OIl", file}, {"--leader", "abc", file}, {"--nope"}
         }) {
-      CliRun run = decode(wrong);
+      CliRun run = decode(invalidArguments);
       assertEquals(2, run.exitCode(), run.err());
       assertEquals(1, run.errLines().size(), run.err());
     }
@@ -244,9 +245,9 @@ final class DecodeCommandTest {
 
   @Test
   void oneUnreadableFileDoesNotHideTheOthers() throws IOException {
-    String good = Fixtures.solana(DEMO).toString();
+    String validFile = Fixtures.solana(DEMO_CAPTURE).toString();
     var arguments =
-        new ArrayList<>(List.of("--json", directory.resolve("absent").toString(), good));
+        new ArrayList<>(List.of("--json", directory.resolve("absent").toString(), validFile));
     CliRun run = decode(arguments.toArray(String[]::new));
     assertEquals(2, run.exitCode());
     assertEquals(1, JSON.readTree(run.out()).size());

@@ -25,14 +25,14 @@ final class PacedSenderTest {
 
   private long nowNs;
   private final MemoryNetwork network = new MemoryNetwork(1, () -> nowNs);
-  private final PacketEngine sending =
+  private final PacketEngine senderEngine =
       network.engine(EngineOptions.DEFAULT.withMaxPayloadBytes(1472).withFrames(64, 16));
-  private final PacketEngine receiving = network.engine(EngineOptions.DEFAULT);
+  private final PacketEngine receiverEngine = network.engine(EngineOptions.DEFAULT);
   private final List<byte[]> received = new ArrayList<>();
-  private final PacketPort from =
-      sending.open(PortOptions.bind(Endpoint.loopback(0)), (port, datagram) -> {});
-  private final PacketPort to =
-      receiving.open(
+  private final PacketPort senderPort =
+      senderEngine.open(PortOptions.bind(Endpoint.loopback(0)), (port, datagram) -> {});
+  private final PacketPort receiverPort =
+      receiverEngine.open(
           PortOptions.bind(Endpoint.loopback(0)), (port, datagram) -> received.add(copy(datagram)));
 
   private static byte[] copy(Datagram datagram) {
@@ -44,22 +44,22 @@ final class PacedSenderTest {
 
   @AfterEach
   void close() {
-    sending.close();
-    receiving.close();
+    senderEngine.close();
+    receiverEngine.close();
   }
 
   private int send(List<byte[]> datagrams, int perSecond) {
     var sender =
         new PacedSender(
-            sending,
-            from,
+            senderEngine,
+            senderPort,
             () -> nowNs,
             ns -> {
               nowNs += ns;
-              receiving.doWork();
+              receiverEngine.doWork();
             });
-    int sent = sender.send(datagrams, to.localEndpoint(), perSecond);
-    while (receiving.doWork() > 0) {}
+    int sent = sender.send(datagrams, receiverPort.localEndpoint(), perSecond);
+    while (receiverEngine.doWork() > 0) {}
     return sent;
   }
 
@@ -73,7 +73,7 @@ final class PacedSenderTest {
   }
 
   @Test
-  void keepsToTheRate() {
+  void sendsAtTheRequestedRate() {
     assertEquals(DATAGRAMS.size(), send(DATAGRAMS, 1000));
     assertEquals(DATAGRAMS.size(), received.size());
     double seconds = nowNs / 1e9;
@@ -83,16 +83,16 @@ final class PacedSenderTest {
 
   @Test
   void anOversizedDatagramIsCountedAndSkipped() {
-    List<byte[]> mixed = new ArrayList<>(DATAGRAMS);
-    mixed.set(7, new byte[2000]);
-    assertEquals(DATAGRAMS.size(), send(mixed, 0));
+    List<byte[]> withOversized = new ArrayList<>(DATAGRAMS);
+    withOversized.set(7, new byte[2000]);
+    assertEquals(DATAGRAMS.size(), send(withOversized, 0));
     assertEquals(DATAGRAMS.size() - 1, received.size());
-    assertEquals(1, from.counters().dropped(DropReason.SEND_TOO_LARGE));
+    assertEquals(1, senderPort.counters().dropped(DropReason.SEND_TOO_LARGE));
   }
 
   @Test
-  void givesUpOnAClosedPort() {
-    from.close();
+  void sendsNothingOnAClosedPort() {
+    senderPort.close();
     assertEquals(0, send(DATAGRAMS, 0));
   }
 }

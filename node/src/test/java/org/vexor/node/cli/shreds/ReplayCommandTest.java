@@ -24,15 +24,15 @@ import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 
 final class ReplayCommandTest {
-  private static final int COUNT = 40;
+  private static final int DATAGRAM_COUNT = 40;
 
   @TempDir private Path directory;
 
   /// Writes a capture of random datagrams, each with a 32-bit little-endian length prefix.
-  private Path capture() throws IOException {
+  private Path writeCapture() throws IOException {
     var random = new Random(4);
-    var content = ByteBuffer.allocate(COUNT * 1300).order(ByteOrder.LITTLE_ENDIAN);
-    for (int i = 0; i < COUNT; i++) {
+    var content = ByteBuffer.allocate(DATAGRAM_COUNT * 1300).order(ByteOrder.LITTLE_ENDIAN);
+    for (int i = 0; i < DATAGRAM_COUNT; i++) {
       byte[] datagram = new byte[1203];
       random.nextBytes(datagram);
       content.putInt(datagram.length).put(datagram);
@@ -41,7 +41,7 @@ final class ReplayCommandTest {
     return Files.write(file, Arrays.copyOf(content.array(), content.position()));
   }
 
-  private static DatagramChannel receiver() throws IOException {
+  private static DatagramChannel openReceiver() throws IOException {
     DatagramChannel channel = DatagramChannel.open();
     channel.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
     channel
@@ -67,9 +67,9 @@ final class ReplayCommandTest {
 
   @Test
   void sendsTheDatagramsOfTheFileInOrder() throws Exception {
-    Path file = capture();
+    Path file = writeCapture();
     List<byte[]> datagrams = ((Capture.Recognised) CaptureReader.read(file)).datagrams();
-    try (DatagramChannel channel = receiver()) {
+    try (DatagramChannel channel = openReceiver()) {
       CliRun run = CliRun.of("shreds", "replay", file.toString(), "--to", address(channel));
       assertEquals(0, run.exitCode(), run.err());
       assertTrue(run.out().startsWith("sent 40 of 40 datagrams"), run.out());
@@ -78,9 +78,9 @@ final class ReplayCommandTest {
   }
 
   @Test
-  void losesAndShufflesBySeed() throws Exception {
-    Path file = capture();
-    try (DatagramChannel channel = receiver()) {
+  void theSameSeedGivesTheSameLossAndOrder() throws Exception {
+    Path file = writeCapture();
+    try (DatagramChannel channel = openReceiver()) {
       String[] command = {
         "shreds",
         "replay",
@@ -96,21 +96,21 @@ final class ReplayCommandTest {
         "9"
       };
       assertEquals(0, CliRun.of(command).exitCode());
-      List<byte[]> first = drain(channel);
-      assertTrue(first.size() < COUNT, "received " + first.size());
+      List<byte[]> firstRunDatagrams = drain(channel);
+      assertTrue(firstRunDatagrams.size() < DATAGRAM_COUNT, "received " + firstRunDatagrams.size());
       CliRun.of(command);
-      assertArrayEquals(first.toArray(), drain(channel).toArray());
+      assertArrayEquals(firstRunDatagrams.toArray(), drain(channel).toArray());
     }
   }
 
   @Test
   void invalidArgumentsGiveOneErrorLine() throws Exception {
-    String file = capture().toString();
-    Path noise = directory.resolve("noise");
+    String file = writeCapture().toString();
+    Path randomFile = directory.resolve("noise");
     byte[] bytes = new byte[5000];
     new Random(5).nextBytes(bytes);
-    Files.write(noise, bytes);
-    String[][] wrong = {
+    Files.write(randomFile, bytes);
+    String[][] invalidArguments = {
       {file},
       {file, "--to", "127.0.0.1"},
       {file, "--to", "127.0.0.1:0"},
@@ -119,9 +119,9 @@ final class ReplayCommandTest {
       {file, "--to", "127.0.0.1:9", "--rate", "-1"},
       {directory.resolve("absent").toString(), "--to", "127.0.0.1:9"},
       {directory.toString(), "--to", "127.0.0.1:9"},
-      {noise.toString(), "--to", "127.0.0.1:9"},
+      {randomFile.toString(), "--to", "127.0.0.1:9"},
     };
-    for (String[] arguments : wrong) {
+    for (String[] arguments : invalidArguments) {
       var command = new ArrayList<>(List.of("shreds", "replay"));
       command.addAll(List.of(arguments));
       CliRun run = CliRun.of(command.toArray(String[]::new));

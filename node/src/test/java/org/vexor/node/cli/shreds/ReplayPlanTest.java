@@ -14,17 +14,19 @@ import net.jqwik.api.constraints.DoubleRange;
 import org.junit.jupiter.api.Test;
 
 final class ReplayPlanTest {
-  private static final List<byte[]> ALL =
+  private static final List<byte[]> CAPTURE =
       IntStream.range(0, 1000).mapToObj(i -> new byte[] {(byte) i, (byte) (i >> 8)}).toList();
 
   /// Returns the original position in the capture of each datagram, which is its 16-bit
   /// little-endian payload.
-  private static List<Integer> numbers(List<byte[]> datagrams) {
-    return datagrams.stream().map(d -> (d[0] & 0xff) | (d[1] & 0xff) << 8).toList();
+  private static List<Integer> indexes(List<byte[]> datagrams) {
+    return datagrams.stream()
+        .map(datagram -> (datagram[0] & 0xff) | (datagram[1] & 0xff) << 8)
+        .toList();
   }
 
-  private static List<Integer> plannedNumbers(double loss, boolean shuffle, long seed) {
-    return numbers(ReplayPlan.create(ALL, loss, shuffle, seed).datagrams());
+  private static List<Integer> plannedIndexes(double loss, boolean shuffle, long seed) {
+    return indexes(ReplayPlan.create(CAPTURE, loss, shuffle, seed).datagrams());
   }
 
   @Property(tries = 50)
@@ -32,29 +34,30 @@ final class ReplayPlanTest {
       @ForAll @DoubleRange(min = 0, max = 1) double loss,
       @ForAll boolean shuffle,
       @ForAll long seed) {
-    List<Integer> kept = plannedNumbers(loss, shuffle, seed);
-    assertEquals(ALL.size(), kept.size() + ReplayPlan.create(ALL, loss, shuffle, seed).lost());
+    List<Integer> kept = plannedIndexes(loss, shuffle, seed);
+    assertEquals(
+        CAPTURE.size(), kept.size() + ReplayPlan.create(CAPTURE, loss, shuffle, seed).lost());
     assertEquals(kept.size(), new HashSet<>(kept).size(), "no datagram may appear twice");
-    assertEquals(kept, plannedNumbers(loss, shuffle, seed));
+    assertEquals(kept, plannedIndexes(loss, shuffle, seed));
   }
 
   @Test
   void withoutLossAndShuffleTheOrderIsKept() {
-    assertEquals(numbers(ALL), plannedNumbers(0, false, 7));
+    assertEquals(indexes(CAPTURE), plannedIndexes(0, false, 7));
   }
 
   @Test
   void shufflingPermutesTheDatagrams() {
-    List<Integer> shuffled = plannedNumbers(0, true, 7);
-    assertNotEquals(numbers(ALL), shuffled);
-    assertEquals(numbers(ALL), shuffled.stream().sorted().toList());
+    List<Integer> shuffled = plannedIndexes(0, true, 7);
+    assertNotEquals(indexes(CAPTURE), shuffled);
+    assertEquals(indexes(CAPTURE), shuffled.stream().sorted().toList());
   }
 
   @Test
   void losesAboutTheGivenFraction() {
-    int lost = ReplayPlan.create(ALL, 0.3, false, 7).lost();
+    int lost = ReplayPlan.create(CAPTURE, 0.3, false, 7).lost();
     assertTrue(lost > 220 && lost < 380, "lost " + lost);
-    assertEquals(1000, ReplayPlan.create(ALL, 1, false, 7).lost());
+    assertEquals(1000, ReplayPlan.create(CAPTURE, 1, false, 7).lost());
   }
 
   @Test
@@ -62,7 +65,7 @@ final class ReplayPlanTest {
     for (double loss : new double[] {-0.1, 1.1, Double.NaN}) {
       assertThrows(
           IllegalArgumentException.class,
-          () -> ReplayPlan.create(ALL, loss, false, 1),
+          () -> ReplayPlan.create(CAPTURE, loss, false, 1),
           "loss " + loss);
     }
   }

@@ -27,13 +27,14 @@ final class TpuCommandsTest {
 
   @Test
   void senderAndServerReportTheSameCount() throws Exception {
-    Path client = directory.resolve("client.json");
-    Pubkey key = KeypairFile.generate(client, false).publicKey();
-    Path server = directory.resolve("server.json");
-    Pubkey serverKey = KeypairFile.generate(server, false).publicKey();
-    Path stakes = Files.writeString(directory.resolve("stakes"), "# one\n" + key + " 1000\n");
+    Path clientKeyFile = directory.resolve("client.json");
+    Pubkey clientKey = KeypairFile.generate(clientKeyFile, false).publicKey();
+    Path serverKeyFile = directory.resolve("server.json");
+    Pubkey serverKey = KeypairFile.generate(serverKeyFile, false).publicKey();
+    Path stakesFile =
+        Files.writeString(directory.resolve("stakes"), "# one\n" + clientKey + " 1000\n");
     String address = "127.0.0.1:" + freePort();
-    var serving =
+    var serveFuture =
         CompletableFuture.supplyAsync(
             () ->
                 CliRun.of(
@@ -42,21 +43,21 @@ final class TpuCommandsTest {
                     "--bind",
                     address,
                     "--identity",
-                    server.toString(),
+                    serverKeyFile.toString(),
                     "--stakes",
-                    stakes.toString(),
+                    stakesFile.toString(),
                     "--seconds",
                     "5",
                     "--json",
                     "--v1"));
-    CliRun sent =
+    CliRun sendRun =
         CliRun.of(
             "tpu",
             "send",
             "--to",
             serverKey + "@" + address,
             "--identity",
-            client.toString(),
+            clientKeyFile.toString(),
             "--count",
             "300",
             "--rate",
@@ -64,33 +65,33 @@ final class TpuCommandsTest {
             "--size",
             "1500",
             "--json");
-    assertEquals(0, sent.exitCode(), sent.out() + sent.err());
-    assertTrue(sent.out().contains("\"acknowledged\":300"), sent.out());
-    CliRun served = serving.get(30, TimeUnit.SECONDS);
-    assertEquals(0, served.exitCode(), served.err());
-    assertTrue(served.out().contains("\"staked\":1"), served.out());
-    assertTrue(served.out().contains("\"received\":300"), served.out());
+    assertEquals(0, sendRun.exitCode(), sendRun.out() + sendRun.err());
+    assertTrue(sendRun.out().contains("\"acknowledged\":300"), sendRun.out());
+    CliRun serveRun = serveFuture.get(30, TimeUnit.SECONDS);
+    assertEquals(0, serveRun.exitCode(), serveRun.err());
+    assertTrue(serveRun.out().contains("\"staked\":1"), serveRun.out());
+    assertTrue(serveRun.out().contains("\"received\":300"), serveRun.out());
   }
 
   @Test
   void invalidArgumentsAreReported() throws Exception {
-    Path stakes = Files.writeString(directory.resolve("stakes"), "not a key\n");
-    String[][] wrong = {
+    Path stakesFile = Files.writeString(directory.resolve("stakes"), "not a key\n");
+    String[][] invalidArguments = {
       {"send", "--to", "nowhere"},
       {"send", "--to", "127.0.0.1:9009", "--count", "0"},
       {"send", "--to", "xyz@127.0.0.1:9009"},
       {"send", "--to", "127.0.0.1:9009", "--size", "5000"},
       {"send", "--to", "127.0.0.1:9009", "--identity", directory.resolve("absent").toString()},
       {"serve", "--bind", "127.0.0.1"},
-      {"serve", "--bind", "127.0.0.1:0", "--stakes", stakes.toString()},
+      {"serve", "--bind", "127.0.0.1:0", "--stakes", stakesFile.toString()},
       {},
     };
-    for (String[] arguments : wrong) {
-      var all = new String[arguments.length + 1];
-      all[0] = "tpu";
-      System.arraycopy(arguments, 0, all, 1, arguments.length);
-      CliRun run = CliRun.of(all);
-      assertEquals(2, run.exitCode(), String.join(" ", all));
+    for (String[] arguments : invalidArguments) {
+      var command = new String[arguments.length + 1];
+      command[0] = "tpu";
+      System.arraycopy(arguments, 0, command, 1, arguments.length);
+      CliRun run = CliRun.of(command);
+      assertEquals(2, run.exitCode(), String.join(" ", command));
       assertTrue(run.err().startsWith("vexor"), run.err());
     }
   }

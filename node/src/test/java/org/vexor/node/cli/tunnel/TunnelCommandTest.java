@@ -42,7 +42,7 @@ final class TunnelCommandTest {
 
   @Test
   void invalidArgumentsGiveOneErrorLineWithoutSecrets() {
-    String[][] wrong = {
+    String[][] invalidArguments = {
       {},
       {"--target", "192.0.2.1:53"},
       {"--target", "nowhere", "--listen", "127.0.0.1:0"},
@@ -53,7 +53,7 @@ final class TunnelCommandTest {
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--tunnels", "0"},
       {"--target", "192.0.2.1:53", "--listen", "192.0.2.9:0"},
     };
-    for (String[] arguments : wrong) {
+    for (String[] arguments : invalidArguments) {
       var command = new ArrayList<>(List.of("tunnel", "udp", "--proxy", "127.0.0.1:9"));
       command.addAll(List.of("--seconds", "1", "--status-socket", "none"));
       command.addAll(List.of(arguments));

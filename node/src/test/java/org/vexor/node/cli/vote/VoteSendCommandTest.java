@@ -34,15 +34,15 @@ import org.vexor.solana.vote.VoteTransactions;
 final class VoteSendCommandTest {
   @TempDir private Path directory;
   private final Keypair identity = Keypair.generate();
-  private HttpServer rpc;
+  private HttpServer rpcServer;
 
   /// Writes the identity file, and starts a stub RPC server. It answers every request with an
   /// Alpenglow genesis certificate for slot 459652999.
   @BeforeEach
-  void start() throws IOException {
+  void startRpcServer() throws IOException {
     KeypairFile.write(directory.resolve("id.json"), identity, false);
-    rpc = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    rpc.createContext(
+    rpcServer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    rpcServer.createContext(
         "/",
         exchange -> {
           byte[] body =
@@ -52,12 +52,12 @@ final class VoteSendCommandTest {
           exchange.getResponseBody().write(body);
           exchange.close();
         });
-    rpc.start();
+    rpcServer.start();
   }
 
   @AfterEach
-  void stop() {
-    rpc.stop(0);
+  void stopRpcServer() {
+    rpcServer.stop(0);
   }
 
   private CliRun send(String... voteOptions) {
@@ -67,7 +67,7 @@ final class VoteSendCommandTest {
                 "vote",
                 "send",
                 "--rpc",
-                "http://127.0.0.1:" + rpc.getAddress().getPort(),
+                "http://127.0.0.1:" + rpcServer.getAddress().getPort(),
                 "--identity",
                 directory.resolve("id.json").toString(),
                 "--vote-account",

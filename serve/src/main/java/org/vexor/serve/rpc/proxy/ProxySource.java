@@ -20,7 +20,7 @@ import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
 import org.vexor.serve.rpc.SlotNotification;
-import org.vexor.serve.rpc.Submitted;
+import org.vexor.serve.rpc.SubmitResult;
 import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
@@ -45,7 +45,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// notifications. Thread-safe.
 final class ProxySource implements RpcSource, AutoCloseable {
   /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
-  private static final long BLOCKHASH_LIFE_SLOTS = 165;
+  private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
 
   /// If the node completes no new block for this many slot durations, the current slot is fetched
   /// from the upstream node instead.
@@ -61,18 +61,18 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private final Supplier<List<RpcNode>> nodes;
   private final ClusterRpc rpc;
   private final RankMapRpc rankMaps;
-  private final UpstreamFeed feed;
+  private final UpstreamFeed upstreamFeed;
 
   /// The latest slot that the upstream node has reported, as its processed slot or as the context
   /// slot of a blockhash. A client may send this slot back as `minContextSlot`, so a processed slot
   /// that is served without an upstream request is never below it.
-  private final AtomicLong processedSlot = new AtomicLong(-1);
+  private final AtomicLong reportedSlot = new AtomicLong(-1);
 
   private volatile Optional<Subscribers> subscribers = Optional.empty();
   private volatile ReceivedBlock newestBlock = new ReceivedBlock(-1, 0);
   private volatile long upstreamRoot;
-  private long pollDueNs;
-  private long rootDueNs;
+  private long nextPollNs;
+  private long nextRootPollNs;
   private long upstreamSlot = -1;
 
   private record ReceivedBlock(long slot, long receivedNs) {}
@@ -85,9 +85,9 @@ final class ProxySource implements RpcSource, AutoCloseable {
     // Do not wait when the upstream node limits the request rate; pass its error on to the client.
     rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
     rankMaps = new RankMapRpc(rpc.client());
-    feed = new UpstreamFeed(rpc.client().address());
-    pollDueNs = nowNs();
-    rootDueNs = pollDueNs;
+    upstreamFeed = new UpstreamFeed(rpc.client().address());
+    nextPollNs = nowNs();
+    nextRootPollNs = nextPollNs;
     sending.onBlock(this::onBlock);
   }
 
@@ -104,7 +104,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
     subscribers.ifPresent(
         attached -> {
           if (!isPremature) {
-            attached.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
+            attached.onSlot(new SlotNotification(slot, parentSlot, rootFor(slot)));
           }
           attached.onReceived(slot, signatures);
         });
@@ -119,7 +119,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   /// The highest known finalized slot, capped at `slot`.
-  private long root(long slot) {
+  private long rootFor(long slot) {
     return Math.min(slot, Math.max(upstreamRoot, sending.finalizedSlot().orElse(0)));
   }
 
@@ -135,10 +135,10 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private int poll() {
     long nowNs = nowNs();
     Optional<Subscribers> attached = subscribers;
-    if (nowNs - pollDueNs < 0 || attached.isEmpty()) {
+    if (nowNs - nextPollNs < 0 || attached.isEmpty()) {
       return 0;
     }
-    pollDueNs = nowNs + sending.clock().slotNs(nowNs);
+    nextPollNs = nowNs + sending.clock().slotNs(nowNs);
     try {
       attached.get().pollSignatures();
       if (attached.get().hasSlotSubscriptions()) {
@@ -156,14 +156,14 @@ final class ProxySource implements RpcSource, AutoCloseable {
   /// blocks, and refreshes the upstream root at most once per second.
   private void pollSlots(Subscribers attached, long nowNs) throws RpcException {
     if (!hasRecentBlock()) {
-      long previous = Math.max(upstreamSlot, newestBlock.slot());
+      long previousSlot = Math.max(upstreamSlot, newestBlock.slot());
       upstreamSlot = rpc.slot();
-      if (upstreamSlot > previous && previous >= 0) {
-        attached.onSlot(new SlotNotification(upstreamSlot, previous, root(upstreamSlot)));
+      if (upstreamSlot > previousSlot && previousSlot >= 0) {
+        attached.onSlot(new SlotNotification(upstreamSlot, previousSlot, rootFor(upstreamSlot)));
       }
     }
-    if (nowNs - rootDueNs >= 0) {
-      rootDueNs = nowNs + ROOT_POLL_INTERVAL_NS;
+    if (nowNs - nextRootPollNs >= 0) {
+      nextRootPollNs = nowNs + ROOT_POLL_INTERVAL_NS;
       upstreamRoot = rpc.slot(Commitment.FINALIZED.text());
     }
   }
@@ -176,7 +176,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   @Override
   public OptionalLong slot(Commitment commitment, long minSlot) throws IOException {
     if (commitment == Commitment.PROCESSED) {
-      long localSlot = Math.max(newestBlock.slot(), processedSlot.get());
+      long localSlot = Math.max(newestBlock.slot(), reportedSlot.get());
       return OptionalLong.of(
           hasRecentBlock() && localSlot >= minSlot
               ? localSlot
@@ -185,16 +185,18 @@ final class ProxySource implements RpcSource, AutoCloseable {
     try {
       return OptionalLong.of(rpc.slot(commitment.text()));
     } catch (RpcException e) {
-      OptionalLong verified = sending.finalizedSlot();
-      if (commitment == Commitment.FINALIZED && verified.isPresent() && hasRecentBlock()) {
-        return verified;
+      OptionalLong localFinalizedSlot = sending.finalizedSlot();
+      if (commitment == Commitment.FINALIZED
+          && localFinalizedSlot.isPresent()
+          && hasRecentBlock()) {
+        return localFinalizedSlot;
       }
       throw e;
     }
   }
 
   private long recordProcessed(long slot) {
-    processedSlot.set(slot);
+    reportedSlot.set(slot);
     return slot;
   }
 
@@ -207,7 +209,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) throws IOException {
     LatestBlockhash latest = rpc.latestBlockhash(commitment.text());
     transactions.onBlockhash(latest.slot(), latest.blockhash());
-    processedSlot.accumulateAndGet(latest.slot(), Math::max);
+    reportedSlot.accumulateAndGet(latest.slot(), Math::max);
     return Optional.of(latest);
   }
 
@@ -217,25 +219,26 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Submitted submit(Signature signature, byte[] transaction) {
+  public SubmitResult submit(Signature signature, byte[] transaction) {
     return submit(signature, transaction, OptionalInt.empty());
   }
 
   @Override
-  public Submitted submit(Signature signature, byte[] transaction, OptionalInt retries) {
-    Optional<SlotEstimate> now = sending.clock().estimate(nowNs());
-    if (now.isEmpty()) {
-      return new Submitted.Refused("the slot is not known yet");
+  public SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries) {
+    Optional<SlotEstimate> slotEstimate = sending.clock().estimate(nowNs());
+    if (slotEstimate.isEmpty()) {
+      return new SubmitResult.Refused("the slot is not known yet");
     }
     Submission submission =
         transactions.submit(
-            SendRequest.of(signature, transaction, now.get().latest() + BLOCKHASH_LIFE_SLOTS)
+            SendRequest.of(
+                    signature, transaction, slotEstimate.get().latest() + BLOCKHASH_LIFETIME_SLOTS)
                 .withRetries(retries.orElse(SendRequest.ANY)));
     return switch (submission) {
-      case ACCEPTED, DUPLICATE -> new Submitted.Accepted();
+      case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
       case NO_TARGET ->
-          new Submitted.Refused("no leader is known: " + transactions.plan().troubles());
-      default -> new Submitted.Refused(submission.name());
+          new SubmitResult.Refused("no leader is known: " + transactions.plan().troubles());
+      default -> new SubmitResult.Refused(submission.name());
     };
   }
 
@@ -268,15 +271,15 @@ final class ProxySource implements RpcSource, AutoCloseable {
   @Override
   public Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
-    return Optional.of(feed.subscribe(method, params, listener));
+    return Optional.of(upstreamFeed.subscribe(method, params, listener));
   }
 
   @Override
   public Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.of(
         isRankMap(method)
-            ? rankMaps.call(array(params))
-            : rpc.client().call(method, array(params)));
+            ? rankMaps.call(toArguments(params))
+            : rpc.client().call(method, toArguments(params)));
   }
 
   @Override
@@ -291,7 +294,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
     return method.equals(RankMapRpc.METHOD) || method.equals(RankMapRpc.LEGACY_METHOD);
   }
 
-  private static Object[] array(JsonNode params) {
+  private static Object[] toArguments(JsonNode params) {
     List<JsonNode> arguments = new ArrayList<>();
     params.forEach(arguments::add);
     return arguments.toArray();
@@ -302,10 +305,10 @@ final class ProxySource implements RpcSource, AutoCloseable {
     SlotLeaders schedule = node.leaders().orElseThrow();
     byte[] key = new byte[Pubkey.LENGTH];
     // Equal keys share one object to save memory, since an epoch has 432,000 slots.
-    Map<Pubkey, Pubkey> distinct = new HashMap<>();
+    Map<Pubkey, Pubkey> internedKeys = new HashMap<>();
     List<Pubkey> leaders = new ArrayList<>();
     for (long slot = firstSlot; slot < firstSlot + count && schedule.leader(slot, key); slot++) {
-      leaders.add(distinct.computeIfAbsent(Pubkey.of(key), leader -> leader));
+      leaders.add(internedKeys.computeIfAbsent(Pubkey.of(key), leader -> leader));
     }
     return leaders;
   }
@@ -326,7 +329,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<Hash> genesis() throws IOException {
+  public Optional<Hash> genesisHash() throws IOException {
     return Optional.of(rpc.genesisHash());
   }
 
@@ -336,12 +339,12 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public void attach(Subscribers value) {
-    subscribers = Optional.of(value);
+  public void attach(Subscribers newSubscribers) {
+    subscribers = Optional.of(newSubscribers);
   }
 
   @Override
   public void close() {
-    feed.close();
+    upstreamFeed.close();
   }
 }

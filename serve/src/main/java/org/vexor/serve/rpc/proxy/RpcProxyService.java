@@ -60,16 +60,16 @@ public final class RpcProxyService implements Service {
             () -> gossip.node().contacts());
     var proxySource = new ProxySource(node, sending, nodes);
     source = Optional.of(proxySource);
-    RpcServer started;
+    RpcServer rpcServer;
     try {
-      started = RpcServer.start(proxySource, address, version);
+      rpcServer = RpcServer.start(proxySource, address, version);
     } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
-    server = Optional.of(started);
+    server = Optional.of(rpcServer);
     node.supervisor().add(proxySource.worker());
-    node.supervisor().watch("rpc", started.executor());
-    Endpoint endpoint = Endpoint.of(started.address());
+    node.supervisor().watch("rpc", rpcServer.executor());
+    Endpoint endpoint = Endpoint.of(rpcServer.address());
     node.log()
         .named("rpc")
         .info(

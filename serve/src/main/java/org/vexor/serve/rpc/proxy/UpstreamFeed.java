@@ -38,7 +38,7 @@ final class UpstreamFeed implements AutoCloseable {
   private static final long MAX_BACKOFF_MS = 30_000;
 
   /// The ping interval. Pings are needed because RPC nodes close idle connections.
-  private static final long PING_SECONDS = 20;
+  private static final long PING_INTERVAL_SECONDS = 20;
 
   /// The maximum length of a received message. A message must be able to hold an account, which has
   /// up to 10 MiB of data and grows by a third in base64.
@@ -47,7 +47,7 @@ final class UpstreamFeed implements AutoCloseable {
   private final RpcUrl url;
   private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
-  private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
+  private final Map<Topic, UpstreamSubscription> byTopic = new HashMap<>();
   private final Map<Long, UpstreamSubscription> pendingByRequestId = new HashMap<>();
   private final Map<Long, UpstreamSubscription> byUpstreamId = new HashMap<>();
 
@@ -76,8 +76,8 @@ final class UpstreamFeed implements AutoCloseable {
     var topic = new Topic(method, parameters.toString());
     UpstreamSubscription subscription;
     synchronized (this) {
-      boolean isNew = !topics.containsKey(topic);
-      subscription = topics.computeIfAbsent(topic, UpstreamSubscription::new);
+      boolean isNew = !byTopic.containsKey(topic);
+      subscription = byTopic.computeIfAbsent(topic, UpstreamSubscription::new);
       subscription.listeners.add(listener);
       if (isNew) {
         requestSubscription(subscription);
@@ -90,8 +90,8 @@ final class UpstreamFeed implements AutoCloseable {
       return unsubscribe;
     } catch (ExecutionException e) {
       unsubscribe.run();
-      throw e.getCause() instanceof RpcException refused
-          ? refused
+      throw e.getCause() instanceof RpcException rpcError
+          ? rpcError
           : new RpcException("the upstream RPC node closed the subscription", e);
     } catch (TimeoutException e) {
       unsubscribe.run();
@@ -107,7 +107,7 @@ final class UpstreamFeed implements AutoCloseable {
   private synchronized void removeListener(
       UpstreamSubscription subscription, BiConsumer<String, JsonNode> listener) {
     subscription.listeners.remove(listener);
-    if (!subscription.listeners.isEmpty() || !topics.remove(subscription.topic, subscription)) {
+    if (!subscription.listeners.isEmpty() || !byTopic.remove(subscription.topic, subscription)) {
       return;
     }
     unsubscribe(subscription);
@@ -167,10 +167,11 @@ final class UpstreamFeed implements AutoCloseable {
     isConnecting = true;
     var _ =
         WebSockets.open(http, url.webSocket(), CONNECT_TIMEOUT, url.authorization(), new Listener())
-            .whenComplete(this::connected);
+            .whenComplete(this::onConnectAttemptDone);
   }
 
-  private synchronized void connected(@Nullable WebSocket socket, @Nullable Throwable failure) {
+  private synchronized void onConnectAttemptDone(
+      @Nullable WebSocket socket, @Nullable Throwable failure) {
     isConnecting = false;
     if (socket == null || isClosed) {
       scheduleReconnect();
@@ -179,8 +180,8 @@ final class UpstreamFeed implements AutoCloseable {
     connection = socket;
     lastSend = CompletableFuture.completedFuture(socket);
     backoffMs = MIN_BACKOFF_MS;
-    List.copyOf(topics.values()).forEach(this::requestSubscription);
-    schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+    List.copyOf(byTopic.values()).forEach(this::requestSubscription);
+    schedule(TimeUnit.SECONDS.toMillis(PING_INTERVAL_SECONDS), () -> ping(socket));
   }
 
   @SuppressWarnings("ReferenceEquality") // compares connections by identity
@@ -190,13 +191,13 @@ final class UpstreamFeed implements AutoCloseable {
       connection = null;
       pendingByRequestId.clear();
       byUpstreamId.clear();
-      topics.values().forEach(each -> each.upstreamId = -1);
+      byTopic.values().forEach(subscription -> subscription.upstreamId = -1);
       scheduleReconnect();
     }
   }
 
   private void scheduleReconnect() {
-    if (!isClosed && !topics.isEmpty()) {
+    if (!isClosed && !byTopic.isEmpty()) {
       isConnecting = true;
       schedule(
           backoffMs,
@@ -217,12 +218,12 @@ final class UpstreamFeed implements AutoCloseable {
           lastSend
               .exceptionally(_ -> socket)
               .thenCompose(_ -> socket.sendPing(ByteBuffer.allocate(0)));
-      schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+      schedule(TimeUnit.SECONDS.toMillis(PING_INTERVAL_SECONDS), () -> ping(socket));
     }
   }
 
-  private static void schedule(long ms, Runnable task) {
-    CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
+  private static void schedule(long delayMs, Runnable task) {
+    CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(task);
   }
 
   private void onMessage(String text) throws JacksonException {
@@ -252,7 +253,7 @@ final class UpstreamFeed implements AutoCloseable {
     }
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
-      topics.remove(subscription.topic, subscription);
+      byTopic.remove(subscription.topic, subscription);
       subscription.confirmed.completeExceptionally(RpcException.of(url.toString(), error));
       return;
     }

@@ -34,11 +34,11 @@ public final class AccessControl {
     final long[] disconnects = new long[Disconnect.values().length];
 
     /// The number of accounts that the filters of all these subscriptions list.
-    long accounts;
+    long accountCount;
 
     void report(Map<String, Number> metrics) {
       metrics.put("subscribers", permits.size());
-      metrics.put("filter_accounts", accounts);
+      metrics.put("filter_accounts", accountCount);
       metrics.put(
           "lag_slots", permits.stream().mapToLong(permit -> permit.lagSlots).max().orElse(0));
       metrics.put("queued_bytes", permits.stream().mapToLong(permit -> permit.queuedBytes).sum());
@@ -53,38 +53,38 @@ public final class AccessControl {
     }
   }
 
-  private final Optional<Path> file;
+  private final Optional<Path> tokenFile;
   private final StreamLimits limits;
-  private final Usage total = new Usage();
-  private final Map<String, Usage> byName = new TreeMap<>();
+  private final Usage totalUsage = new Usage();
+  private final Map<String, Usage> usageByTokenName = new TreeMap<>();
   private final AtomicLong authenticationFailures = new AtomicLong();
   private final AtomicLong limitRefusals = new AtomicLong();
-  private volatile Map<String, Client> clients = Map.of();
+  private volatile Map<String, Client> clientsByDigest = Map.of();
 
   /// Creates an instance and reads the token file.
   ///
   /// @param tokenFile the token file; empty to disable authentication
   /// @param limits the limits of the whole node, which are also the defaults for each token
-  public AccessControl(Optional<Path> file, StreamLimits limits) throws IOException {
-    this.file = file;
+  public AccessControl(Optional<Path> tokenFile, StreamLimits limits) throws IOException {
+    this.tokenFile = tokenFile;
     this.limits = limits;
     reload();
     // A file without tokens is an error only at start-up. On a reload, it revokes all tokens.
-    if (file.isPresent() && clients.isEmpty()) {
+    if (tokenFile.isPresent() && clientsByDigest.isEmpty()) {
       throw new IOException(
-          "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
+          "--stream-tokens " + tokenFile.get() + " has no tokens: add a line 'NAME TOKEN'");
     }
   }
 
   /// Reads the token file again. After a failure the previous tokens stay valid.
   public void reload() throws IOException {
-    if (file.isPresent()) {
+    if (tokenFile.isPresent()) {
       try {
-        clients = TokenFile.parse(UserFile.SETTINGS.read(file.get()), limits);
+        clientsByDigest = TokenFile.parse(UserFile.SETTINGS.read(tokenFile.get()), limits);
       } catch (IllegalArgumentException e) {
-        throw new IOException("--stream-tokens " + file.get() + ": " + e.getMessage(), e);
+        throw new IOException("--stream-tokens " + tokenFile.get() + ": " + e.getMessage(), e);
       } catch (IOException e) {
-        throw new IOException("--stream-tokens " + file.get() + ": " + FileFailure.why(e), e);
+        throw new IOException("--stream-tokens " + tokenFile.get() + ": " + FileFailure.why(e), e);
       }
     }
   }
@@ -92,10 +92,10 @@ public final class AccessControl {
   /// Returns the client with this token, or empty if authentication fails. If authentication is
   /// disabled, it always returns an anonymous client.
   public Optional<Client> authenticate(Optional<String> token) {
-    if (file.isEmpty()) {
+    if (tokenFile.isEmpty()) {
       return Optional.of(new Client("", "", limits));
     }
-    Optional<Client> client = token.map(TokenFile::digest).map(clients::get);
+    Optional<Client> client = token.map(TokenFile::digest).map(clientsByDigest::get);
     if (client.isEmpty()) {
       authenticationFailures.incrementAndGet();
     }
@@ -107,16 +107,16 @@ public final class AccessControl {
   /// @throws StatusRuntimeException with `RESOURCE_EXHAUSTED` if the subscriber limit of the node
   ///   or of the token is reached
   public synchronized Permit admit(Client client) {
-    Usage usage = byName.computeIfAbsent(client.name(), _ -> new Usage());
+    Usage usage = usageByTokenName.computeIfAbsent(client.name(), _ -> new Usage());
     checkLimit(
         "subscribers",
-        total.permits.size() + 1L,
+        totalUsage.permits.size() + 1L,
         usage.permits.size() + 1L,
         client,
         StreamLimits::subscribers,
         Status.RESOURCE_EXHAUSTED);
     var permit = new Permit(client, usage);
-    total.permits.add(permit);
+    totalUsage.permits.add(permit);
     usage.permits.add(permit);
     return permit;
   }
@@ -129,26 +129,28 @@ public final class AccessControl {
       Client client,
       ToIntFunction<StreamLimits> limit,
       Status status) {
-    String exceeded;
+    String limitDescription;
     if (nodeUsage > limit.applyAsInt(limits)) {
-      exceeded =
+      limitDescription =
           "the node's limit is %d (--stream-max-%s)".formatted(limit.applyAsInt(limits), resource);
     } else if (clientUsage > limit.applyAsInt(client.limits())) {
-      exceeded = "this token's limit is " + limit.applyAsInt(client.limits());
+      limitDescription = "this token's limit is " + limit.applyAsInt(client.limits());
     } else {
       return;
     }
     limitRefusals.incrementAndGet();
-    throw status.withDescription("too many " + resource + ": " + exceeded).asRuntimeException();
+    throw status
+        .withDescription("too many " + resource + ": " + limitDescription)
+        .asRuntimeException();
   }
 
   /// Adds the node's usage and refusal counters to `metrics`.
   public synchronized void report(Map<String, Number> metrics) {
-    total.report(metrics);
+    totalUsage.report(metrics);
     metrics.put(
         "slow_disconnects",
         Stream.of(Disconnect.LAGGED, Disconnect.STALLED, Disconnect.MEMORY)
-            .mapToLong(total::disconnects)
+            .mapToLong(totalUsage::disconnects)
             .sum());
     metrics.put("authentication_failures", authenticationFailures.get());
     metrics.put("limit_refusals", limitRefusals.get());
@@ -157,8 +159,8 @@ public final class AccessControl {
   /// Returns one status for each token name that has been used to subscribe; empty without
   /// authentication.
   public synchronized List<ComponentStatus> status() {
-    List<ComponentStatus> rows = new ArrayList<>();
-    byName.forEach(
+    List<ComponentStatus> statuses = new ArrayList<>();
+    usageByTokenName.forEach(
         (name, usage) -> {
           Map<String, Number> metrics = new LinkedHashMap<>();
           usage.report(metrics);
@@ -168,18 +170,18 @@ public final class AccessControl {
                       metrics.get("subscribers"),
                       metrics.get("lag_slots"),
                       LongStream.of(usage.disconnects).sum());
-          rows.add(
+          statuses.add(
               new ComponentStatus(
                   "token " + name, ComponentStatus.State.READY, "", summary, "", metrics));
         });
-    return file.isPresent() ? rows : List.of();
+    return tokenFile.isPresent() ? statuses : List.of();
   }
 
   /// Tracks what one subscription counts against the limits, until it is released.
   public final class Permit {
     private final Client client;
     private final Usage usage;
-    private int accounts;
+    private int accountCount;
     private volatile long lagSlots;
     private volatile long queuedBytes;
 
@@ -195,44 +197,45 @@ public final class AccessControl {
     ///   request alone exceeds a limit; with `RESOURCE_EXHAUSTED` if it exceeds the account limit
     ///   together with the other subscriptions; or with `CANCELLED` if this permit has been
     ///   released
-    public void resize(int filters, int newAccounts) {
+    public void updateUsage(int filterCount, int newAccountCount) {
       synchronized (AccessControl.this) {
         if (!usage.permits.contains(this)) {
           throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
         }
-        int added = newAccounts - accounts;
+        int addedAccounts = newAccountCount - accountCount;
         Status invalid = Status.INVALID_ARGUMENT;
-        checkLimit("filters", filters, filters, client, StreamLimits::filters, invalid);
-        checkLimit("accounts", newAccounts, newAccounts, client, StreamLimits::accounts, invalid);
+        checkLimit("filters", filterCount, filterCount, client, StreamLimits::filters, invalid);
+        checkLimit(
+            "accounts", newAccountCount, newAccountCount, client, StreamLimits::accounts, invalid);
         checkLimit(
             "accounts",
-            total.accounts + added,
-            usage.accounts + added,
+            totalUsage.accountCount + addedAccounts,
+            usage.accountCount + addedAccounts,
             client,
             StreamLimits::accounts,
             Status.RESOURCE_EXHAUSTED);
-        total.accounts += added;
-        usage.accounts += added;
-        accounts = newAccounts;
+        totalUsage.accountCount += addedAccounts;
+        usage.accountCount += addedAccounts;
+        accountCount = newAccountCount;
       }
     }
 
     /// Whether the client's token has been removed from the token file.
     public boolean isRevoked() {
-      return file.isPresent() && !clients.containsKey(client.tokenDigest());
+      return tokenFile.isPresent() && !clientsByDigest.containsKey(client.tokenDigest());
     }
 
     /// Records the subscription's current lag and queue size, for the metrics.
-    public void sample(long lagSlots, long queuedBytes) {
+    public void recordMetrics(long lagSlots, long queuedBytes) {
       this.lagSlots = lagSlots;
       this.queuedBytes = queuedBytes;
     }
 
     /// Records that the node ended the subscription, and why.
     @SuppressWarnings("EnumOrdinal") // the ordinal is only an array index
-    public void disconnected(Disconnect reason) {
+    public void recordDisconnect(Disconnect reason) {
       synchronized (AccessControl.this) {
-        total.disconnects[reason.ordinal()]++;
+        totalUsage.disconnects[reason.ordinal()]++;
         usage.disconnects[reason.ordinal()]++;
       }
     }
@@ -241,9 +244,9 @@ public final class AccessControl {
     public void release() {
       synchronized (AccessControl.this) {
         if (usage.permits.remove(this)) {
-          total.permits.remove(this);
-          total.accounts -= accounts;
-          usage.accounts -= accounts;
+          totalUsage.permits.remove(this);
+          totalUsage.accountCount -= accountCount;
+          usage.accountCount -= accountCount;
         }
       }
     }

@@ -11,7 +11,7 @@ import org.vexor.base.text.TextLine;
 /// Parses the stream token file, whose lines have the form `NAME TOKEN [subscribers=N] [filters=N]
 /// [accounts=N]`. Error messages never quote the file, because it holds secrets.
 final class TokenFile {
-  private static final Pattern LIMIT =
+  private static final Pattern LIMIT_PATTERN =
       Pattern.compile("(subscribers|filters|accounts)=([0-9]{1,9})");
 
   private TokenFile() {}
@@ -25,16 +25,16 @@ final class TokenFile {
     for (TextLine line : TextLine.of(text).toList()) {
       List<String> words = line.words();
       String token = words.size() < 2 ? "" : words.get(1);
-      if (!token.matches("[!-~]{16,256}") || LIMIT.matcher(token).matches()) {
+      if (!token.matches("[!-~]{16,256}") || LIMIT_PATTERN.matcher(token).matches()) {
         throw line.invalid("expected NAME TOKEN, with a token of 16 to 256 ASCII characters");
       }
       Map<String, Integer> overrides = new HashMap<>();
       for (String word : words.subList(2, words.size())) {
-        Matcher limit = LIMIT.matcher(word);
-        if (!limit.matches()) {
+        Matcher limitMatcher = LIMIT_PATTERN.matcher(word);
+        if (!limitMatcher.matches()) {
           throw line.invalid("expected subscribers=N, filters=N or accounts=N after the token");
         }
-        overrides.put(limit.group(1), Integer.valueOf(limit.group(2)));
+        overrides.put(limitMatcher.group(1), Integer.valueOf(limitMatcher.group(2)));
       }
       var limits =
           new StreamLimits(

@@ -30,7 +30,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// of the key, and so takes 24 bytes, a quarter of what a map entry and its key would take.
 public final class FilterIndex<T> {
   private static final int BUCKET_BITS = 20;
-  private static final VarHandle INT =
+  private static final VarHandle LITTLE_ENDIAN_INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
   private static final class Entry<T> {
@@ -47,7 +47,8 @@ public final class FilterIndex<T> {
 
   /// The multipliers of the hash function. They are random, so that clients cannot choose colliding
   /// keys.
-  private final long[] factors = new SecureRandom().longs(Pubkey.LENGTH / Integer.BYTES).toArray();
+  private final long[] multipliers =
+      new SecureRandom().longs(Pubkey.LENGTH / Integer.BYTES).toArray();
 
   /// The hash table; null until the first filter is added.
   private volatile @Nullable AtomicReferenceArray<@Nullable Entry<T>> buckets;
@@ -56,7 +57,7 @@ public final class FilterIndex<T> {
   ///
   /// @return a task that removes the added values from the index
   public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
-    List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexed()).toList();
+    List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexable()).toList();
     // Count how many filters list each account. Only filters with required accounts are counted,
     // because only they have a choice of keys.
     Map<Integer, Integer> filterCountByHash = new HashMap<>();
@@ -77,8 +78,8 @@ public final class FilterIndex<T> {
               });
     }
     int[] usedBuckets = touchedBuckets.build().sorted().distinct().toArray();
-    Set<T> members = new HashSet<>(indexed);
-    return () -> IntStream.of(usedBuckets).forEach(bucket -> unlink(bucket, members));
+    Set<T> addedValues = new HashSet<>(indexed);
+    return () -> IntStream.of(usedBuckets).forEach(bucket -> unlink(bucket, addedValues));
   }
 
   /// Returns the hashes of the keys under which a filter is indexed: its signature, one of its
@@ -154,8 +155,8 @@ public final class FilterIndex<T> {
   /// the first half of a signature.
   private int hash(byte[] key, int offset) {
     long sum = 0;
-    for (int i = 0; i < factors.length; i++) {
-      sum += factors[i] * (int) INT.get(key, offset + i * Integer.BYTES);
+    for (int i = 0; i < multipliers.length; i++) {
+      sum += multipliers[i] * (int) LITTLE_ENDIAN_INT.get(key, offset + i * Integer.BYTES);
     }
     return (int) (sum >>> Integer.SIZE);
   }

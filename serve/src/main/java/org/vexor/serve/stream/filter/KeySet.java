@@ -37,12 +37,12 @@ final class KeySet {
     while (low <= high) {
       int middle = (low + high) >>> 1;
       int keyOffset = middle * Pubkey.LENGTH;
-      int order =
+      int comparison =
           Arrays.compareUnsigned(
               keys, keyOffset, keyOffset + Pubkey.LENGTH, source, offset, offset + Pubkey.LENGTH);
-      if (order == 0) {
+      if (comparison == 0) {
         return middle;
-      } else if (order < 0) {
+      } else if (comparison < 0) {
         low = middle + 1;
       } else {
         high = middle - 1;

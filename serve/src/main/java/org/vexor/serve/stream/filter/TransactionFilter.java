@@ -44,7 +44,7 @@ public final class TransactionFilter {
 
   /// Whether a [FilterIndex] can index this filter. Other filters have to be tested against every
   /// transaction.
-  public boolean isIndexed() {
+  public boolean isIndexable() {
     return include.size() > 0 || required.size() > 0 || signature.isPresent();
   }
 

@@ -29,7 +29,7 @@ final class BlockUpdates {
   private final EntryBatchReader reader = new EntryBatchReader();
 
   /// The blockhashes of recent blocks, which supply the parent blockhash of a block meta update.
-  private final LinkedHashMap<Long, Hash> blockhashes = new LinkedHashMap<>();
+  private final LinkedHashMap<Long, Hash> blockhashBySlot = new LinkedHashMap<>();
 
   BlockUpdates(TransactionRouter router) {
     this.router = router;
@@ -41,12 +41,12 @@ final class BlockUpdates {
   }
 
   /// Adds the updates for an event to the outboxes of `subscribers`.
-  void render(List<Subscriber> subscribers, StreamEvent event) {
+  void addUpdates(List<Subscriber> subscribers, StreamEvent event) {
     switch (event) {
       case StreamEvent.Started(long slot, long bankId, long parent) -> {
         var status = SlotStatus.SLOT_FIRST_SHRED_RECEIVED;
         send(subscribers, status, () -> update().setSlot(Updates.slot(slot, status)));
-        createdBank(subscribers, slot, bankId, parent);
+        sendCreatedBank(subscribers, slot, bankId, parent);
       }
       case StreamEvent.Batch batch -> sendBatch(subscribers, batch);
       case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
@@ -58,7 +58,7 @@ final class BlockUpdates {
     }
   }
 
-  private static void createdBank(
+  private static void sendCreatedBank(
       List<Subscriber> subscribers, long slot, long bankId, long parent) {
     var status = SlotStatus.SLOT_CREATED_BANK;
     send(subscribers, status, () -> update().setSlot(slotUpdate(slot, bankId, parent, status)));
@@ -66,28 +66,29 @@ final class BlockUpdates {
 
   private void sendBatch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
     router.route(subscribers, batch);
-    List<Subscriber> readers = select(subscribers, Filters.Topic.ENTRY);
-    int index = batch.firstEntry();
-    int transactions = batch.firstTransaction();
+    List<Subscriber> recipients = subscribersOf(subscribers, Filters.Topic.ENTRY);
+    int entryIndex = batch.firstEntry();
+    int transactionIndex = batch.firstTransaction();
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
-    while (!readers.isEmpty() && reader.nextEntry()) {
+    while (!recipients.isEmpty() && reader.nextEntry()) {
       var entry =
           SubscribeUpdateEntry.newBuilder()
               .setSlot(batch.slot())
               .setBankId(batch.bankId())
-              .setIndex(index++)
+              .setIndex(entryIndex++)
               .setNumHashes(reader.numHashes())
               .setHash(ByteString.copyFrom(batch.bytes(), reader.hashOffset(), Hash.LENGTH))
               .setExecutedTransactionCount(reader.transactionCount())
-              .setStartingTransactionIndex(transactions);
-      transactions += reader.transactionCount();
-      send(readers, Filters.Topic.ENTRY, () -> update().setEntry(entry));
+              .setStartingTransactionIndex(transactionIndex);
+      transactionIndex += reader.transactionCount();
+      send(recipients, Filters.Topic.ENTRY, () -> update().setEntry(entry));
     }
   }
 
   private void sendParentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
     long slot = event.slot();
-    sendDead(subscribers, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
+    sendDead(
+        subscribers, slot, event.clearedBankId(), Updates.parentUpdatedReason(event.firstShred()));
     var message =
         SubscribeUpdateEntryUpdateParent.newBuilder()
             .setSlot(slot)
@@ -95,15 +96,15 @@ final class BlockUpdates {
             .setParentSlot(event.marker().parentSlot())
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
     send(subscribers, Filters.Topic.UPDATE_PARENT, () -> update().setEntryUpdateParent(message));
-    createdBank(subscribers, slot, event.bankId(), event.parent());
+    sendCreatedBank(subscribers, slot, event.bankId(), event.parent());
   }
 
   private void sendCompleted(List<Subscriber> subscribers, StreamEvent.Completed block) {
     long slot = block.slot();
     long bankId = block.bankId();
-    blockhashes.putLast(slot, block.blockhash());
-    if (blockhashes.size() > MAX_BLOCKHASHES) {
-      blockhashes.pollFirstEntry();
+    blockhashBySlot.putLast(slot, block.blockhash());
+    if (blockhashBySlot.size() > MAX_BLOCKHASHES) {
+      blockhashBySlot.pollFirstEntry();
     }
     if (block.footer().isPresent()) {
       Footer footer = block.footer().get();
@@ -127,7 +128,7 @@ final class BlockUpdates {
                 .setBlockMeta(
                     Updates.meta(block)
                         .setParentBlockhash(
-                            Objects.toString(blockhashes.get(block.parent()), ""))));
+                            Objects.toString(blockhashBySlot.get(block.parent()), ""))));
     sendAfterTransactions(
         subscribers, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
     if (block.isValid()) {
@@ -164,22 +165,22 @@ final class BlockUpdates {
   }
 
   /// Returns the subscribers that have a filter for `topic`.
-  private static List<Subscriber> select(List<Subscriber> subscribers, Enum<?> topic) {
-    List<Subscriber> readers = new ArrayList<>();
+  private static List<Subscriber> subscribersOf(List<Subscriber> subscribers, Enum<?> topic) {
+    List<Subscriber> recipients = new ArrayList<>();
     for (Subscriber subscriber : subscribers) {
       if (subscriber.filters.names(topic) != null) {
-        readers.add(subscriber);
+        recipients.add(subscriber);
       }
     }
-    return readers;
+    return recipients;
   }
 
   private static void send(
       List<Subscriber> subscribers, Enum<?> topic, Supplier<SubscribeUpdate.Builder> update) {
-    List<Subscriber> readers = select(subscribers, topic);
-    if (!readers.isEmpty()) {
+    List<Subscriber> recipients = subscribersOf(subscribers, topic);
+    if (!recipients.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
-      readers.forEach(recipient -> recipient.send(topic, body));
+      recipients.forEach(recipient -> recipient.send(topic, body));
     }
   }
 
@@ -196,10 +197,10 @@ final class BlockUpdates {
       long slot,
       Enum<?> topic,
       Supplier<SubscribeUpdate.Builder> update) {
-    List<Subscriber> readers = select(subscribers, topic);
-    if (!readers.isEmpty()) {
+    List<Subscriber> recipients = subscribersOf(subscribers, topic);
+    if (!recipients.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
-      readers.forEach(
+      recipients.forEach(
           recipient ->
               recipient.afterTransactions(
                   slot, /* isRetractable= */ true, () -> recipient.send(topic, body)));

@@ -39,21 +39,21 @@ final class DeshredFeed extends SubscriberFeed {
 
     @Override
     public Runnable request(SubscribeDeshredRequest request) {
-      Filters next = Filters.of(request);
-      if (request.hasPing() && next.count() == 0) {
-        return () -> pong(request);
+      Filters newFilters = Filters.of(request);
+      if (request.hasPing() && newFilters.filterCount() == 0) {
+        return () -> pongIfPinged(request);
       }
-      Runnable install = prepare(next);
+      Runnable applyFilters = prepareFilters(newFilters);
       return () -> {
-        install.run();
+        applyFilters.run();
         if (subscribers.add(this)) {
           feed.start(this);
         }
-        pong(request);
+        pongIfPinged(request);
       };
     }
 
-    private void pong(SubscribeDeshredRequest request) {
+    private void pongIfPinged(SubscribeDeshredRequest request) {
       if (request.hasPing()) {
         outbox.send(
             Encoded.of(
@@ -72,7 +72,7 @@ final class DeshredFeed extends SubscriberFeed {
     @Override
     public void applied() {
       // Keep only the filters of the latest request in the index.
-      unindex(1);
+      removeFromIndex(1);
     }
 
     @Override
@@ -101,7 +101,7 @@ final class DeshredFeed extends SubscriberFeed {
   }
 
   @Override
-  void render(List<Subscriber> recipients, StreamEvent event) {
+  void addUpdates(List<Subscriber> recipients, StreamEvent event) {
     long slot = event.slot();
     switch (event) {
       case StreamEvent.Started _ ->
@@ -127,7 +127,10 @@ final class DeshredFeed extends SubscriberFeed {
     Encoded.Body body = Updates.body(newUpdate().setDeshredUpdateParent(message));
     recipients.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
     sendDead(
-        recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
+        recipients,
+        event.slot(),
+        event.firstShred(),
+        Updates.parentUpdatedReason(event.firstShred()));
   }
 
   /// Cancels the slot's transactions before shred index `beforeShred` that are still waiting for

@@ -59,7 +59,7 @@ final class Filters {
   /// The serialized names of the filters that select each [Topic] or [SlotStatus].
   private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
 
-  private int count;
+  private int filterCount;
   private boolean reportsGaps;
 
   private Filters() {}
@@ -79,26 +79,26 @@ final class Filters {
     failIfInvalid(request.getCommitment() == CommitmentLevel.UNRECOGNIZED, "unknown commitment");
     failIfInvalid(request.getFromSlot() < 0, "from_slot is too large");
     var filters = new Filters();
-    filters.check(request.getTransactionsMap());
-    request.getTransactionsMap().forEach(filters::add);
+    filters.validateAndCount(request.getTransactionsMap());
+    request.getTransactionsMap().forEach(filters::addTransactionFilter);
     filters.addSlotFilters(request.getSlotsMap(), request.getCommitment());
-    filters.checkUnindexed("entry", request.getEntryMap());
-    filters.checkUnindexed("blocks_meta", request.getBlocksMetaMap());
-    filters.checkUnindexed("block_footer", request.getBlockFooterMap());
-    filters.select(Topic.ENTRY, request.getEntryMap(), _ -> true);
-    filters.select(
+    filters.validateAndCountUnindexed("entry", request.getEntryMap());
+    filters.validateAndCountUnindexed("blocks_meta", request.getBlocksMetaMap());
+    filters.validateAndCountUnindexed("block_footer", request.getBlockFooterMap());
+    filters.addTopic(Topic.ENTRY, request.getEntryMap(), _ -> true);
+    filters.addTopic(
         Topic.UPDATE_PARENT, request.getEntryMap(), filter -> filter.getIncludeUpdateParent());
-    filters.select(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
+    filters.addTopic(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
     if (request.getBlocksMetaMap().keySet().equals(Set.of(RECONNECT_FILTER))) {
       filters.namesByTopic.put(Topic.BLOCK_META, new byte[0]);
     }
-    filters.select(
+    filters.addTopic(
         Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
-    filters.select(
+    filters.addTopic(
         Topic.FOOTER_WITH_CERTIFICATES,
         request.getBlockFooterMap(),
         filter -> filter.getIncludeCertificates());
-    return filters.checkTransactions();
+    return filters.checkUnindexedTransactionLimit();
   }
 
   /// Validates a `SubscribeDeshred` request and returns its filters.
@@ -108,23 +108,26 @@ final class Filters {
     requireKnownFields(request);
     var filters = new Filters();
     var deshredFilters = request.getDeshredTransactionsMap();
-    filters.check(deshredFilters);
+    filters.validateAndCount(deshredFilters);
     deshredFilters.forEach(
         (name, filter) -> {
-          var equivalent =
+          var transactionFilter =
               SubscribeRequestFilterTransactions.newBuilder()
                   .addAllAccountInclude(filter.getAccountIncludeList())
                   .addAllAccountExclude(filter.getAccountExcludeList())
                   .addAllAccountRequired(filter.getAccountRequiredList());
-          filters.add(
-              name, (filter.hasVote() ? equivalent.setVote(filter.getVote()) : equivalent).build());
+          filters.addTransactionFilter(
+              name,
+              (filter.hasVote() ? transactionFilter.setVote(filter.getVote()) : transactionFilter)
+                  .build());
         });
-    filters.select(Topic.UPDATE_PARENT, deshredFilters, filter -> filter.getIncludeUpdateParent());
+    filters.addTopic(
+        Topic.UPDATE_PARENT, deshredFilters, filter -> filter.getIncludeUpdateParent());
     filters.addSlotFilters(request.getSlotsMap(), CommitmentLevel.UNRECOGNIZED);
-    return filters.checkTransactions();
+    return filters.checkUnindexedTransactionLimit();
   }
 
-  private void add(String name, SubscribeRequestFilterTransactions filter) {
+  private void addTransactionFilter(String name, SubscribeRequestFilterTransactions filter) {
     failIfUnsupported(
         filter.getFailed(), "failed: true requires a validator; transactions are not executed");
     failIfUnsupported(
@@ -163,10 +166,10 @@ final class Filters {
   /// @param commitment `UNRECOGNIZED` if the call has no commitment level
   private void addSlotFilters(
       Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
-    checkUnindexed("slots", filters);
+    validateAndCountUnindexed("slots", filters);
     reportsGaps = filters.keySet().stream().anyMatch(name -> !name.equals(RECONNECT_FILTER));
     for (SlotStatus status : SlotStatus.values()) {
-      select(status, filters, filter -> accepts(filter, status, commitment));
+      addTopic(status, filters, filter -> accepts(filter, status, commitment));
     }
   }
 
@@ -189,7 +192,7 @@ final class Filters {
 
   /// Records the names of the filters for which `accepts` is true as the filters that select
   /// `topic`.
-  private <F> void select(Enum<?> topic, Map<String, F> filters, Predicate<F> accepts) {
+  private <F> void addTopic(Enum<?> topic, Map<String, F> filters, Predicate<F> accepts) {
     List<String> selected =
         filters.entrySet().stream()
             .filter(each -> accepts.test(each.getValue()))
@@ -201,8 +204,8 @@ final class Filters {
   }
 
   /// Validates the names and fields of filters, and adds them to the filter count.
-  private void check(Map<String, ? extends Message> filters) {
-    count += filters.size();
+  private void validateAndCount(Map<String, ? extends Message> filters) {
+    filterCount += filters.size();
     filters.forEach(
         (name, filter) -> {
           failIfInvalid(
@@ -212,16 +215,16 @@ final class Filters {
         });
   }
 
-  private void checkUnindexed(String kind, Map<String, ? extends Message> filters) {
+  private void validateAndCountUnindexed(String kind, Map<String, ? extends Message> filters) {
     failIfInvalid(
         filters.size() > MAX_UNINDEXED,
         "too many %s filters: the limit is %d".formatted(kind, MAX_UNINDEXED));
-    check(filters);
+    validateAndCount(filters);
   }
 
-  private Filters checkTransactions() {
+  private Filters checkUnindexedTransactionLimit() {
     failIfInvalid(
-        transactions.values().stream().filter(filter -> !filter.isIndexed()).count()
+        transactions.values().stream().filter(filter -> !filter.isIndexable()).count()
             > MAX_UNINDEXED,
         "too many filters without account_include, account_required or signature: the limit is "
             + MAX_UNINDEXED);
@@ -262,12 +265,12 @@ final class Filters {
   }
 
   /// The number of filters of all kinds.
-  int count() {
-    return count;
+  int filterCount() {
+    return filterCount;
   }
 
   /// The total number of accounts that the transaction filters list.
-  int accounts() {
+  int accountCount() {
     return transactions.values().stream().mapToInt(TransactionFilter::accounts).sum();
   }
 }

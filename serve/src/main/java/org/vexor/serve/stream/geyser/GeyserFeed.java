@@ -24,7 +24,7 @@ import org.vexor.serve.stream.history.StreamEvent;
 final class GeyserFeed extends SubscriberFeed {
   private static final System.Logger LOG = System.getLogger(GeyserFeed.class.getName());
 
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final AtomicBoolean hasWarnedAboutFailedFilter = new AtomicBoolean();
   private final BlockUpdates updates = new BlockUpdates(router);
   private final FinalitySource finality;
 
@@ -56,8 +56,8 @@ final class GeyserFeed extends SubscriberFeed {
   }
 
   @Override
-  void render(List<Subscriber> audience, StreamEvent event) {
-    updates.render(audience, event);
+  void addUpdates(List<Subscriber> recipients, StreamEvent event) {
+    updates.addUpdates(recipients, event);
   }
 
   @Override
@@ -98,8 +98,8 @@ final class GeyserFeed extends SubscriberFeed {
     @Override
     public Runnable request(SubscribeRequest request) {
       Filters newFilters = Filters.of(request);
-      if (request.hasPing() && newFilters.count() == 0) {
-        return () -> pong(request);
+      if (request.hasPing() && newFilters.filterCount() == 0) {
+        return () -> pongIfPinged(request);
       }
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
       boolean hasLedger = history.stored().isPresent();
@@ -109,15 +109,15 @@ final class GeyserFeed extends SubscriberFeed {
       Filters.failIfUnsupported(
           request.hasFromSlot() && !hasLedger, "from_slot requires a node with --ledger");
       if (request.getTransactionsMap().values().stream().anyMatch(filter -> filter.hasFailed())
-          && !hasWarned.getAndSet(true)) {
+          && !hasWarnedAboutFailedFilter.getAndSet(true)) {
         LOG.log(
             Level.WARNING,
             "a gRPC subscriber set 'failed: false'; transactions are not executed,"
                 + " so it also receives those that fail");
       }
-      Runnable install = prepare(newFilters);
+      Runnable applyFilters = prepareFilters(newFilters);
       return () -> {
-        install.run();
+        applyFilters.run();
         // Start the subscription, or reposition it if the request has a `from_slot` or switches
         // between live and finalized blocks. A `from_slot` in a later request with a ping is
         // ignored, because clients repeat their whole request in each ping.
@@ -128,7 +128,7 @@ final class GeyserFeed extends SubscriberFeed {
               request.hasFromSlot() ? OptionalLong.of(request.getFromSlot()) : OptionalLong.empty(),
               finalizedOnly);
         }
-        pong(request);
+        pongIfPinged(request);
       };
     }
 
@@ -145,7 +145,7 @@ final class GeyserFeed extends SubscriberFeed {
       }
     }
 
-    private void pong(SubscribeRequest request) {
+    private void pongIfPinged(SubscribeRequest request) {
       if (request.hasPing()) {
         outbox.send(
             Encoded.of(
@@ -170,7 +170,7 @@ final class GeyserFeed extends SubscriberFeed {
     @Override
     public void applied() {
       // Keep only the filters of the latest request in the index.
-      unindex(1);
+      removeFromIndex(1);
     }
 
     @Override

@@ -11,9 +11,9 @@ import org.vexor.solana.rpc.ClusterRpc;
 /// Implements Yellowstone's gRPC service `geyser.Geyser`: the streaming calls `Subscribe` and
 /// `SubscribeDeshred`, and the unary methods.
 public final class GeyserService {
-  private final GeyserFeed geyser;
-  private final DeshredFeed deshred;
-  private final UnaryCalls unary;
+  private final GeyserFeed subscribeFeed;
+  private final DeshredFeed deshredFeed;
+  private final UnaryCalls unaryCalls;
 
   /// Creates the service.
   ///
@@ -23,36 +23,37 @@ public final class GeyserService {
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
     // Feeds receive each event in the order of their creation, so the more latency-sensitive one is
     // created first.
-    deshred = new DeshredFeed(history);
-    geyser = new GeyserFeed(history, finality, withMeta);
-    unary = new UnaryCalls(history, finality.isConfigured(), rpc);
+    deshredFeed = new DeshredFeed(history);
+    subscribeFeed = new GeyserFeed(history, finality, withMeta);
+    unaryCalls = new UnaryCalls(history, finality.isConfigured(), rpc);
   }
 
   /// Returns the gRPC service definition, whose streaming calls are managed by `calls`.
   public ServerServiceDefinition bind(StreamingCalls calls) {
-    var service = calls.bind(unary.bindService(), GeyserGrpc.getSubscribeMethod(), geyser::open);
-    return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshred::open);
+    var service =
+        calls.bind(unaryCalls.bindService(), GeyserGrpc.getSubscribeMethod(), subscribeFeed::open);
+    return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshredFeed::open);
   }
 
   /// Advances timeouts and retries. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
-    geyser.tick();
-    deshred.tick();
+    subscribeFeed.tick();
+    deshredFeed.tick();
   }
 
   /// The number of subscriptions. Thread-safe.
-  public int subscribers() {
-    return geyser.subscribers.size() + deshred.subscribers.size();
+  public int subscriberCount() {
+    return subscribeFeed.subscribers.size() + deshredFeed.subscribers.size();
   }
 
   /// Adds this service's counters to `metrics`. Thread-safe.
   public void report(Map<String, Number> metrics) {
-    metrics.put("out_of_range_calls", geyser.outOfRange.get());
+    metrics.put("out_of_range_calls", subscribeFeed.outOfRangeCount.get());
     metrics.put(
         "deferred_transactions",
-        geyser.router.deferredCount.get() + deshred.router.deferredCount.get());
+        subscribeFeed.router.deferredCount.get() + deshredFeed.router.deferredCount.get());
     metrics.put(
         "unresolved_transactions",
-        geyser.router.unresolvedCount.get() + deshred.router.unresolvedCount.get());
+        subscribeFeed.router.unresolvedCount.get() + deshredFeed.router.unresolvedCount.get());
   }
 }

@@ -5,10 +5,10 @@ import java.util.Arrays;
 /// Writes the fields of one protobuf message. Not thread-safe.
 final class ProtoWriter {
   /// The protobuf wire type of integers, enums and booleans.
-  private static final int VARINT = 0;
+  private static final int WIRE_TYPE_VARINT = 0;
 
   /// The protobuf wire type of length-delimited fields: bytes, strings and nested messages.
-  private static final int BYTES = 2;
+  private static final int WIRE_TYPE_LEN = 2;
 
   private static final int MAX_VARINT_BYTES = 10;
 
@@ -22,27 +22,27 @@ final class ProtoWriter {
   }
 
   /// Writes a varint field: an integer, enum or boolean.
-  ProtoWriter number(int field, long value) {
-    varint((long) field << 3 | VARINT);
+  ProtoWriter number(int fieldNumber, long value) {
+    varint((long) fieldNumber << 3 | WIRE_TYPE_VARINT);
     varint(value);
     return this;
   }
 
   /// Writes a length-delimited field with the contents of a range of `source`.
-  ProtoWriter bytes(int field, byte[] source, int offset, int count) {
-    varint((long) field << 3 | BYTES);
-    varint(count);
-    reserve(count);
-    System.arraycopy(source, offset, bytes, length, count);
-    length += count;
+  ProtoWriter bytes(int fieldNumber, byte[] source, int offset, int byteCount) {
+    varint((long) fieldNumber << 3 | WIRE_TYPE_LEN);
+    varint(byteCount);
+    ensureCapacity(byteCount);
+    System.arraycopy(source, offset, bytes, length, byteCount);
+    length += byteCount;
     return this;
   }
 
   /// Starts a nested message, which holds the fields that follow.
   ///
   /// @return the offset of the nested message's contents, to pass to [#end]
-  int begin(int field) {
-    varint((long) field << 3 | BYTES);
+  int begin(int fieldNumber) {
+    varint((long) fieldNumber << 3 | WIRE_TYPE_LEN);
     return length;
   }
 
@@ -50,19 +50,19 @@ final class ProtoWriter {
   ///
   /// @param start the offset that [#begin] returned
   ProtoWriter end(int start) {
-    int count = length - start;
+    int byteCount = length - start;
     // The size of the length as a varint, which holds 7 bits per byte.
-    int prefixLength = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
-    reserve(prefixLength);
-    System.arraycopy(bytes, start, bytes, start + prefixLength, count);
+    int prefixLength = (Integer.SIZE - Integer.numberOfLeadingZeros(byteCount | 1) + 6) / 7;
+    ensureCapacity(prefixLength);
+    System.arraycopy(bytes, start, bytes, start + prefixLength, byteCount);
     length = start;
-    varint(count);
-    length += count;
+    varint(byteCount);
+    length += byteCount;
     return this;
   }
 
   private void varint(long value) {
-    reserve(MAX_VARINT_BYTES);
+    ensureCapacity(MAX_VARINT_BYTES);
     long remaining = value;
     while ((remaining & ~0x7fL) != 0) {
       bytes[length++] = (byte) (remaining | 0x80);
@@ -71,7 +71,7 @@ final class ProtoWriter {
     bytes[length++] = (byte) remaining;
   }
 
-  private void reserve(int additionalBytes) {
+  private void ensureCapacity(int additionalBytes) {
     if (length + additionalBytes > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length + additionalBytes, 2 * bytes.length));
     }

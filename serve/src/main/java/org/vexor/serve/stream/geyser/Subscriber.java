@@ -25,7 +25,7 @@ class Subscriber {
   /// A named transaction filter, together with the subscriber and the request that it belongs to.
   static final class Route {
     final Subscriber subscriber;
-    final Filters request;
+    final Filters requestFilters;
     final TransactionFilter filter;
 
     /// The filter's name, serialized as the `filters` field of an update.
@@ -35,9 +35,9 @@ class Subscriber {
     /// a transaction from being tested twice.
     long lastTestedSequence;
 
-    Route(Subscriber subscriber, Filters request, String name, TransactionFilter filter) {
+    Route(Subscriber subscriber, Filters requestFilters, String name, TransactionFilter filter) {
       this.subscriber = subscriber;
-      this.request = request;
+      this.requestFilters = requestFilters;
       this.filter = filter;
       this.name = Updates.names(List.of(name));
     }
@@ -97,29 +97,30 @@ class Subscriber {
   }
 
   /// Adds the filters of a new request to the index. The filters of the previous request stay in
-  /// the index until [#unindex] is called. Called on the worker thread.
+  /// the index until [#removeFromIndex] is called. Called on the worker thread.
   ///
   /// @return the task that switches to the new filters on the stream thread
-  final Runnable prepare(Filters newFilters) {
-    permit.resize(newFilters.count(), newFilters.accounts());
+  final Runnable prepareFilters(Filters newFilters) {
+    permit.updateUsage(newFilters.filterCount(), newFilters.accountCount());
     List<Route> routes = new ArrayList<>();
     newFilters.transactions.forEach(
         (name, filter) -> routes.add(new Route(this, newFilters, name, filter)));
     indexRemovals.add(index.add(routes, route -> route.filter));
     List<Route> unindexedRoutes =
-        routes.stream().filter(route -> !route.filter.isIndexed()).toList();
-    long withAccounts = routes.stream().filter(route -> route.filter.accounts() > 0).count();
+        routes.stream().filter(route -> !route.filter.isIndexable()).toList();
+    long newAccountFilterCount =
+        routes.stream().filter(route -> route.filter.accounts() > 0).count();
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
-      accountFilterCount = withAccounts;
+      accountFilterCount = newAccountFilterCount;
     };
   }
 
   /// Removes filters from the index, except those of the latest `requestsToKeep` requests. Called
   /// on the worker thread.
-  final void unindex(int keep) {
-    while (indexRemovals.size() > keep) {
+  final void removeFromIndex(int requestsToKeep) {
+    while (indexRemovals.size() > requestsToKeep) {
       indexRemovals.remove().run();
     }
   }
@@ -141,8 +142,10 @@ class Subscriber {
     return deferred.getOrDefault(slot, Set.of()).contains(sequence);
   }
 
-  final void undefer(long slot, long sequence) {
-    deferred.computeIfPresent(slot, (_, all) -> all.remove(sequence) && all.isEmpty() ? null : all);
+  final void removeDeferred(long slot, long sequence) {
+    deferred.computeIfPresent(
+        slot,
+        (_, sequences) -> sequences.remove(sequence) && sequences.isEmpty() ? null : sequences);
   }
 
   final boolean hasDeferred() {
@@ -172,7 +175,7 @@ class Subscriber {
   }
 
   /// Discards the retractable held actions of a slot that has been retracted.
-  final void dropHeld(long slot) {
+  final void dropHeldActions(long slot) {
     heldActions.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }
 

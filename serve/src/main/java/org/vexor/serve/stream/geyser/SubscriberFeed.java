@@ -22,7 +22,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
 
   /// The number of calls that were ended with `OUT_OF_RANGE` because of a gap.
-  final AtomicLong outOfRange = new AtomicLong();
+  final AtomicLong outOfRangeCount = new AtomicLong();
 
   final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
   final History history;
@@ -30,14 +30,16 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   final Feed<Subscriber> feed;
 
   SubscriberFeed(
-      History history, TransactionRouter.Format format, TransactionRouter.LoadedAddresses loaded) {
+      History history,
+      TransactionRouter.Format format,
+      TransactionRouter.LoadedAddresses loadedAddresses) {
     this.history = history;
-    router = new TransactionRouter(index, history.tables(), format, loaded);
+    router = new TransactionRouter(index, history.tables(), format, loadedAddresses);
     feed = history.feed(this);
   }
 
   /// Adds an event's updates to the subscribers' outboxes.
-  abstract void render(List<Subscriber> recipients, StreamEvent event);
+  abstract void addUpdates(List<Subscriber> recipients, StreamEvent event);
 
   /// Returns this feed's serialized update message for a slot status.
   abstract Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status);
@@ -47,7 +49,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     if (event instanceof StreamEvent.Gap gap) {
       deliverGap(recipients, gap);
     } else {
-      render(recipients, event);
+      addUpdates(recipients, event);
     }
     for (int i = 0; i < recipients.size(); i++) {
       recipients.get(i).outbox.flush();
@@ -70,17 +72,17 @@ abstract class SubscriberFeed implements Output<Subscriber> {
             if (!subscriber.isGapless) {
               subscriber.send(SlotStatus.SLOT_DEAD, body);
             }
-            endUnlessReported(subscriber, event);
+            endIfGapIsFatal(subscriber, event);
           });
     }
   }
 
   /// Ends the call after a gap if its stream must be free of gaps, or if the gap affects it and it
   /// has no slot filter through which `SLOT_DEAD` could report the gap.
-  private void endUnlessReported(Subscriber subscriber, StreamEvent.Gap event) {
+  private void endIfGapIsFatal(Subscriber subscriber, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     if (subscriber.isGapless && event.isInOrder()) {
-      outOfRange.incrementAndGet();
+      outOfRangeCount.incrementAndGet();
       subscriber.outbox.end(
           Disconnect.GAP,
           Status.OUT_OF_RANGE.withDescription(
@@ -121,7 +123,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   /// Removes the filters of an ended call from the index, and returns the task that removes the
   /// call from this feed on the stream thread.
   final Runnable remove(Subscriber subscriber) {
-    subscriber.unindex(0);
+    subscriber.removeFromIndex(0);
     return () -> {
       subscriber.reset();
       feed.stop(subscriber);

@@ -13,7 +13,7 @@ import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.StreamEvent;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
@@ -35,7 +35,8 @@ final class TransactionRouter {
   /// Serializes a transaction update without its filter names. `index` is the index of the
   /// transaction in its block.
   interface Format {
-    byte[] write(Position position, int index, TransactionView view, TransactionAccounts accounts);
+    byte[] write(
+        BatchPosition position, int index, TransactionView view, TransactionAccounts accounts);
   }
 
   /// A transaction that is waiting for lookup tables.
@@ -46,13 +47,14 @@ final class TransactionRouter {
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
   private record Deferred(
       long sequence,
-      Position position,
+      BatchPosition position,
       int index,
       byte[] bytes,
       List<Subscriber> recipients,
       long deadlineTick) {}
 
-  private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+  private static final int TIMEOUT_TICKS =
+      LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
   /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
   private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
@@ -69,16 +71,16 @@ final class TransactionRouter {
   final AtomicLong unresolvedCount = new AtomicLong();
 
   private final FilterIndex<Subscriber.Route> index;
-  private final KnownTables tables;
+  private final LookupTableResolver tables;
   private final Format format;
   private final LoadedAddresses loadedAddresses;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final TransactionView deferredView = new TransactionView();
   private final TransactionAccounts accounts = new TransactionAccounts();
-  private final Consumer<Subscriber.Route> test = this::test;
+  private final Consumer<Subscriber.Route> testRoute = this::testRoute;
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
-  private final List<Subscriber.Route> unindexed = new ArrayList<>();
-  private final List<Subscriber> matched = new ArrayList<>();
+  private final List<Subscriber.Route> unindexedRoutes = new ArrayList<>();
+  private final List<Subscriber> matchedSubscribers = new ArrayList<>();
   private final Set<Subscriber> pendingFlush = new LinkedHashSet<>();
 
   /// The current transaction: the one that is being matched and sent.
@@ -92,7 +94,7 @@ final class TransactionRouter {
 
   TransactionRouter(
       FilterIndex<Subscriber.Route> index,
-      KnownTables tables,
+      LookupTableResolver tables,
       Format format,
       LoadedAddresses loadedAddresses) {
     this.index = index;
@@ -116,7 +118,7 @@ final class TransactionRouter {
   /// Sends or defers each transaction of a batch.
   void route(List<Subscriber> recipients, StreamEvent.Batch batch) {
     var position =
-        new Position(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
+        new BatchPosition(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
     selectRecipients(recipients);
     boolean shouldResolve =
         loadedAddresses == LoadedAddresses.IF_KNOWN
@@ -125,7 +127,7 @@ final class TransactionRouter {
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        match(reader.transaction(), shouldResolve);
+        matchFilters(reader.transaction(), shouldResolve);
         if (!accounts.isComplete()) {
           if (tables.isPending(view, position.slot())) {
             defer(recipients, position, transactionIndex);
@@ -133,17 +135,17 @@ final class TransactionRouter {
             unresolvedCount.incrementAndGet();
           }
         }
-        send(position, transactionIndex++);
+        sendToMatched(position, transactionIndex++);
       }
     }
     recipients.forEach(subscriber -> subscriber.isRecipient = false);
   }
 
   private void selectRecipients(List<Subscriber> recipients) {
-    unindexed.clear();
+    unindexedRoutes.clear();
     for (Subscriber subscriber : recipients) {
       subscriber.isRecipient = true;
-      unindexed.addAll(subscriber.unindexed);
+      unindexedRoutes.addAll(subscriber.unindexed);
     }
   }
 
@@ -151,7 +153,7 @@ final class TransactionRouter {
   /// [Subscriber#matches].
   ///
   /// @param shouldResolve whether to resolve the addresses that it loads from lookup tables
-  private void match(TransactionView transaction, boolean shouldResolve) {
+  private void matchFilters(TransactionView transaction, boolean shouldResolve) {
     view = transaction;
     sequence++;
     if (shouldResolve) {
@@ -159,38 +161,38 @@ final class TransactionRouter {
     } else {
       accounts.reset(view);
     }
-    unindexed.forEach(test);
-    index.candidates(view, accounts, test);
+    unindexedRoutes.forEach(testRoute);
+    index.candidates(view, accounts, testRoute);
   }
 
-  private void test(Subscriber.Route route) {
+  private void testRoute(Subscriber.Route route) {
     Subscriber subscriber = route.subscriber;
     if (subscriber.isRecipient
-        && subscriber.filters == route.request
+        && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;
       if (route.filter.matches(view, accounts)) {
         if (subscriber.matches.isEmpty()) {
-          matched.add(subscriber);
+          matchedSubscribers.add(subscriber);
         }
         subscriber.matches.add(route);
       }
     }
   }
 
-  private void send(Position position, int transactionIndex) {
-    if (matched.isEmpty()) {
+  private void sendToMatched(BatchPosition position, int transactionIndex) {
+    if (matchedSubscribers.isEmpty()) {
       return;
     }
     var body = new Encoded.Body(format.write(position, transactionIndex, view, accounts));
-    for (int i = 0; i < matched.size(); i++) {
-      Subscriber subscriber = matched.get(i);
+    for (int i = 0; i < matchedSubscribers.size(); i++) {
+      Subscriber subscriber = matchedSubscribers.get(i);
       if (!subscriber.matches.isEmpty()) {
         subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
         subscriber.matches.clear();
       }
     }
-    matched.clear();
+    matchedSubscribers.clear();
   }
 
   private static byte[] names(List<Subscriber.Route> routes) {
@@ -202,21 +204,26 @@ final class TransactionRouter {
     return names.toByteArray();
   }
 
-  private void defer(List<Subscriber> recipients, Position position, int transactionIndex) {
-    List<Subscriber> waiting = new ArrayList<>();
+  private void defer(List<Subscriber> recipients, BatchPosition position, int transactionIndex) {
+    List<Subscriber> waitingSubscribers = new ArrayList<>();
     Long boxedSequence = sequence;
     for (Subscriber subscriber : recipients) {
       if (!isDecided(subscriber)) {
         subscriber.matches.clear();
         subscriber.defer(position.slot(), boxedSequence);
-        waiting.add(subscriber);
+        waitingSubscribers.add(subscriber);
       }
     }
-    if (!waiting.isEmpty()) {
+    if (!waitingSubscribers.isEmpty()) {
       byte[] bytes = Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
       deferred.add(
           new Deferred(
-              sequence, position, transactionIndex, bytes, waiting, ticks + TIMEOUT_TICKS));
+              sequence,
+              position,
+              transactionIndex,
+              bytes,
+              waitingSubscribers,
+              ticks + TIMEOUT_TICKS));
       deferredCount.incrementAndGet();
     }
   }
@@ -236,9 +243,9 @@ final class TransactionRouter {
   /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
   /// waited too long for a table. Call it every [Feed#TICK_MS] milliseconds.
   void tick() {
-    long current = tables.revision();
-    if (++ticks % RETRY_TICKS == 0 || current != lastTablesRevision) {
-      lastTablesRevision = current;
+    long tablesRevision = tables.revision();
+    if (++ticks % RETRY_TICKS == 0 || tablesRevision != lastTablesRevision) {
+      lastTablesRevision = tablesRevision;
       deferred.removeIf(this::retry);
       for (Subscriber subscriber : pendingFlush) {
         subscriber.runHeldActions();
@@ -263,17 +270,19 @@ final class TransactionRouter {
       if (isExpired) {
         pending
             .recipients()
-            .forEach(each -> each.fail(KnownTables.timeoutMessage(pending.position().slot())));
+            .forEach(
+                each -> each.fail(LookupTableResolver.timeoutMessage(pending.position().slot())));
       }
       return isExpired;
     }
     pending
         .recipients()
-        .forEach(subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
+        .forEach(
+            subscriber -> subscriber.removeDeferred(pending.position().slot(), pending.sequence()));
     selectRecipients(pending.recipients());
-    match(deferredView, true);
+    matchFilters(deferredView, true);
     unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
-    send(pending.position(), pending.index());
+    sendToMatched(pending.position(), pending.index());
     for (Subscriber subscriber : pending.recipients()) {
       subscriber.isRecipient = false;
       pendingFlush.add(subscriber);
@@ -288,11 +297,11 @@ final class TransactionRouter {
     for (Deferred pending : deferred) {
       if (pending.position().slot() == slot && pending.position().firstShred() < beforeShred) {
         recipients.forEach(
-            subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
+            subscriber -> subscriber.removeDeferred(pending.position().slot(), pending.sequence()));
       }
     }
     for (Subscriber subscriber : recipients) {
-      subscriber.dropHeld(slot);
+      subscriber.dropHeldActions(slot);
       subscriber.runHeldActions();
     }
   }

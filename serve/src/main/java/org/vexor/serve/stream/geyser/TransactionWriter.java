@@ -41,7 +41,7 @@ final class TransactionWriter {
     TransactionConfig.HEAP_SIZE_FIELD_NUMBER
   };
 
-  private static final VarHandle INT =
+  private static final VarHandle LITTLE_ENDIAN_INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final ProtoWriter out = new ProtoWriter();
@@ -54,7 +54,7 @@ final class TransactionWriter {
   /// @param withMeta whether to add a placeholder `meta` field, whose only data are the addresses
   ///   loaded from lookup tables
   byte[] update(
-      Position position,
+      BatchPosition position,
       int index,
       TransactionView view,
       TransactionAccounts accounts,
@@ -78,11 +78,11 @@ final class TransactionWriter {
     out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
         .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
         .end(updateStart);
-    return finish(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
+    return finishWithTimestamp(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
   }
 
   /// Serializes a `SubscribeUpdateDeshred` with the transaction.
-  byte[] deshred(Position position, TransactionView view, TransactionAccounts accounts) {
+  byte[] deshred(BatchPosition position, TransactionView view, TransactionAccounts accounts) {
     int updateStart = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
     int infoStart = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
     writeInfo(view);
@@ -101,15 +101,15 @@ final class TransactionWriter {
     out.end(infoStart)
         .number(SubscribeUpdateDeshredTransaction.SLOT_FIELD_NUMBER, position.slot())
         .end(updateStart);
-    return finish(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER);
+    return finishWithTimestamp(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER);
   }
 
-  private byte[] finish(int timeField) {
+  private byte[] finishWithTimestamp(int timestampField) {
     Instant now = Instant.now();
-    int time = out.begin(timeField);
+    int timestampStart = out.begin(timestampField);
     return out.number(Timestamp.SECONDS_FIELD_NUMBER, now.getEpochSecond())
         .number(Timestamp.NANOS_FIELD_NUMBER, now.getNano())
-        .end(time)
+        .end(timestampStart)
         .toByteArray();
   }
 
@@ -222,6 +222,6 @@ final class TransactionWriter {
     int configOffset = view.accountOffset(0) + view.accountCount() * Pubkey.LENGTH;
     int precedingWords = Integer.bitCount(view.configMask() & ((1 << bit) - 1));
     return Integer.toUnsignedLong(
-        (int) INT.get(view.bytes(), configOffset + precedingWords * Integer.BYTES));
+        (int) LITTLE_ENDIAN_INT.get(view.bytes(), configOffset + precedingWords * Integer.BYTES));
   }
 }

@@ -39,19 +39,19 @@ import org.vexor.solana.rpc.RpcException;
 /// Implements the unary (single request, single response) methods of Yellowstone's `geyser.Geyser`
 /// service. They run on virtual threads and may block.
 final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
-  private static final int MAX_RPC_CALLS = 8;
+  private static final int MAX_CONCURRENT_RPC_CALLS = 8;
 
   /// How long a request may wait for its turn when the maximum number of RPC calls is in progress.
   private static final int QUEUE_TIMEOUT_SECONDS = 5;
 
-  private static final int MAX_CACHED = 1_024;
+  private static final int MAX_CACHED_RESPONSES = 1_024;
 
   /// How long a response is cached: about one slot. This expires responses even if the node
   /// receives no shreds, so that the slot in the cache key does not advance.
-  private static final Duration MAX_AGE = Duration.ofMillis(400);
+  private static final Duration CACHE_TTL = Duration.ofMillis(400);
 
   /// The cache key: a request, and the newest slot when it was made.
-  private record Key(Message request, long slot) {}
+  private record CacheKey(Message request, long slot) {}
 
   /// A call to the upstream Solana RPC node that produces a gRPC response.
   private interface Query<T> {
@@ -59,66 +59,69 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   }
 
   private final History history;
-  private final boolean hasFinality;
+  private final boolean verifiesFinality;
   private final Optional<ClusterRpc> rpc;
-  private final Semaphore rpcCalls = new Semaphore(MAX_RPC_CALLS, true);
+  private final Semaphore rpcPermits = new Semaphore(MAX_CONCURRENT_RPC_CALLS, true);
 
   /// The cached responses, so that equal requests within a slot share one RPC call.
-  private final Cache<Key, Message> responses =
-      CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(MAX_AGE).build();
+  private final Cache<CacheKey, Message> responses =
+      CacheBuilder.newBuilder()
+          .maximumSize(MAX_CACHED_RESPONSES)
+          .expireAfterWrite(CACHE_TTL)
+          .build();
 
-  UnaryCalls(History history, boolean hasFinality, Optional<ClusterRpc> rpc) {
-    this.hasFinality = hasFinality;
+  UnaryCalls(History history, boolean verifiesFinality, Optional<ClusterRpc> rpc) {
+    this.verifiesFinality = verifiesFinality;
     this.history = history;
     this.rpc = rpc;
   }
 
   @Override
-  public void ping(PingRequest request, StreamObserver<PongResponse> out) {
-    respond(out, PongResponse.newBuilder().setCount(request.getCount()).build());
+  public void ping(PingRequest request, StreamObserver<PongResponse> observer) {
+    respond(observer, PongResponse.newBuilder().setCount(request.getCount()).build());
   }
 
   @Override
-  public void getVersion(GetVersionRequest request, StreamObserver<GetVersionResponse> out) {
+  public void getVersion(GetVersionRequest request, StreamObserver<GetVersionResponse> observer) {
     respond(
-        out,
+        observer,
         GetVersionResponse.newBuilder()
             .setVersion("{\"version\":{\"package\":\"vexor\"}}")
             .build());
   }
 
   @Override
-  public void getSlot(GetSlotRequest request, StreamObserver<GetSlotResponse> out) {
+  public void getSlot(GetSlotRequest request, StreamObserver<GetSlotResponse> observer) {
     long slot =
         request.getCommitment() == CommitmentLevel.PROCESSED
             ? history.newestSlot()
             : history.finalizedSlot();
     if (slot >= 0) {
-      respond(out, GetSlotResponse.newBuilder().setSlot(slot).build());
-    } else if (hasFinality) {
-      fail(out, Status.UNAVAILABLE, "no block is finalized yet");
+      respond(observer, GetSlotResponse.newBuilder().setSlot(slot).build());
+    } else if (verifiesFinality) {
+      fail(observer, Status.UNAVAILABLE, "no block is finalized yet");
     } else {
-      fail(out, Status.UNIMPLEMENTED, "finality requires a node with --rpc or --rank-map");
+      fail(observer, Status.UNIMPLEMENTED, "finality requires a node with --rpc or --rank-map");
     }
   }
 
   @Override
   public void subscribeReplayInfo(
-      SubscribeReplayInfoRequest request, StreamObserver<SubscribeReplayInfoResponse> out) {
+      SubscribeReplayInfoRequest request, StreamObserver<SubscribeReplayInfoResponse> observer) {
     var response = SubscribeReplayInfoResponse.newBuilder();
     history.firstSlot().ifPresent(response::setFirstAvailable);
-    respond(out, response.build());
+    respond(observer, response.build());
   }
 
   @Override
   public void getLatestBlockhash(
-      GetLatestBlockhashRequest request, StreamObserver<GetLatestBlockhashResponse> out) {
-    forward(
+      GetLatestBlockhashRequest request, StreamObserver<GetLatestBlockhashResponse> observer) {
+    forwardToRpc(
         request,
-        out,
+        observer,
         request.getCommitment(),
-        (node, commitment) -> {
-          var latest = node.latestBlockhash(commitment);
+        (rpcClient, commitment) -> {
+          var latest = rpcClient.latestBlockhash(commitment);
           return GetLatestBlockhashResponse.newBuilder()
               .setSlot(latest.slot())
               .setBlockhash(latest.blockhash().toString())
@@ -129,27 +132,27 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
 
   @Override
   public void getBlockHeight(
-      GetBlockHeightRequest request, StreamObserver<GetBlockHeightResponse> out) {
-    forward(
+      GetBlockHeightRequest request, StreamObserver<GetBlockHeightResponse> observer) {
+    forwardToRpc(
         request,
-        out,
+        observer,
         request.getCommitment(),
-        (node, commitment) ->
+        (rpcClient, commitment) ->
             GetBlockHeightResponse.newBuilder()
-                .setBlockHeight(node.blockHeight(commitment))
+                .setBlockHeight(rpcClient.blockHeight(commitment))
                 .build());
   }
 
   @Override
   public void isBlockhashValid(
-      IsBlockhashValidRequest request, StreamObserver<IsBlockhashValidResponse> out) {
-    forward(
+      IsBlockhashValidRequest request, StreamObserver<IsBlockhashValidResponse> observer) {
+    forwardToRpc(
         request,
-        out,
+        observer,
         request.getCommitment(),
-        (node, commitment) -> {
+        (rpcClient, commitment) -> {
           var validity =
-              node.blockhashValidity(Hash.fromBase58(request.getBlockhash()), commitment);
+              rpcClient.blockhashValidity(Hash.fromBase58(request.getBlockhash()), commitment);
           return IsBlockhashValidResponse.newBuilder()
               .setSlot(validity.slot())
               .setValid(validity.isValid())
@@ -158,22 +161,24 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   }
 
   /// Responds with the result of `query` on the upstream RPC node, or with a cached result.
-  private <T extends Message> void forward(
-      Message request, StreamObserver<T> out, CommitmentLevel commitment, Query<T> query) {
+  private <T extends Message> void forwardToRpc(
+      Message request, StreamObserver<T> observer, CommitmentLevel commitment, Query<T> query) {
     if (rpc.isEmpty()) {
-      fail(out, Status.UNIMPLEMENTED, "this method requires a node with --rpc");
+      fail(observer, Status.UNIMPLEMENTED, "this method requires a node with --rpc");
     } else if (commitment == CommitmentLevel.UNRECOGNIZED) {
-      fail(out, Status.INVALID_ARGUMENT, "unknown commitment");
+      fail(observer, Status.INVALID_ARGUMENT, "unknown commitment");
     } else {
       try {
         @SuppressWarnings("unchecked") // equal requests have responses of the same type
         T response =
-            (T) responses.get(new Key(request, history.newestSlot()), () -> run(query, commitment));
-        respond(out, response);
+            (T)
+                responses.get(
+                    new CacheKey(request, history.newestSlot()), () -> run(query, commitment));
+        respond(observer, response);
       } catch (ExecutionException | UncheckedExecutionException e) {
         Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
         fail(
-            out,
+            observer,
             cause instanceof IllegalArgumentException
                 ? Status.INVALID_ARGUMENT
                 : Status.UNAVAILABLE,
@@ -184,22 +189,22 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
 
   private <T> T run(Query<T> query, CommitmentLevel commitment)
       throws RpcException, InterruptedException, TimeoutException {
-    if (!rpcCalls.tryAcquire(QUEUE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+    if (!rpcPermits.tryAcquire(QUEUE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new TimeoutException("too many concurrent RPC requests; retry later");
     }
     try {
       return query.run(rpc.orElseThrow(), commitment.name().toLowerCase(Locale.ROOT));
     } finally {
-      rpcCalls.release();
+      rpcPermits.release();
     }
   }
 
-  private static <T> void respond(StreamObserver<T> out, T response) {
-    out.onNext(response);
-    out.onCompleted();
+  private static <T> void respond(StreamObserver<T> observer, T response) {
+    observer.onNext(response);
+    observer.onCompleted();
   }
 
-  private static void fail(StreamObserver<?> out, Status status, @Nullable String message) {
-    out.onError(status.withDescription(message).asException());
+  private static void fail(StreamObserver<?> observer, Status status, @Nullable String message) {
+    observer.onError(status.withDescription(message).asException());
   }
 }

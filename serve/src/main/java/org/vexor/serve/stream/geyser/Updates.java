@@ -27,7 +27,7 @@ final class Updates {
 
   /// The `dead_error` text for a block whose leader has switched to another parent. Do not change
   /// it: clients of earlier releases parse the shred index out of this text.
-  static String parentUpdated(int firstShred) {
+  static String parentUpdatedReason(int firstShred) {
     return "the leader switched to another parent: discard the transactions before shred %d"
         .formatted(firstShred);
   }

@@ -31,11 +31,11 @@ final class BatchWriter {
   private record Internals(
       Class<?> callType, VarHandle stream, MethodHandle newFrame, MethodHandle deliverFrame) {}
 
-  private static final @Nullable Internals INTERNALS = lookUp();
+  private static final @Nullable Internals INTERNALS = findInternals();
 
   private BatchWriter() {}
 
-  private static @Nullable Internals lookUp() {
+  private static @Nullable Internals findInternals() {
     try {
       MethodHandles.Lookup lookup = MethodHandles.lookup();
       Class<?> call = Class.forName("io.grpc.internal.ServerCallImpl");

@@ -24,13 +24,13 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
   static final Context.Key<Optional<String>> RESPONSE_ENCODING = Context.key("encoding");
 
   /// The context key of a task that resets the call's HTTP/2 stream.
-  static final Context.Key<Runnable> RESET = Context.keyWithDefault("reset", () -> {});
+  static final Context.Key<Runnable> RESET_STREAM = Context.keyWithDefault("reset", () -> {});
 
-  private static final Metadata.Key<String> TOKEN = header("x-token");
-  private static final Metadata.Key<String> ENCODING = header("grpc-encoding");
-  private static final Metadata.Key<String> ACCEPT_ENCODING = header("grpc-accept-encoding");
+  private static final Metadata.Key<String> TOKEN = headerKey("x-token");
+  private static final Metadata.Key<String> ENCODING = headerKey("grpc-encoding");
+  private static final Metadata.Key<String> ACCEPT_ENCODING = headerKey("grpc-accept-encoding");
 
-  static Metadata.Key<String> header(String name) {
+  static Metadata.Key<String> headerKey(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
@@ -63,8 +63,8 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         .filter(String.valueOf(headers.get(ACCEPT_ENCODING))::contains);
   }
 
-  /// Puts the [#RESET] task into each call's context. grpc-java resets a stream only when a parent
-  /// of the call's context times out, so the task cancels a parent context with a timeout
+  /// Puts the [#RESET_STREAM] task into each call's context. grpc-java resets a stream only when a
+  /// parent of the call's context times out, so the task cancels a parent context with a timeout
   /// exception.
   static final class ResetTracerFactory extends ServerStreamTracer.Factory {
     @Override
@@ -74,7 +74,8 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         public Context filterContext(Context context) {
           Context.CancellableContext parent = context.withCancellation();
           return parent.withValue(
-              RESET, () -> parent.cancel(new TimeoutException("the final status was not read")));
+              RESET_STREAM,
+              () -> parent.cancel(new TimeoutException("the final status was not read")));
         }
       };
     }

@@ -21,18 +21,18 @@ public final class Compression implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("vexor-compress").daemon().factory());
   private final Map<String, MessageCompressor> compressors = new HashMap<>();
-  private final AtomicLong skipped = new AtomicLong();
+  private final AtomicLong skippedCount = new AtomicLong();
 
   /// Runs `write` on the compression thread, and passes it the compressor for `encoding`. If the
   /// write has been queued for longer than [#MAX_DELAY_NS], it gets no compressor. The queue needs
   /// no limit, because each gRPC call queues at most one write at a time.
   void execute(String encoding, Consumer<Optional<MessageCompressor>> write) {
-    long queuedNs = System.nanoTime();
+    long queuedAtNs = System.nanoTime();
     try {
       executor.execute(
           () -> {
-            boolean isLate = System.nanoTime() - queuedNs > MAX_DELAY_NS;
-            skipped.addAndGet(isLate ? 1 : 0);
+            boolean isLate = System.nanoTime() - queuedAtNs > MAX_DELAY_NS;
+            skippedCount.addAndGet(isLate ? 1 : 0);
             write.accept(isLate ? Optional.empty() : Optional.of(compressor(encoding)));
           });
     } catch (RejectedExecutionException _) {
@@ -51,8 +51,8 @@ public final class Compression implements AutoCloseable {
   }
 
   /// The number of writes that were sent uncompressed because the thread was behind.
-  public long skipped() {
-    return skipped.get();
+  public long skippedCount() {
+    return skippedCount.get();
   }
 
   @Override

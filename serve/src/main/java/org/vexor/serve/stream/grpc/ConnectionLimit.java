@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final int limit;
   private final AtomicInteger openCount = new AtomicInteger();
-  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong refusedCount = new AtomicLong();
 
   ConnectionLimit(int limit) {
     this.limit = limit;
@@ -29,7 +29,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     var connection = (Channel) accepted;
     if (openCount.get() >= limit) {
-      refused.incrementAndGet();
+      refusedCount.incrementAndGet();
       // A normal close needs an event loop, which the connection does not have yet.
       connection.unsafe().closeForcibly();
       return;
@@ -39,7 +39,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(connection);
   }
 
-  long refused() {
-    return refused.get();
+  long refusedCount() {
+    return refusedCount.get();
   }
 }

@@ -36,7 +36,7 @@ import org.vexor.base.net.Target;
 /// Thread-safe.
 public final class GrpcClient implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
-  private static final int WINDOW_BYTES = 8 << 20;
+  private static final int FLOW_CONTROL_WINDOW_BYTES = 8 << 20;
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   /// The keepalive interval: the shortest that gRPC servers permit by default.
@@ -59,8 +59,8 @@ public final class GrpcClient implements AutoCloseable {
     var target = new Target(server.getHostString(), server.getPort(), Target.Kind.STREAM);
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
-            .proxyDetector(_ -> proxied(target));
-    token.ifPresent(value -> builder.intercept(header("x-token", value)));
+            .proxyDetector(_ -> selectProxy(target));
+    token.ifPresent(value -> builder.intercept(headerInterceptor("x-token", value)));
     eventLoop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("vexor-grpc-client", true), NioIoHandler.newFactory());
@@ -72,7 +72,7 @@ public final class GrpcClient implements AutoCloseable {
             .disableRetry()
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
             .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
-            .flowControlWindow(WINDOW_BYTES)
+            .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .keepAliveTime(KEEPALIVE_MINUTES, TimeUnit.MINUTES)
             .build();
@@ -80,7 +80,7 @@ public final class GrpcClient implements AutoCloseable {
 
   /// The HTTP proxy that [Connector#SYSTEM] selects for the target, or null to connect directly.
   /// gRPC calls this on a thread that may block.
-  private static @Nullable ProxiedSocketAddress proxied(Target target) throws IOException {
+  private static @Nullable ProxiedSocketAddress selectProxy(Target target) throws IOException {
     Optional<HttpProxy> route = Connector.SYSTEM.route(target);
     if (route.isEmpty()) {
       return null;
@@ -105,9 +105,9 @@ public final class GrpcClient implements AutoCloseable {
   }
 
   /// Returns an interceptor that adds a header to each call.
-  public static ClientInterceptor header(String name, String value) {
+  public static ClientInterceptor headerInterceptor(String name, String value) {
     var headers = new Metadata();
-    headers.put(CallSetup.header(name), value);
+    headers.put(CallSetup.headerKey(name), value);
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 

@@ -18,7 +18,7 @@ public record GrpcConfig(
     int maxRequestBytes,
     boolean meta,
     boolean compression) {
-  public static final int DEFAULT_REQUEST_MIB = 4;
+  public static final int DEFAULT_MAX_REQUEST_MIB = 4;
 
   /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
@@ -26,6 +26,6 @@ public record GrpcConfig(
   /// Returns the default settings for `address`: plaintext, no `meta` field, and compression
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
-    return new GrpcConfig(address, Optional.empty(), DEFAULT_REQUEST_MIB << 20, false, true);
+    return new GrpcConfig(address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true);
   }
 }

@@ -39,7 +39,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final int MAX_CALLS_PER_CONNECTION = 256;
   private static final int KEEPALIVE_SECONDS = 30;
   private static final int IDLE_TIMEOUT_SECONDS = 120;
-  private static final int SHUTDOWN_MS = 500;
+  private static final int SHUTDOWN_TIMEOUT_MS = 500;
 
   private final GrpcConfig config;
   private final HealthStatusManager health = new HealthStatusManager();
@@ -47,8 +47,8 @@ public final class GrpcServer implements AutoCloseable {
   /// The services whose health is reported. The empty name stands for the server as a whole.
   private final List<String> serviceNames = new ArrayList<>(List.of(""));
 
-  private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-  private final ConnectionLimit connections;
+  private final AdvancedTlsX509KeyManager keyManager = new AdvancedTlsX509KeyManager();
+  private final ConnectionLimit connectionLimit;
   private final Server server;
   private final InetSocketAddress address;
   private List<X509Certificate> certificates = List.of();
@@ -56,32 +56,33 @@ public final class GrpcServer implements AutoCloseable {
   /// Binds the port. The health service reports `NOT_SERVING` until `setReady(true)` is called.
   public GrpcServer(
       GrpcConfig config,
-      EventLoopGroup loop,
+      EventLoopGroup eventLoops,
       AccessControl access,
       int maxConnections,
       List<ServerServiceDefinition> services)
       throws IOException {
     this.config = config;
-    connections = new ConnectionLimit(maxConnections);
+    connectionLimit = new ConnectionLimit(maxConnections);
     reloadCertificate();
     ServerCredentials credentials =
         config.tls().isPresent()
-            ? TlsServerCredentials.newBuilder().keyManager(keys).build()
+            ? TlsServerCredentials.newBuilder().keyManager(keyManager).build()
             : InsecureServerCredentials.create();
-    ThreadFactory handlers = Thread.ofVirtual().name("grpc-call").factory();
+    ThreadFactory handlerThreads = Thread.ofVirtual().name("grpc-call").factory();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(config.address(), credentials)
-            .bossEventLoopGroup(loop)
-            .workerEventLoopGroup(loop)
-            .channelFactory(connections::newServerChannel)
+            .bossEventLoopGroup(eventLoops)
+            .workerEventLoopGroup(eventLoops)
+            .channelFactory(connectionLimit::newServerChannel)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
-            .executor(task -> handlers.newThread(task).start())
+            .executor(task -> handlerThreads.newThread(task).start())
             .addStreamTracerFactory(new CallSetup.ResetTracerFactory())
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
             // Above this size, grpc-java resets the stream without an error message. The size is
-            // twice the request limit, so that most oversized requests reach `LazyRequests`, which
+            // twice the request limit, so that most oversized requests reach
+            // `DeferredErrorMarshaller`, which
             // refuses them with a message.
             .maxInboundMessageSize(2 * config.maxRequestBytes())
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
@@ -133,7 +134,7 @@ public final class GrpcServer implements AutoCloseable {
         TlsIdentity identity = TlsIdentity.fromPem(certificate, key);
         if (!identity.certificates().equals(certificates)) {
           certificates = identity.certificates();
-          keys.updateIdentityCredentials(
+          keyManager.updateIdentityCredentials(
               certificates.toArray(X509Certificate[]::new), identity.privateKey());
         }
       } catch (IllegalArgumentException | UncheckedIOException e) {
@@ -156,7 +157,7 @@ public final class GrpcServer implements AutoCloseable {
 
   /// The number of connections that were closed because the connection limit was reached.
   public long refusedConnections() {
-    return connections.refused();
+    return connectionLimit.refusedCount();
   }
 
   /// Sends GOAWAY, waits briefly for calls to drain, and closes the connections.
@@ -164,8 +165,8 @@ public final class GrpcServer implements AutoCloseable {
   public void close() {
     health.enterTerminalState();
     try {
-      if (!server.shutdown().awaitTermination(SHUTDOWN_MS, TimeUnit.MILLISECONDS)) {
-        server.shutdownNow().awaitTermination(SHUTDOWN_MS, TimeUnit.MILLISECONDS);
+      if (!server.shutdown().awaitTermination(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+        server.shutdownNow().awaitTermination(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       server.shutdownNow();

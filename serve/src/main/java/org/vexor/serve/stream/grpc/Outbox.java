@@ -124,7 +124,7 @@ public final class Outbox {
   public void end(Disconnect reason, Status status) {
     flush();
     if (!isEnded()) {
-      permit.disconnected(reason);
+      permit.recordDisconnect(reason);
       finalStatus = status;
       drain();
     }
@@ -133,22 +133,22 @@ public final class Outbox {
   /// Ends the call, discards the queued messages, and releases its permit at once.
   void abort(Disconnect reason, Status status) {
     if (!isEnded()) {
-      permit.disconnected(reason);
+      permit.recordDisconnect(reason);
     }
     unflushed.clear();
     finalStatus = status;
     permit.release();
-    discard();
+    discardQueue();
     drain();
   }
 
   /// Ends the call because it is so far behind that its next events are no longer available.
   public void overrun() {
-    fellBehind(Disconnect.LAGGED, "the next updates are no longer buffered");
+    abortSlowClient(Disconnect.LAGGED, "the next updates are no longer buffered");
   }
 
   /// Aborts the call with `RESOURCE_EXHAUSTED` because its client does not keep up.
-  void fellBehind(Disconnect reason, String detail) {
+  void abortSlowClient(Disconnect reason, String detail) {
     abort(
         reason,
         Status.RESOURCE_EXHAUSTED.withDescription(
@@ -201,8 +201,8 @@ public final class Outbox {
     }
   }
 
-  /// Takes the next chunk. Synchronized with [#discard], so that a writer never gets a chunk from
-  /// the middle of a discarded queue.
+  /// Takes the next chunk. Synchronized with [#discardQueue], so that a writer never gets a chunk
+  /// from the middle of a discarded queue.
   private synchronized @Nullable Chunk poll() {
     Chunk chunk = queue.poll();
     if (chunk != null) {
@@ -212,7 +212,7 @@ public final class Outbox {
     return chunk;
   }
 
-  private synchronized void discard() {
+  private synchronized void discardQueue() {
     while (poll() != null) {}
   }
 
@@ -220,7 +220,7 @@ public final class Outbox {
   /// [#STALL_TIMEOUT_SECONDS]. Must be called once per second.
   void checkStallTimeout() {
     if (!queue.isEmpty() && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
-      fellBehind(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
+      abortSlowClient(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
     }
   }
 
@@ -238,6 +238,6 @@ public final class Outbox {
   void onTransportClosed() {
     isClosed = true;
     unflushed.clear();
-    discard();
+    discardQueue();
   }
 }

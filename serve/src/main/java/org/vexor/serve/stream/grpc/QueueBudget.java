@@ -12,7 +12,7 @@ final class QueueBudget {
 
   private final long maxBytesPerCall;
   private final long maxBytes;
-  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong usedBytes = new AtomicLong();
 
   QueueBudget(long maxBytesPerCall, long maxBytes) {
     this.maxBytesPerCall = maxBytesPerCall;
@@ -25,7 +25,7 @@ final class QueueBudget {
     for (Encoded message : messages) {
       added += size(message, message.body().references.getAndIncrement() == 0);
     }
-    bytes.addAndGet(added);
+    usedBytes.addAndGet(added);
   }
 
   /// Stops counting messages that leave a queue. A shared body counts until its last message
@@ -35,7 +35,7 @@ final class QueueBudget {
     for (Encoded message : messages) {
       removed += size(message, message.body().references.decrementAndGet() == 0);
     }
-    bytes.addAndGet(-removed);
+    usedBytes.addAndGet(-removed);
   }
 
   private static int size(Encoded message, boolean withBody) {
@@ -44,14 +44,14 @@ final class QueueBudget {
 
   /// Whether a queue that holds `queuedBytes` has room for more messages.
   boolean hasRoom(long queuedBytes) {
-    return queuedBytes == 0 || (queuedBytes < maxBytesPerCall && bytes.get() <= maxBytes / 2);
+    return queuedBytes == 0 || (queuedBytes < maxBytesPerCall && usedBytes.get() <= maxBytes / 2);
   }
 
   boolean isExceeded() {
-    return bytes.get() > maxBytes;
+    return usedBytes.get() > maxBytes;
   }
 
-  long bytes() {
-    return bytes.get();
+  long usedBytes() {
+    return usedBytes.get();
   }
 }

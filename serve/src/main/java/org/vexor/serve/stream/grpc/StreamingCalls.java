@@ -27,14 +27,14 @@ import org.vexor.serve.stream.access.Disconnect;
 /// the stream thread, which produces all updates. It also sends pings and enforces the memory
 /// budget of the queues. Thread-safe.
 public final class StreamingCalls implements AutoCloseable {
-  private static final int PING_SECONDS = 10;
+  private static final int PING_INTERVAL_SECONDS = 10;
 
   /// How long a worker thread waits for the stream thread to apply a request.
   private static final int APPLY_TIMEOUT_SECONDS = 60;
 
   /// The number of bytes that a call may buffer in the transport. Further messages wait in its
   /// [Outbox].
-  private static final int TRANSPORT_BYTES = 128 << 10;
+  private static final int TRANSPORT_BUFFER_BYTES = 128 << 10;
 
   /// How long the final status of an ended call may wait behind data that the client does not read.
   /// After that the stream is reset.
@@ -81,7 +81,7 @@ public final class StreamingCalls implements AutoCloseable {
     methods.add(
         ServerMethodDefinition.create(
             method.toBuilder(
-                    new LazyRequests<>(method.getRequestMarshaller(), maxRequestBytes),
+                    new DeferredErrorMarshaller<>(method.getRequestMarshaller(), maxRequestBytes),
                     Encoded.MARSHALLER)
                 .build(),
             (call, _) -> start(call, factory)));
@@ -104,7 +104,7 @@ public final class StreamingCalls implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       return CallSetup.refuse(call, e.getStatus());
     }
-    call.setOnReadyThreshold(TRANSPORT_BYTES);
+    call.setOnReadyThreshold(TRANSPORT_BUFFER_BYTES);
     // Clients wait for the headers before they send their first request.
     call.sendHeaders(new Metadata());
     call.request(1);
@@ -125,19 +125,19 @@ public final class StreamingCalls implements AutoCloseable {
       if (longest.isEmpty()) {
         return;
       }
-      longest.get().fellBehind(Disconnect.MEMORY, "the longest queue when memory ran short");
+      longest.get().abortSlowClient(Disconnect.MEMORY, "the longest queue when memory ran short");
     }
   }
 
   /// Sends pings, ends calls that are stalled or whose token was revoked, and resets ended calls
   /// that linger. Call it once a second on the stream thread.
   public void everySecond() {
-    int lingering = 0;
+    int lingeringCount = 0;
     for (Call<?> call : calls) {
       if (!call.outbox.isClosed()) {
         call.everySecond();
-      } else if (++call.lingeredSeconds > LINGER_SECONDS || ++lingering > MAX_LINGERING) {
-        call.reset.run();
+      } else if (++call.lingeredSeconds > LINGER_SECONDS || ++lingeringCount > MAX_LINGERING) {
+        call.resetStream.run();
       }
     }
   }
@@ -153,8 +153,8 @@ public final class StreamingCalls implements AutoCloseable {
   /// Adds the memory of all queues, and the number of writes that skipped compression, to
   /// `metrics`.
   public void report(Map<String, Number> metrics) {
-    metrics.put("queue_memory_bytes", shared.budget().bytes());
-    metrics.put("compression_skipped", shared.compression().skipped());
+    metrics.put("queue_memory_bytes", shared.budget().usedBytes());
+    metrics.put("compression_skipped", shared.compression().skippedCount());
   }
 
   @Override
@@ -168,7 +168,7 @@ public final class StreamingCalls implements AutoCloseable {
     private final Outbox outbox;
     private final AccessControl.Permit permit;
     private final Subscription<R> subscription;
-    private final Runnable reset = CallSetup.RESET.get();
+    private final Runnable resetStream = CallSetup.RESET_STREAM.get();
     private int ageSeconds;
     private int lingeredSeconds;
 
@@ -211,23 +211,23 @@ public final class StreamingCalls implements AutoCloseable {
 
     @Override
     public void onComplete() {
-      Runnable remove = subscription.closed();
+      Runnable cleanup = subscription.closed();
       streamThread.execute(
           () -> {
             outbox.onTransportClosed();
             calls.remove(this);
-            remove.run();
+            cleanup.run();
           });
       permit.release();
     }
 
     void everySecond() {
       outbox.checkStallTimeout();
-      permit.sample(subscription.lagSlots(), outbox.queuedBytes());
+      permit.recordMetrics(subscription.lagSlots(), outbox.queuedBytes());
       if (permit.isRevoked()) {
         outbox.abort(
             Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));
-      } else if (++ageSeconds % PING_SECONDS == 0) {
+      } else if (++ageSeconds % PING_INTERVAL_SECONDS == 0) {
         subscription.ping();
       }
     }

@@ -149,11 +149,11 @@ final class Cursor<S> {
   ///
   /// @param chainStartSlot the slot at which the recorded chain begins, if that is ahead of the
   ///   cursor; otherwise `Long.MAX_VALUE`
-  private Step nextUnfinalized(long chainSlot) {
-    boolean isAtTip = chainSlot == Long.MAX_VALUE;
-    for (long slot = ceiling(Math.max(nextSlot, searchSlot));
-        slot < chainSlot;
-        slot = ceiling(slot + 1)) {
+  private Step nextUnfinalized(long chainStartSlot) {
+    boolean isPastRecordedChain = chainStartSlot == Long.MAX_VALUE;
+    for (long slot = ceilingSlot(Math.max(nextSlot, searchSlot));
+        slot < chainStartSlot;
+        slot = ceilingSlot(slot + 1)) {
       if (delivered.containsKey(slot) || live.open().containsKey(slot)) {
         continue;
       }
@@ -165,16 +165,16 @@ final class Cursor<S> {
         }
         block = result.join().orElse(null);
       }
-      if (block != null && isParentDelivered(block)) {
+      if (block != null && isParentSettledOrDelivered(block)) {
         return deliverOrMissing(block, Optional.empty());
       }
       if (block != null) {
         rewind(block.parent());
-        return missingUpTo(block.parent(), isAtTip);
+        return missingUpTo(block.parent(), isPastRecordedChain);
       }
     }
-    if (!isAtTip) {
-      return missingUpTo(chainSlot - 1, false);
+    if (!isPastRecordedChain) {
+      return missingUpTo(chainStartSlot - 1, false);
     }
     return canSwitchToLive() ? new Step.Live() : WAIT;
   }
@@ -192,22 +192,23 @@ final class Cursor<S> {
 
   /// The lowest slot at or above `slot` that has a block in the ledger or a complete block in
   /// memory; `Long.MAX_VALUE` if there is none.
-  private long ceiling(long slot) {
+  private long ceilingSlot(long slot) {
     return Math.min(
         stored.ledger().ceilingSlot(slot).orElse(Long.MAX_VALUE),
         Objects.requireNonNullElse(live.complete().ceilingKey(slot), Long.MAX_VALUE));
   }
 
   /// Whether the block can be delivered now, because its parent is settled or was delivered.
-  private boolean isParentDelivered(StreamBlock block) {
+  private boolean isParentSettledOrDelivered(StreamBlock block) {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
   /// Returns the step that reports as missing the slots from after the preceding delivered block up
   /// to `lastSlot`.
   private Step missingUpTo(long lastSlot, boolean mayArrive) {
-    Long before = delivered.lowerKey(lastSlot);
-    return notStored(before == null ? nextSlot : before + 1, lastSlot, mayArrive);
+    Long previousDeliveredSlot = delivered.lowerKey(lastSlot);
+    return notStored(
+        previousDeliveredSlot == null ? nextSlot : previousDeliveredSlot + 1, lastSlot, mayArrive);
   }
 
   private static Step notStored(long first, long last, boolean mayArrive) {
@@ -229,7 +230,8 @@ final class Cursor<S> {
             .allMatch(
                 block ->
                     !delivered.containsKey(block.slot())
-                        && (isParentDelivered(block) || live.open().containsKey(block.parent())));
+                        && (isParentSettledOrDelivered(block)
+                            || live.open().containsKey(block.parent())));
   }
 
   /// The highest slot that was delivered or settled.
@@ -244,7 +246,7 @@ final class Cursor<S> {
   }
 
   /// Records that an unfinalized block was delivered, and continues the search after it.
-  void deliveredUnfinalized(StreamBlock block) {
+  void markUnfinalizedDelivered(StreamBlock block) {
     delivered.put(block.slot(), block.blockhash());
     searchSlot = block.slot() + 1;
     if (delivered.size() > MAX_UNFINALIZED) {

@@ -15,7 +15,7 @@ final class EventLog {
   private long first;
   private long firstInMemory;
   private long end;
-  private long bytes;
+  private long batchBytes;
 
   EventLog(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -25,9 +25,9 @@ final class EventLog {
   /// be full.
   void append(StreamEvent event) {
     events[index(end++)] = event;
-    bytes += size(event);
-    for (; bytes > maxBytes; firstInMemory++) {
-      bytes -= size(get(firstInMemory));
+    batchBytes += batchBytesOf(event);
+    for (; batchBytes > maxBytes; firstInMemory++) {
+      batchBytes -= batchBytesOf(get(firstInMemory));
       events[index(firstInMemory)] = StreamEvent.Evicted.of(get(firstInMemory));
     }
   }
@@ -35,7 +35,7 @@ final class EventLog {
   /// Removes the events whose sequence number is below `sequence`.
   void trim(long sequence) {
     for (; first < sequence; first++) {
-      bytes -= size(get(first));
+      batchBytes -= batchBytesOf(get(first));
       events[index(first)] = null;
     }
     firstInMemory = Math.max(firstInMemory, first);
@@ -64,7 +64,7 @@ final class EventLog {
     return (int) sequence & (CAPACITY - 1);
   }
 
-  private static int size(StreamEvent event) {
+  private static int batchBytesOf(StreamEvent event) {
     return event instanceof StreamEvent.Batch batch ? batch.bytes().length : 0;
   }
 }

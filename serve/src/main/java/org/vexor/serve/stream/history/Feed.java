@@ -37,14 +37,14 @@ public final class Feed<S> {
   /// The consumers of the event that is being delivered; empty between deliveries.
   private final List<S> recipients = new ArrayList<>();
 
-  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final AtomicBoolean isTurnScheduled = new AtomicBoolean();
 
   Feed(History history, EventLog log, Output<S> output) {
     this.history = history;
     this.log = log;
     this.output = output;
     replays = history.stored().map(stored -> new Replays<>(history, stored, output, this));
-    history.stored().ifPresent(stored -> stored.subscribe(this::wake));
+    history.stored().ifPresent(stored -> stored.addListener(this::wake));
   }
 
   /// Starts a consumer at the next live event.
@@ -79,7 +79,7 @@ public final class Feed<S> {
 
   /// Schedules a turn, in which consumers that are behind continue. Thread-safe.
   public void wake() {
-    if (isScheduled.compareAndSet(false, true)) {
+    if (isTurnScheduled.compareAndSet(false, true)) {
       history.streamThread().execute(this::runTurn);
     }
   }
@@ -89,8 +89,8 @@ public final class Feed<S> {
   public long lagSlots(S consumer) {
     Position<S> position = positions.get(consumer);
     StreamEvent next = position == null ? null : position.peek(log);
-    long live = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
-    return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(live);
+    long liveLagSlots = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
+    return replays.flatMap(activeReplays -> activeReplays.lagSlots(consumer)).orElse(liveLagSlots);
   }
 
   /// Whether the gap leaves a hole in the consumer's stream. A gap that ends before the slot at
@@ -108,7 +108,7 @@ public final class Feed<S> {
 
   /// Delivers the event that was just appended to the log to the consumers that are up to date and
   /// have room for it.
-  void appended(StreamEvent event) {
+  void onAppended(StreamEvent event) {
     boolean isOrdered = output.isOrdered();
     for (Position<S> position : positions.values()) {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
@@ -121,7 +121,7 @@ public final class Feed<S> {
       }
     }
     deliverToRecipients(event);
-    replays.ifPresent(activeReplays -> activeReplays.appended(event));
+    replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
   }
 
   private void deliverToRecipients(StreamEvent event) {
@@ -134,7 +134,7 @@ public final class Feed<S> {
   /// Runs one turn, which ends after one batch or [#MAX_EVENTS_PER_TURN] events, and then schedules
   /// the next turn. It ends without scheduling one if no event can be delivered.
   private void runTurn() {
-    isScheduled.set(false);
+    isTurnScheduled.set(false);
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
       StreamEvent delivered = deliverNext();
       if (delivered == null) {
@@ -153,15 +153,15 @@ public final class Feed<S> {
   /// @return the delivered event; null if none could be delivered
   @SuppressWarnings("ReferenceEquality") // consumers at the same position share one event object
   private @Nullable StreamEvent deliverNext() {
-    StreamEvent source = null;
+    StreamEvent queuedEvent = null;
     StreamEvent event = null;
     for (Position<S> position : List.copyOf(positions.values())) {
       StreamEvent next = nextDeliverable(position);
-      if (next == null || (event != null && next != source)) {
+      if (next == null || (event != null && next != queuedEvent)) {
         continue;
       }
       if (event == null) {
-        source = next;
+        queuedEvent = next;
         event = next instanceof StreamEvent.Evicted evicted ? restore(position, evicted) : next;
       }
       if (event != null) {
@@ -217,14 +217,14 @@ public final class Feed<S> {
     }
     position.awaitsLedger = false;
     if (bytes.isPresent()) {
-      position.ledgerTicks = 0;
-      return evicted.header().with(bytes.get());
+      position.ledgerWaitTicks = 0;
+      return evicted.header().withBytes(bytes.get());
     }
     if (history.stored().isEmpty() && output.overrun(position.consumer)) {
       stop(position.consumer);
     } else if (position.isRetractedLater(evicted.header(), log)) {
       skipRetracted(position, evicted);
-    } else if (history.stored().isPresent() && position.ledgerTicks < StoredBlocks.LAG_TICKS) {
+    } else if (history.stored().isPresent() && position.ledgerWaitTicks < StoredBlocks.LAG_TICKS) {
       position.awaitsLedger = true;
     } else {
       reportLostBatch(position, evicted);
@@ -248,7 +248,7 @@ public final class Feed<S> {
     deliverToRecipients(
         new StreamEvent.Dead(
             slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));
-    position.skip(slot);
+    position.skipSlot(slot);
     position.backlog.addFirst(
         history.gap(
             slot,
@@ -268,7 +268,7 @@ public final class Feed<S> {
   /// Advances the timeouts by one tick, and retries the deliveries that are waiting.
   void tick() {
     for (Position<S> position : List.copyOf(positions.values())) {
-      position.ledgerTicks += position.awaitsLedger ? 1 : 0;
+      position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
       if (position.peek(log) == null) {
         position.load = null;
       } else if (history.stored().isEmpty()
@@ -278,7 +278,7 @@ public final class Feed<S> {
       } else if (output.hasRoom(position.consumer)) {
         wake();
       } else if (++position.stalledTicks == RELEASE_TICKS) {
-        position.release();
+        position.releaseMemory();
       }
     }
     replays.ifPresent(Replays::tick);
@@ -305,15 +305,16 @@ public final class Feed<S> {
         stop(position.consumer);
         continue;
       }
-      LongSummaryStatistics slots = new LongSummaryStatistics();
+      LongSummaryStatistics missedSlots = new LongSummaryStatistics();
       for (; position.sequence < sequence; position.sequence++) {
         StreamEvent event = log.get(position.sequence);
-        slots.accept(event instanceof StreamEvent.Gap lost ? lost.gap().firstSlot() : event.slot());
-        slots.accept(event.slot());
-        position.skip(event.slot());
+        missedSlots.accept(
+            event instanceof StreamEvent.Gap gapEvent ? gapEvent.gap().firstSlot() : event.slot());
+        missedSlots.accept(event.slot());
+        position.skipSlot(event.slot());
       }
       position.backlog.add(
-          history.gap(slots.getMin(), slots.getMax(), ChainEntry.Reason.OVERLOADED));
+          history.gap(missedSlots.getMin(), missedSlots.getMax(), ChainEntry.Reason.OVERLOADED));
     }
   }
 }

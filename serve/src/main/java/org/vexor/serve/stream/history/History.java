@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
 
 /// The event history from which all stream outputs read. It keeps the recent live events in an
@@ -16,7 +16,7 @@ public final class History {
   private final LiveBlocks live;
   private final EventLog log;
   private final Optional<StoredBlocks> stored;
-  private final KnownTables tables;
+  private final LookupTableResolver tables;
   private final Executor streamThread;
   private final List<Feed<?>> feeds = new ArrayList<>();
   private final Gaps gaps = new Gaps();
@@ -31,7 +31,7 @@ public final class History {
   /// @param streamThread runs a task on the stream thread, after the tasks that are already queued
   public History(
       Optional<StoredBlocks> stored,
-      KnownTables tables,
+      LookupTableResolver tables,
       LongSupplier clusterSlot,
       long memoryBytes,
       Executor streamThread) {
@@ -62,7 +62,7 @@ public final class History {
     }
     log.append(event);
     for (Feed<?> feed : feeds) {
-      feed.appended(event);
+      feed.onAppended(event);
     }
   }
 
@@ -76,12 +76,12 @@ public final class History {
   /// Advances the timeouts of all feeds, and drops the events that every consumer has received.
   /// Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
-    long oldest = log.end();
+    long oldestSequence = log.end();
     for (Feed<?> feed : feeds) {
       feed.tick();
-      oldest = Math.min(oldest, feed.oldestSequence());
+      oldestSequence = Math.min(oldestSequence, feed.oldestSequence());
     }
-    log.trim(oldest);
+    log.trim(oldestSequence);
     stored.ifPresent(StoredBlocks::tick);
     gaps.tick();
   }
@@ -97,7 +97,7 @@ public final class History {
   }
 
   /// The cache of address lookup tables.
-  public KnownTables tables() {
+  public LookupTableResolver tables() {
     return tables;
   }
 
@@ -120,8 +120,8 @@ public final class History {
   /// back to the finalized slot, then to the ledger's last slot at start-up, and then to 0.
   /// Thread-safe.
   public long newestSlot() {
-    long received = live.newestSlot();
-    long slot = received >= 0 ? received : finalizedSlot();
+    long receivedSlot = live.newestSlot();
+    long slot = receivedSlot >= 0 ? receivedSlot : finalizedSlot();
     return slot >= 0 ? slot : Math.max(0, stored.map(StoredBlocks::lastSlotAtStart).orElse(0L));
   }
 

@@ -35,9 +35,9 @@ public final class LiveBlocks implements EntryListener {
   private static final System.Logger LOG = System.getLogger(LiveBlocks.class.getName());
 
   /// The minimum number of slots between two warnings about unknown block markers: about an hour.
-  private static final int WARNING_SLOTS = 10_000;
+  private static final int WARNING_INTERVAL_SLOTS = 10_000;
 
-  private final Consumer<StreamEvent> log;
+  private final Consumer<StreamEvent> eventSink;
   private final LongSupplier clusterSlot;
   private final long maxBytes;
   private final AtomicLong unknownFormats = new AtomicLong();
@@ -60,14 +60,14 @@ public final class LiveBlocks implements EntryListener {
   /// @param clusterSlot supplies the upper bound for [#newestSlot]
   /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
   ///   block until it is finalized
-  LiveBlocks(Consumer<StreamEvent> log, LongSupplier clusterSlot, long maxBytes) {
+  LiveBlocks(Consumer<StreamEvent> eventSink, LongSupplier clusterSlot, long maxBytes) {
     this.clusterSlot = clusterSlot;
     this.maxBytes = maxBytes;
-    this.log = log;
+    this.eventSink = eventSink;
   }
 
   /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
-  public void invalid(long slot) {
+  public void markInvalid(long slot) {
     invalidSlots.add(slot);
     if (invalidSlots.size() > MAX_SLOTS) {
       invalidSlots.pollFirst();
@@ -81,7 +81,7 @@ public final class LiveBlocks implements EntryListener {
     if (slot > highestSlot) {
       highestSlot = slot;
     }
-    log.accept(new StreamEvent.Started(slot, bankId(slot), parentSlot));
+    eventSink.accept(new StreamEvent.Started(slot, bankId(slot), parentSlot));
   }
 
   @Override
@@ -91,7 +91,7 @@ public final class LiveBlocks implements EntryListener {
     StreamBlock.Batch batch = block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
     // If an earlier batch is still missing, emit this batch now without its position in the block.
     if (block.batches().size() == emittedCount) {
-      log.accept(event(block, batch, true));
+      eventSink.accept(batchEvent(block, batch, true));
     }
     emitOrderedBatches(block, emittedCount, firstIndex);
   }
@@ -105,21 +105,21 @@ public final class LiveBlocks implements EntryListener {
       case UpdateParent update -> {
         long clearedBankId = bankId(slot);
         nextGeneration(slot);
-        log.accept(
+        eventSink.accept(
             new StreamEvent.ParentUpdated(
                 slot, clearedBankId, bankId(slot), block.parent(), firstIndex, update));
         emittedCount = 0;
       }
-      case BlockComponent.Unknown unknown -> unknownMarker(slot, unknown);
+      case BlockComponent.Unknown unknown -> reportUnknownMarker(slot, unknown);
       default -> {}
     }
     emitOrderedBatches(block, emittedCount, firstIndex);
   }
 
-  private void unknownMarker(long slot, BlockComponent.Unknown marker) {
+  private void reportUnknownMarker(long slot, BlockComponent.Unknown marker) {
     unknownFormats.incrementAndGet();
     if (newestSlot() >= nextWarningSlot) {
-      nextWarningSlot = newestSlot() + WARNING_SLOTS;
+      nextWarningSlot = newestSlot() + WARNING_INTERVAL_SLOTS;
       LOG.log(
           Level.WARNING,
           "streams: slot %d has a block marker (kind %d) of an unknown format; upgrade Vexor"
@@ -131,13 +131,13 @@ public final class LiveBlocks implements EntryListener {
   ///
   /// @param fromIndex the index in [StreamBlock#batches] of the first such batch
   /// @param arrivedFirstShred the first shred index of the batch or marker that has just arrived
-  private void emitOrderedBatches(StreamBlock block, int from, int arrivedShred) {
-    for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
-      log.accept(event(block, batch, batch.firstShred() == arrivedShred));
+  private void emitOrderedBatches(StreamBlock block, int fromIndex, int arrivedFirstShred) {
+    for (StreamBlock.Batch batch : block.batches().subList(fromIndex, block.batches().size())) {
+      eventSink.accept(batchEvent(block, batch, batch.firstShred() == arrivedFirstShred));
     }
   }
 
-  private StreamEvent event(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
+  private StreamEvent batchEvent(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
     return new StreamEvent.Batch(
         block.slot(),
         bankId(block.slot()),
@@ -149,7 +149,7 @@ public final class LiveBlocks implements EntryListener {
         batch.bytes());
   }
 
-  private StreamEvent completed(StreamBlock block) {
+  private StreamEvent completedEvent(StreamBlock block) {
     long slot = block.slot();
     return new StreamEvent.Completed(
         slot,
@@ -171,10 +171,10 @@ public final class LiveBlocks implements EntryListener {
   List<StreamEvent> events(StreamBlock block) {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
-    block.batches().forEach(batch -> events.add(event(block, batch, true)));
-    block.outOfOrderBatches().forEach(batch -> events.add(event(block, batch, true)));
+    block.batches().forEach(batch -> events.add(batchEvent(block, batch, true)));
+    block.outOfOrderBatches().forEach(batch -> events.add(batchEvent(block, batch, true)));
     if (block.isComplete()) {
-      events.add(completed(block));
+      events.add(completedEvent(block));
     }
     return events;
   }
@@ -187,13 +187,13 @@ public final class LiveBlocks implements EntryListener {
   public void finished(long slot, Optional<Hash> blockId) {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
     remove(slot);
-    block.complete(blockId, !invalidSlots.remove(slot));
+    block.markComplete(blockId, !invalidSlots.remove(slot));
     complete.put(slot, block);
     completeBytes += block.bytes();
     while (complete.size() > 1 && (completeBytes > maxBytes || complete.size() > MAX_SLOTS)) {
       remove(complete.firstKey());
     }
-    log.accept(completed(block));
+    eventSink.accept(completedEvent(block));
   }
 
   private void remove(long slot) {
@@ -204,19 +204,19 @@ public final class LiveBlocks implements EntryListener {
 
   @Override
   public void abandoned(long slot) {
-    dead(slot, ABANDONED, Optional.empty());
+    retractBlock(slot, ABANDONED, Optional.empty());
   }
 
   @Override
   public void replaced(long slot, Hash blockId) {
-    dead(slot, REPLACED + blockId, Optional.of(blockId));
+    retractBlock(slot, REPLACED + blockId, Optional.of(blockId));
     nextGeneration(slot);
   }
 
-  private void dead(long slot, String reason, Optional<Hash> replacement) {
+  private void retractBlock(long slot, String reason, Optional<Hash> replacement) {
     remove(slot);
     invalidSlots.remove(slot);
-    log.accept(new StreamEvent.Dead(slot, bankId(slot), reason, replacement));
+    eventSink.accept(new StreamEvent.Dead(slot, bankId(slot), reason, replacement));
   }
 
   private void nextGeneration(long slot) {
@@ -230,7 +230,7 @@ public final class LiveBlocks implements EntryListener {
   public void finalized(long slot, Hash blockId) {
     finalizedSlot = slot;
     long parent = find(slot).map(StreamBlock::parent).orElse(-1L);
-    log.accept(new StreamEvent.Finalized(slot, bankId(slot), parent, blockId));
+    eventSink.accept(new StreamEvent.Finalized(slot, bankId(slot), parent, blockId));
   }
 
   @Override
@@ -247,7 +247,7 @@ public final class LiveBlocks implements EntryListener {
     if (gap.reason() == ChainEntry.Reason.UNREADABLE) {
       unknownFormats.incrementAndGet();
     }
-    log.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
+    eventSink.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
   }
 
   /// The ID of the current version of a slot's block. The high bits hold the slot, and the low

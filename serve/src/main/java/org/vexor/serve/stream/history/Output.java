@@ -35,7 +35,7 @@ public interface Output<S> {
 
   /// Called when the feed has removed the consumer because the cluster restarted at a lower slot,
   /// which invalidates the consumer's position.
-  default void chainReset(S consumer) {
+  default void onChainReset(S consumer) {
     failed(consumer, "the cluster restarted at a lower slot; subscribe again without from_slot");
   }
 }

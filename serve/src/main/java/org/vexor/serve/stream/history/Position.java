@@ -16,7 +16,7 @@ final class Position<S> {
 
   /// The maximum size of `skippedSlots` and of `incompleteBankIds`; the lowest entry is dropped
   /// first.
-  private static final int MAX_SKIPPED = 4_096;
+  private static final int MAX_SET_SIZE = 4_096;
 
   final S consumer;
 
@@ -44,7 +44,7 @@ final class Position<S> {
   int stalledTicks;
 
   /// The number of timer ticks spent waiting for the ledger to store a block.
-  int ledgerTicks;
+  int ledgerWaitTicks;
 
   /// Whether the consumer is waiting for the ledger to store a block.
   boolean awaitsLedger;
@@ -54,15 +54,15 @@ final class Position<S> {
   private final NavigableSet<Long> skippedSlots = new TreeSet<>();
 
   /// The bank IDs (block versions) whose `Completed` event is withheld; see [#withholdCompletion].
-  private final NavigableSet<Long> incompleteBanks = new TreeSet<>();
+  private final NavigableSet<Long> incompleteBankIds = new TreeSet<>();
 
   Position(S consumer) {
     this.consumer = consumer;
   }
 
-  void skip(long slot) {
+  void skipSlot(long slot) {
     skippedSlots.add(slot);
-    if (skippedSlots.size() > MAX_SKIPPED) {
+    if (skippedSlots.size() > MAX_SET_SIZE) {
       skippedSlots.pollFirst();
     }
   }
@@ -70,15 +70,15 @@ final class Position<S> {
   /// Withholds the `Completed` event of the batch's block. Used when the batch was not delivered
   /// because a later event retracts it.
   void withholdCompletion(StreamEvent.Batch batch) {
-    incompleteBanks.add(batch.bankId());
-    if (incompleteBanks.size() > MAX_SKIPPED) {
-      incompleteBanks.pollFirst();
+    incompleteBankIds.add(batch.bankId());
+    if (incompleteBankIds.size() > MAX_SET_SIZE) {
+      incompleteBankIds.pollFirst();
     }
   }
 
   /// Drops the ledger read and the contents of the batches in the backlog, to free memory. They are
   /// read back when needed.
-  void release() {
+  void releaseMemory() {
     load = null;
     for (int remaining = backlog.size(); remaining > 0; remaining--) {
       backlog.add(StreamEvent.Evicted.of(backlog.remove()));
@@ -97,7 +97,7 @@ final class Position<S> {
       case StreamEvent.Evicted evicted -> accepts(evicted.header(), isOrdered);
       case StreamEvent.Batch batch when isOrdered ? batch.firstEntry() < 0 : !batch.isArrival() ->
           false;
-      case StreamEvent.Completed block when incompleteBanks.contains(block.bankId()) -> false;
+      case StreamEvent.Completed block when incompleteBankIds.contains(block.bankId()) -> false;
       default -> skippedSlots.isEmpty() || !skippedSlots.contains(event.slot());
     };
   }
@@ -117,7 +117,7 @@ final class Position<S> {
           joinedSlot = Math.min(joinedSlot, event.slot());
       case StreamEvent.Dead dead -> {
         skippedSlots.remove(dead.slot());
-        incompleteBanks.remove(dead.bankId());
+        incompleteBankIds.remove(dead.bankId());
       }
       default -> {}
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
@@ -20,7 +20,8 @@ import org.vexor.turbine.store.StoreContent;
 /// which selects one block at a time for the consumer's backlog. Consumers at the same block share
 /// its events, so that each event is serialized only once.
 final class Replays<S> {
-  private static final int TABLE_TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+  private static final int TABLE_TIMEOUT_TICKS =
+      LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
   /// How long to wait for a missing block when the ledger records a finalized chain: five minutes.
   /// Normally the block or a gap is added to the chain sooner.
@@ -47,20 +48,22 @@ final class Replays<S> {
     this.stored = stored;
     this.output = output;
     this.feed = feed;
-    stored.subscribe(this::wake);
+    stored.addListener(this::wake);
   }
 
   /// Starts a replay; see [Feed#start(Object, OptionalLong, boolean)] for the parameters.
   void start(Position<S> position, OptionalLong fromSlot, boolean isFinalizedOnly) {
     StoreContent ledger = stored.ledger();
-    long first =
+    long firstSlot =
         fromSlot.orElseGet(
             () -> ledger.finality().last().map(last -> last.lastSlot() + 1).orElse(-1L));
-    var cursor = new Cursor<>(position, first, isFinalizedOnly, live, stored);
+    var cursor = new Cursor<>(position, firstSlot, isFinalizedOnly, live, stored);
     cursors.put(position.consumer, cursor);
-    long oldest = ledger.ceilingSlot(0).orElse(0);
-    if (first >= 0 && first < oldest && ledger.finality().last().isEmpty()) {
-      skip(cursor, new ChainEntry.Gap(first, oldest - 1, ChainEntry.Reason.NOT_STORED));
+    long oldestStoredSlot = ledger.ceilingSlot(0).orElse(0);
+    if (firstSlot >= 0 && firstSlot < oldestStoredSlot && ledger.finality().last().isEmpty()) {
+      skipGap(
+          cursor,
+          new ChainEntry.Gap(firstSlot, oldestStoredSlot - 1, ChainEntry.Reason.NOT_STORED));
     }
     wake();
   }
@@ -74,8 +77,9 @@ final class Replays<S> {
     return Optional.ofNullable(cursors.get(consumer))
         .map(
             cursor -> {
-              long head = cursor.isFinalizedOnly ? history.finalizedSlot() : history.newestSlot();
-              return cursor.lastSlot() < 0 ? 0 : Math.max(0, head - cursor.lastSlot());
+              long targetSlot =
+                  cursor.isFinalizedOnly ? history.finalizedSlot() : history.newestSlot();
+              return cursor.lastSlot() < 0 ? 0 : Math.max(0, targetSlot - cursor.lastSlot());
             });
   }
 
@@ -96,13 +100,13 @@ final class Replays<S> {
 
   private void advanceCursors() {
     isScheduled.set(false);
-    Map<StreamBlock, Boolean> resolved = new HashMap<>();
+    Map<StreamBlock, Boolean> tablesReadyByBlock = new HashMap<>();
     Map<Cursor.Step.Deliver, List<Cursor<S>>> cursorsByBlock = new LinkedHashMap<>();
     for (Cursor<S> cursor : List.copyOf(cursors.values())) {
       S consumer = cursor.position.consumer;
       if (cursor.isStale()) {
         feed.stop(consumer);
-        output.chainReset(consumer);
+        output.onChainReset(consumer);
         continue;
       }
       if (!cursor.position.backlog.isEmpty()) {
@@ -112,14 +116,14 @@ final class Replays<S> {
         switch (cursor.next()) {
           case Cursor.Step.Deliver step -> {
             if (!output.needsTables(consumer)
-                || resolved.computeIfAbsent(step.block(), this::requestTables)) {
+                || tablesReadyByBlock.computeIfAbsent(step.block(), this::requestTables)) {
               cursorsByBlock.computeIfAbsent(step, _ -> new ArrayList<>()).add(cursor);
             } else {
               awaitTables(cursor, step.block().slot());
             }
           }
           case Cursor.Step.Missing step -> awaitBlocks(cursor, step);
-          case Cursor.Step.Live _ -> goLive(cursor);
+          case Cursor.Step.Live _ -> switchToLive(cursor);
           case Cursor.Step.Wait _ -> {}
         }
       } catch (CompletionException | UncheckedIOException e) {
@@ -132,17 +136,17 @@ final class Replays<S> {
   /// Requests the address lookup tables that the block uses and that are not known yet. Returns
   /// true if there is no table to wait for. Thread-safe.
   private boolean requestTables(StreamBlock block) {
-    boolean isResolved = true;
+    boolean areTablesReady = true;
     var reader = new EntryBatchReader();
     for (StreamBlock.Batch batch : block.batches()) {
       var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
       while (reader.nextEntry()) {
         while (reader.nextTransaction()) {
-          isResolved &= !history.tables().isPending(reader.transaction(), block.slot());
+          areTablesReady &= !history.tables().isPending(reader.transaction(), block.slot());
         }
       }
     }
-    return isResolved;
+    return areTablesReady;
   }
 
   /// Makes the cursor wait for the lookup tables of the block in `slot`, and fails the consumer
@@ -150,15 +154,15 @@ final class Replays<S> {
   private void awaitTables(Cursor<S> cursor, long slot) {
     cursor.isWaiting = true;
     if (cursor.waitedTicks > TABLE_TIMEOUT_TICKS) {
-      feed.fail(cursor.position, KnownTables.timeoutMessage(slot));
+      feed.fail(cursor.position, LookupTableResolver.timeoutMessage(slot));
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2
         && !live.complete().containsKey(slot)) {
       // Prefetch the tables of later blocks. With one RPC round trip per block, the replay would be
       // slower than the cluster and never catch up.
-      long first = Math.max(slot, cursor.prefetchedSlot) + 1;
+      long firstSlot = Math.max(slot, cursor.prefetchedSlot) + 1;
       cursor.prefetchedSlot = slot + PREFETCH_SLOTS;
-      cursor.prefetch = stored.scan(first, cursor.prefetchedSlot, this::requestTables);
+      cursor.prefetch = stored.scan(firstSlot, cursor.prefetchedSlot, this::requestTables);
       for (Cursor<S> other : cursors.values()) {
         if (other.nextSlot == cursor.nextSlot) {
           other.prefetchedSlot = cursor.prefetchedSlot;
@@ -178,12 +182,12 @@ final class Replays<S> {
     }
     int timeout = hasChain ? REPAIR_TIMEOUT_TICKS : REORDER_TIMEOUT_TICKS;
     if (!step.mayArrive() || cursor.waitedTicks > timeout) {
-      skip(cursor, step.gap());
+      skipGap(cursor, step.gap());
     }
   }
 
   /// Queues a gap event for the consumer, and moves the cursor past the gap.
-  private void skip(Cursor<S> cursor, ChainEntry.Gap gap) {
+  private void skipGap(Cursor<S> cursor, ChainEntry.Gap gap) {
     cursor.position.backlog.add(new StreamEvent.Gap(gap, true));
     cursor.settle(gap.lastSlot());
     feed.wake();
@@ -191,26 +195,26 @@ final class Replays<S> {
 
   /// Queues a block's events for each cursor's consumer. A finalized block first retracts the
   /// unfinalized blocks that were delivered for earlier slots, because the chain has skipped them.
-  private void deliver(Cursor.Step.Deliver step, List<Cursor<S>> group) {
+  private void deliver(Cursor.Step.Deliver step, List<Cursor<S>> blockCursors) {
     StreamBlock block = step.block();
     long slot = block.slot();
     List<StreamEvent> events = live.events(block);
     Optional<StreamEvent> finalized =
         step.finalizedId()
             .map(id -> new StreamEvent.Finalized(slot, live.bankId(slot), block.parent(), id));
-    for (Cursor<S> cursor : group) {
+    for (Cursor<S> cursor : blockCursors) {
       if (finalized.isPresent()) {
         List.copyOf(cursor.delivered.headMap(slot).keySet())
             .forEach(skippedSlot -> retract(cursor, skippedSlot, LiveBlocks.ABANDONED));
       }
-      if (needsBlock(cursor, block)) {
+      if (prepareToDeliver(cursor, block)) {
         cursor.position.backlog.addAll(events);
       }
       if (finalized.isPresent()) {
         cursor.position.backlog.add(finalized.get());
         cursor.settle(slot);
       } else {
-        cursor.deliveredUnfinalized(block);
+        cursor.markUnfinalizedDelivered(block);
       }
     }
     feed.wake();
@@ -218,7 +222,7 @@ final class Replays<S> {
 
   /// Returns false if the consumer has already received this block. Otherwise it retracts any other
   /// block that the consumer received for the same slot, and returns true.
-  private boolean needsBlock(Cursor<S> cursor, StreamBlock block) {
+  private boolean prepareToDeliver(Cursor<S> cursor, StreamBlock block) {
     if (Objects.equals(block.blockhash(), cursor.delivered.get(block.slot()))) {
       return false;
     }
@@ -235,7 +239,7 @@ final class Replays<S> {
     }
   }
 
-  private void goLive(Cursor<S> cursor) {
+  private void switchToLive(Cursor<S> cursor) {
     Position<S> position = cursor.position;
     stop(position.consumer);
     live.open()
@@ -249,19 +253,19 @@ final class Replays<S> {
 
   /// Handles a new live event, which may complete or retract a block in a slot that a cursor has
   /// already passed.
-  void appended(StreamEvent event) {
+  void onAppended(StreamEvent event) {
     if (event instanceof StreamEvent.Dead dead) {
       cursors.values().forEach(cursor -> retract(cursor, dead.slot(), dead.reason()));
     } else if (event instanceof StreamEvent.Completed) {
-      live.find(event.slot()).ifPresent(this::completed);
+      live.find(event.slot()).ifPresent(this::onCompleted);
     }
   }
 
-  private void completed(StreamBlock block) {
+  private void onCompleted(StreamBlock block) {
     boolean needsTables = false;
     for (Cursor<S> cursor : cursors.values()) {
       needsTables |= output.needsTables(cursor.position.consumer);
-      if (!cursor.isFinalizedOnly && needsBlock(cursor, block)) {
+      if (!cursor.isFinalizedOnly && prepareToDeliver(cursor, block)) {
         cursor.rewind(block.slot());
         wake();
       }

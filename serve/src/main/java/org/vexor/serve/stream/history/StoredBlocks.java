@@ -43,24 +43,24 @@ public final class StoredBlocks implements EntryStream.Store {
   static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
 
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
-  private static final int MAX_LOADS = 16;
-  private static final int MAX_INCOMPLETE = 4_096;
+  private static final int MAX_RECENT_LOADS = 16;
+  private static final int MAX_INCOMPLETE_VERSIONS = 4_096;
 
   private final StoreContent ledger;
   private volatile long lastSlotAtStart;
-  private final AtomicLong chainEnd = new AtomicLong(-1);
+  private final AtomicLong chainEndSlot = new AtomicLong(-1);
   private final AtomicInteger resets = new AtomicInteger();
-  private final LinkedHashMap<Version, Load> loads = new LinkedHashMap<>();
+  private final LinkedHashMap<Version, Load> recentLoads = new LinkedHashMap<>();
 
   /// The versions that were read and did not hold a complete block, so that they are not read
   /// again.
-  private final Set<Version> incomplete = ConcurrentHashMap.newKeySet();
+  private final Set<Version> incompleteVersions = ConcurrentHashMap.newKeySet();
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong reads = new AtomicLong();
 
-  private final Executor reader;
-  private final Executor refiller;
+  private final Executor loadExecutor;
+  private final Executor refillExecutor;
 
   /// A refill whose block was not stored yet, to be retried on the next tick.
   private volatile @Nullable Refill pendingRetry;
@@ -75,9 +75,9 @@ public final class StoredBlocks implements EntryStream.Store {
   /// @param loadExecutor runs loads and scans; each consumer has at most two tasks queued
   /// @param refillExecutor runs the refills for the live stream, which must not wait behind the
   ///   loads
-  public StoredBlocks(StoreContent ledger, Executor reader, Executor refiller) {
-    this.reader = reader;
-    this.refiller = refiller;
+  public StoredBlocks(StoreContent ledger, Executor loadExecutor, Executor refillExecutor) {
+    this.loadExecutor = loadExecutor;
+    this.refillExecutor = refillExecutor;
     this.ledger = ledger;
     lastSlotAtStart = ledger.lastSlot().orElse(-1);
     onChainAppended();
@@ -86,7 +86,7 @@ public final class StoredBlocks implements EntryStream.Store {
 
   private void onChainAppended() {
     long end = ledger.finality().last().map(ChainEntry::lastSlot).orElse(-1L);
-    if (end < chainEnd.getAndSet(end)) {
+    if (end < chainEndSlot.getAndSet(end)) {
       lastSlotAtStart = -1;
       resets.incrementAndGet();
     }
@@ -101,7 +101,7 @@ public final class StoredBlocks implements EntryStream.Store {
 
   /// Adds a listener, which may run on any thread. It runs when a load has finished or an entry has
   /// been appended to the finalized chain.
-  void subscribe(Runnable listener) {
+  void addListener(Runnable listener) {
     listeners.add(listener);
   }
 
@@ -113,17 +113,19 @@ public final class StoredBlocks implements EntryStream.Store {
   /// load, that load is returned instead.
   Load load(long slot, @Nullable Load previous) {
     var version = new Version(slot, ledger.shreds(slot), resets());
-    if (version.shreds() == 0 || incomplete.contains(version)) {
+    if (version.shreds() == 0 || incompleteVersions.contains(version)) {
       return new Load(version, CompletableFuture.completedFuture(Optional.empty()));
     }
     Load load =
-        previous != null && previous.version().equals(version) ? previous : loads.get(version);
+        previous != null && previous.version().equals(version)
+            ? previous
+            : recentLoads.get(version);
     if (load == null || (!load.equals(previous) && load.result().isCompletedExceptionally())) {
-      load = new Load(version, CompletableFuture.supplyAsync(() -> read(version), reader));
+      load = new Load(version, CompletableFuture.supplyAsync(() -> read(version), loadExecutor));
       var _ = load.result().whenComplete((_, _) -> notifyListeners());
-      loads.put(version, load);
-      if (loads.size() > MAX_LOADS) {
-        loads.pollFirstEntry();
+      recentLoads.put(version, load);
+      if (recentLoads.size() > MAX_RECENT_LOADS) {
+        recentLoads.pollFirstEntry();
       }
     }
     return load;
@@ -133,11 +135,11 @@ public final class StoredBlocks implements EntryStream.Store {
     try {
       reads.incrementAndGet();
       Optional<StreamBlock> block = StreamBlock.read(ledger, version.slot());
-      if (incomplete.size() >= MAX_INCOMPLETE) {
-        incomplete.clear();
+      if (incompleteVersions.size() >= MAX_INCOMPLETE_VERSIONS) {
+        incompleteVersions.clear();
       }
       if (block.isEmpty()) {
-        incomplete.add(version);
+        incompleteVersions.add(version);
       }
       return block;
     } catch (IOException e) {
@@ -150,11 +152,11 @@ public final class StoredBlocks implements EntryStream.Store {
   @Override
   public CompletableFuture<List<byte[]>> block(long slot) {
     var refill = new Refill(slot, new CompletableFuture<>());
-    refiller.execute(() -> attempt(refill));
+    refillExecutor.execute(() -> attemptRefill(refill));
     return refill.shreds();
   }
 
-  private void attempt(Refill refill) {
+  private void attemptRefill(Refill refill) {
     List<byte[]> shreds = List.of();
     try {
       reads.incrementAndGet();
@@ -178,7 +180,7 @@ public final class StoredBlocks implements EntryStream.Store {
     Refill refill = pendingRetry;
     if (refill != null) {
       pendingRetry = null;
-      refiller.execute(() -> attempt(refill));
+      refillExecutor.execute(() -> attemptRefill(refill));
     }
   }
 
@@ -191,7 +193,7 @@ public final class StoredBlocks implements EntryStream.Store {
             read(new Version(slot, ledger.shreds(slot), resets())).ifPresent(visitor);
           }
         },
-        reader);
+        loadExecutor);
   }
 
   /// The ledger, which is thread-safe.

@@ -31,7 +31,7 @@ final class StreamBlock {
   record Batch(int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
 
   /// The empty contents that stand for a block marker, which occupies shreds but has no entries.
-  private static final byte[] MARKER = {};
+  private static final byte[] MARKER_CONTENTS = {};
 
   private final long slot;
   private final List<Batch> ordered = new ArrayList<>();
@@ -71,13 +71,15 @@ final class StreamBlock {
               }
 
               @Override
-              public void entries(long storedSlot, int first, int last, byte[] bytes, int length) {
-                var _ = block.add(first, last, Arrays.copyOf(bytes, length));
+              public void entries(
+                  long storedSlot, int firstShred, int lastShred, byte[] bytes, int length) {
+                var _ = block.add(firstShred, lastShred, Arrays.copyOf(bytes, length));
               }
 
               @Override
-              public void marker(long storedSlot, int first, int last, BlockComponent component) {
-                block.add(first, last, component);
+              public void marker(
+                  long storedSlot, int firstShred, int lastShred, BlockComponent component) {
+                block.add(firstShred, lastShred, component);
               }
 
               @Override
@@ -94,13 +96,13 @@ final class StreamBlock {
 
   /// Adds a block marker (such as a header, a footer or a change of parent), or shreds that could
   /// not be parsed.
-  void add(int first, int last, BlockComponent marker) {
+  void add(int firstShred, int lastShred, BlockComponent marker) {
     switch (marker) {
       case UpdateParent update -> {
         ordered.clear();
-        outOfOrder.headMap(first).clear();
-        nextShred = first;
-        voidBefore = first;
+        outOfOrder.headMap(firstShred).clear();
+        nextShred = firstShred;
+        voidBefore = firstShred;
         entries = 0;
         transactions = 0;
         setParent(update.parentSlot());
@@ -108,14 +110,14 @@ final class StreamBlock {
       case BlockComponent.Refused _ -> {
         // These shreds could not be parsed. The number of entries in them is unknown, so later
         // batches get no position.
-        lastUnreadableShred = Math.max(lastUnreadableShred, first);
+        lastUnreadableShred = Math.max(lastUnreadableShred, firstShred);
         return;
       }
       case BlockComponent.Header header -> setParent(header.parentSlot());
       case Footer blockFooter -> footer = Optional.of(blockFooter);
       default -> {}
     }
-    var _ = add(first, last, MARKER);
+    var _ = add(firstShred, lastShred, MARKER_CONTENTS);
   }
 
   /// Sets the parent slot, unless the value is invalid.
@@ -126,10 +128,10 @@ final class StreamBlock {
   /// Adds a batch that spans the shred indexes `firstShred` to `lastShred`, inclusive. The returned
   /// batch never has a position; the copy that has one appears in [#batches] once all earlier
   /// batches are present.
-  Batch add(int first, int last, byte[] contents) {
+  Batch add(int firstShred, int lastShred, byte[] contents) {
     bytes += contents.length;
-    var added = new Batch(first, last, contents, -1, -1);
-    outOfOrder.put(first, added);
+    var added = new Batch(firstShred, lastShred, contents, -1, -1);
+    outOfOrder.put(firstShred, added);
     for (Batch next = outOfOrder.remove(nextShred);
         next != null;
         next = outOfOrder.remove(nextShred)) {
@@ -155,7 +157,7 @@ final class StreamBlock {
     blockhash = Hash.of(batch.bytes(), hashOffset);
   }
 
-  void complete(Optional<Hash> blockId, boolean isPohValid) {
+  void markComplete(Optional<Hash> blockId, boolean isPohValid) {
     id = blockId;
     isComplete = true;
     isValid = isPohValid;
@@ -180,7 +182,7 @@ final class StreamBlock {
     return Stream.concat(ordered.stream(), outOfOrder.values().stream())
         .filter(batch -> batch.firstShred() == evicted.header().firstShred())
         .map(Batch::bytes)
-        .filter(contents -> evicted.header().with(contents).checksum() == evicted.checksum())
+        .filter(contents -> evicted.header().withBytes(contents).checksum() == evicted.checksum())
         .findFirst();
   }
 

@@ -37,7 +37,7 @@ public sealed interface StreamEvent {
       int firstTransaction,
       byte[] bytes)
       implements StreamEvent {
-    Batch with(byte[] contents) {
+    Batch withBytes(byte[] contents) {
       return new Batch(
           slot, bankId, firstShred, lastShred, isArrival, firstEntry, firstTransaction, contents);
     }
@@ -60,7 +60,7 @@ public sealed interface StreamEvent {
     /// The evicted form of a batch; other events are returned unchanged.
     static StreamEvent of(StreamEvent event) {
       return event instanceof Batch batch
-          ? new Evicted(batch.with(EMPTY), batch.checksum())
+          ? new Evicted(batch.withBytes(EMPTY), batch.checksum())
           : event;
     }
 

@@ -33,23 +33,23 @@ final class AckHistory {
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
   /// Whether the next acknowledgement is merged into the latest mark.
-  private boolean isOpen;
+  private boolean isLatestMarkOpen;
 
   /// Records the acknowledgement of the message with this sequence number, ID and slot.
   ///
   /// @param checkpoint the checkpoint before this message
   void add(long sequence, String id, long slot, long checkpoint) {
-    Mark last = marks.peekLast();
-    boolean isHighest = last == null || sequence > last.sequence();
-    Mark open = isOpen ? marks.pollLast() : null;
+    Mark latestMark = marks.peekLast();
+    boolean isHighest = latestMark == null || sequence > latestMark.sequence();
+    Mark openMark = isLatestMarkOpen ? marks.pollLast() : null;
     marks.add(
         new Mark(
-            last == null || isHighest ? sequence : last.sequence(),
-            last == null || isHighest ? id : last.id(),
-            open == null ? slot : Math.min(slot, open.firstSlot()),
-            open == null ? slot : Math.max(slot, open.lastSlot()),
-            open == null ? checkpoint : open.checkpointBefore()));
-    isOpen = true;
+            latestMark == null || isHighest ? sequence : latestMark.sequence(),
+            latestMark == null || isHighest ? id : latestMark.id(),
+            openMark == null ? slot : Math.min(slot, openMark.firstSlot()),
+            openMark == null ? slot : Math.max(slot, openMark.lastSlot()),
+            openMark == null ? checkpoint : openMark.checkpointBefore()));
+    isLatestMarkOpen = true;
     if (marks.size() > MAX_MARKS) {
       marks.removeFirst();
     }
@@ -57,11 +57,11 @@ final class AckHistory {
 
   /// Closes the latest mark, so that the next acknowledgement starts a new one.
   void closeMark() {
-    isOpen = false;
+    isLatestMarkOpen = false;
   }
 
   /// The highest acknowledged sequence number; 0 if nothing has been acknowledged.
-  long highest() {
+  long highestSequence() {
     return marks.isEmpty() ? 0 : marks.getLast().sequence();
   }
 
@@ -70,16 +70,16 @@ final class AckHistory {
   /// different message there.
   ///
   /// @return the loss; empty if nothing was lost
-  Optional<Loss> verify(Broker broker) throws IOException {
+  Optional<Loss> detectLoss(Broker broker) throws IOException {
     long lastSequence = broker.lastSequence();
-    int lost = 0;
+    int lostMarkCount = 0;
     Optional<Loss> loss = Optional.empty();
     for (Mark mark : marks.reversed()) {
       if (mark.sequence() <= lastSequence
           && broker.idAt(mark.sequence()).map(mark.id()::equals).orElse(true)) {
         break;
       }
-      lost++;
+      lostMarkCount++;
       loss =
           Optional.of(
               new Loss(
@@ -87,7 +87,7 @@ final class AckHistory {
                   Math.max(mark.lastSlot(), loss.map(Loss::lastSlot).orElse(-1L)),
                   mark.checkpointBefore()));
     }
-    for (; lost > 0; lost--) {
+    for (; lostMarkCount > 0; lostMarkCount--) {
       marks.removeLast();
     }
     closeMark();

@@ -19,12 +19,12 @@ final class CheckpointFile {
   private static final System.Logger LOG = System.getLogger(CheckpointFile.class.getName());
 
   private final Path path;
-  private final String prefix;
+  private final String linePrefix;
   private long savedSlot = Long.MIN_VALUE;
 
   CheckpointFile(Path directory, String stream) {
     path = directory.resolve("nats.checkpoint");
-    prefix = "1 " + stream + " ";
+    linePrefix = "1 " + stream + " ";
   }
 
   /// Reads the checkpoint; empty if the file is absent, unreadable or damaged, or belongs to
@@ -32,8 +32,8 @@ final class CheckpointFile {
   OptionalLong load() {
     try {
       String line = Files.readString(path).strip();
-      if (line.matches(Pattern.quote(prefix) + "(-1|[0-9]{1,18})")) {
-        return OptionalLong.of(Long.parseLong(line.substring(prefix.length())));
+      if (line.matches(Pattern.quote(linePrefix) + "(-1|[0-9]{1,18})")) {
+        return OptionalLong.of(Long.parseLong(line.substring(linePrefix.length())));
       }
       LOG.log(Level.WARNING, "NATS: ignoring " + path + ", which is damaged or of another stream");
     } catch (NoSuchFileException _) {
@@ -48,7 +48,7 @@ final class CheckpointFile {
   /// Thread-safe.
   synchronized void save(long slot) throws IOException {
     if (slot != savedSlot) {
-      DurableFile.replace(path, (prefix + slot + "\n").getBytes(StandardCharsets.US_ASCII));
+      DurableFile.replace(path, (linePrefix + slot + "\n").getBytes(StandardCharsets.US_ASCII));
       savedSlot = slot;
     }
   }

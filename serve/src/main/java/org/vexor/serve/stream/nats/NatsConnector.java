@@ -73,42 +73,45 @@ final class NatsConnector {
     var failures = new ArrayList<String>();
     for (NatsUri server : shuffled) {
       var target = new Target(server.getHost(), server.getPort(), Target.Kind.STREAM);
-      var pool = new TargetPool(target, server.getScheme().equalsIgnoreCase("opentls"));
+      var attempt = new AttemptState(target, server.getScheme().equalsIgnoreCase("opentls"));
       try {
-        return connect(server, pool, options.create());
+        return connect(server, attempt, options.create());
       } catch (IOException e) {
         // The library's message contains a URL that may include the password or point to the
         // loopback relay. Replace that URL with the server's host and port.
         String reason =
             String.valueOf(e.getMessage())
                 .replaceAll("\\[?\\w+://\\S*", Matcher.quoteReplacement(target.authority()));
-        failures.add(Objects.requireNonNullElse(pool.tlsFailure, reason));
+        failures.add(Objects.requireNonNullElse(attempt.tlsFailure, reason));
       }
     }
     throw new IOException(String.join("; ", failures));
   }
 
-  private Connection connect(NatsUri server, TargetPool pool, Options.Builder options)
+  private Connection connect(NatsUri server, AttemptState attempt, Options.Builder options)
       throws IOException, InterruptedException {
-    options.connectionTimeout(TIMEOUT).serverPool(pool).dataPortType(VerifyingPort.class.getName());
+    options
+        .connectionTimeout(TIMEOUT)
+        .serverPool(attempt)
+        .dataPortType(VerifyingPort.class.getName());
     if (certificate.isPresent()) {
       options.sslContext(mutualTls(certificate.get()));
-    } else if (!pool.isUnverified && servers.stream().anyMatch(NatsUri::isSecure)) {
+    } else if (!attempt.skipsVerification && servers.stream().anyMatch(NatsUri::isSecure)) {
       try {
         options.secure(); // one TLS URL makes TLS mandatory for all servers
       } catch (NoSuchAlgorithmException e) {
         throw new IOException("TLS is not available in this JDK", e);
       }
     }
-    Optional<HttpProxy> proxy = Connector.SYSTEM.route(pool.target);
+    Optional<HttpProxy> proxy = Connector.SYSTEM.route(attempt.target);
     if (proxy.isEmpty()) {
       return Nats.connect(options.server(server.toString()).build());
     }
-    try (var relay = LoopbackRelay.open(Connector.of(_ -> proxy), pool.target, TIMEOUT)) {
+    try (var relay = LoopbackRelay.open(Connector.of(_ -> proxy), attempt.target, TIMEOUT)) {
       URI url = server.getUri();
-      String login = url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@";
-      String local = url.getScheme() + "://" + login + relay.authority() + url.getRawPath();
-      return Nats.connect(options.server(local).build());
+      String userInfo = url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@";
+      String relayUrl = url.getScheme() + "://" + userInfo + relay.authority() + url.getRawPath();
+      return Nats.connect(options.server(relayUrl).build());
     }
   }
 
@@ -117,11 +120,11 @@ final class NatsConnector {
   private static SSLContext mutualTls(NatsConfig.Certificate files) throws IOException {
     try {
       TlsIdentity identity = TlsIdentity.fromPem(files.chain(), files.key());
-      var keys = new AdvancedTlsX509KeyManager();
-      keys.updateIdentityCredentials(
+      var keyManager = new AdvancedTlsX509KeyManager();
+      keyManager.updateIdentityCredentials(
           identity.certificates().toArray(X509Certificate[]::new), identity.privateKey());
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {keys}, null, null);
+      context.init(new KeyManager[] {keyManager}, null, null);
       return context;
     } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new IOException("--nats-cert: " + FileFailure.explain(e), e);
@@ -133,17 +136,17 @@ final class NatsConnector {
   /// A server pool that carries the state of one connection attempt: it passes the target to the
   /// [VerifyingPort], and a TLS failure back to the connector. The library creates the port by
   /// reflection and gives it only the options, so the state must be stored in one of the options.
-  private static final class TargetPool extends NatsServerPool {
+  private static final class AttemptState extends NatsServerPool {
     private final Target target;
 
     /// True for an `opentls://` URL, which asks for TLS without certificate verification.
-    private final boolean isUnverified;
+    private final boolean skipsVerification;
 
     private volatile @Nullable String tlsFailure;
 
-    private TargetPool(Target target, boolean isUnverified) {
+    private AttemptState(Target target, boolean skipsVerification) {
       this.target = target;
-      this.isUnverified = isUnverified;
+      this.skipsVerification = skipsVerification;
     }
   }
 
@@ -153,24 +156,24 @@ final class NatsConnector {
     private @Nullable Options options;
 
     @Override
-    public void afterConstruct(Options configured) {
-      super.afterConstruct(configured);
-      options = configured;
+    public void afterConstruct(Options clientOptions) {
+      super.afterConstruct(clientOptions);
+      options = clientOptions;
     }
 
     @Override
     public void upgradeToSecure() throws IOException {
-      Options configured = Objects.requireNonNull(options);
-      var pool = (TargetPool) configured.getServerPool();
-      host = pool.target.host();
-      if (pool.isUnverified) {
+      Options clientOptions = Objects.requireNonNull(options);
+      var attempt = (AttemptState) clientOptions.getServerPool();
+      host = attempt.target.host();
+      if (attempt.skipsVerification) {
         super.upgradeToSecure();
         return;
       }
       try {
-        socket = Connector.startTls(socket, pool.target, configured.getSslContext(), TIMEOUT);
+        socket = Connector.startTls(socket, attempt.target, clientOptions.getSslContext(), TIMEOUT);
       } catch (IOException e) {
-        pool.tlsFailure = "TLS handshake with " + pool.target + " failed: " + e.getMessage();
+        attempt.tlsFailure = "TLS handshake with " + attempt.target + " failed: " + e.getMessage();
         throw e;
       }
       in = socket.getInputStream();

@@ -44,16 +44,16 @@ public final class NatsCredentials implements AuthHandler {
     } catch (IOException e) {
       throw new IOException("--nats-creds " + file + ": " + FileFailure.why(e), e);
     }
-    Matcher token = JWT.matcher(text);
-    Matcher seed = SEED.matcher(text);
-    if (!seed.find()) {
+    Matcher jwtMatcher = JWT.matcher(text);
+    Matcher seedMatcher = SEED.matcher(text);
+    if (!seedMatcher.find()) {
       throw new IOException(
           "--nats-creds "
               + file
               + ": expected a user's NKey seed, alone or with a JWT as from 'nsc generate creds'");
     }
-    jwt = token.find() ? token.group(1) : "";
-    byte[] decoded = BaseEncoding.base32().omitPadding().decode(seed.group(1));
+    jwt = jwtMatcher.find() ? jwtMatcher.group(1) : "";
+    byte[] decoded = BaseEncoding.base32().omitPadding().decode(seedMatcher.group(1));
     key =
         Keypair.fromSeed(
             Arrays.copyOfRange(
@@ -82,8 +82,8 @@ public final class NatsCredentials implements AuthHandler {
   /// CRC-16/XMODEM.
   private static short crc16(byte[] bytes) {
     int crc = 0;
-    for (byte each : bytes) {
-      crc ^= (each & 0xff) << Byte.SIZE;
+    for (byte b : bytes) {
+      crc ^= (b & 0xff) << Byte.SIZE;
       for (int bit = 0; bit < Byte.SIZE; bit++) {
         crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ CRC16_POLYNOMIAL;
       }

@@ -14,28 +14,30 @@ sealed interface NatsEvent {
   ///
   /// @param contents the events that make up the block, ending with [StreamEvent.Completed]; empty
   ///   if the block is no longer in memory
-  /// @param isStored true if the event comes from the ledger replay, false if it is live
-  record Final(StreamEvent.Finalized block, List<StreamEvent> contents, boolean isStored)
+  /// @param isFromLedger true if the event comes from the ledger replay, false if it is live
+  record FinalizedBlock(
+      StreamEvent.Finalized block, List<StreamEvent> contents, boolean isFromLedger)
       implements NatsEvent {}
 
   /// A gap in the chain of finalized blocks.
   ///
-  /// @param isStored true if the event comes from the ledger replay, false if it is live
-  record ChainGap(ChainEntry.Gap gap, boolean isStored) implements NatsEvent {}
+  /// @param isFromLedger true if the event comes from the ledger replay, false if it is live
+  record ChainGap(ChainEntry.Gap gap, boolean isFromLedger) implements NatsEvent {}
 
   /// The cluster restarted at a lower slot.
   record Reset() implements NatsEvent {}
 
   /// The total size in bytes of the entry batches that this event holds.
-  default long bytes() {
+  default long sizeInBytes() {
     return switch (this) {
-      case Live(StreamEvent event) -> bytes(event);
-      case Final block -> block.contents().stream().mapToLong(NatsEvent::bytes).sum();
+      case Live(StreamEvent event) -> sizeInBytes(event);
+      case FinalizedBlock block ->
+          block.contents().stream().mapToLong(NatsEvent::sizeInBytes).sum();
       default -> 0;
     };
   }
 
-  private static long bytes(StreamEvent event) {
+  private static long sizeInBytes(StreamEvent event) {
     return event instanceof StreamEvent.Batch batch ? batch.bytes().length : 0;
   }
 }

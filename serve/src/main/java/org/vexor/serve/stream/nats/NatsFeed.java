@@ -23,7 +23,7 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// for the NATS server. Thread-safe, except where noted.
 public final class NatsFeed implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NatsFeed.class.getName());
-  private static final int POLL_MS = 100;
+  private static final int POLL_TIMEOUT_MS = 100;
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
@@ -51,7 +51,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private boolean hasWarned;
 
   /// The event that is being published. It is retried after a failure.
-  private @Nullable NatsEvent current;
+  private @Nullable NatsEvent currentEvent;
 
   /// Creates the feed. It must be created before `history` receives its first live event.
   public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
@@ -62,16 +62,16 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         history
             .stored()
             .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
-    long finalized = history.finalizedSlot();
-    long saved =
-        checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalized);
+    long finalizedSlot = history.finalizedSlot();
+    long savedCheckpoint =
+        checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalizedSlot);
     publisher =
         new NatsPublisher(
             broker,
             config.stream(),
             history.stored().map(_ -> queue::rewind),
-            finalized,
-            Math.min(saved, finalized));
+            finalizedSlot,
+            Math.min(savedCheckpoint, finalizedSlot));
   }
 
   /// Starts a thread that calls [#publish] until the feed is closed and its queue is drained.
@@ -85,8 +85,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private void run() {
     try {
       try {
-        while (!isClosed || current != null || queue.size() > 0) {
-          if (!publish(POLL_MS)) {
+        while (!isClosed || currentEvent != null || queue.size() > 0) {
+          if (!publish(POLL_TIMEOUT_MS)) {
             Thread.sleep(RETRY_DELAY);
           }
         }
@@ -108,14 +108,14 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     try {
       if (!isConnected) {
         broker.connect();
-        publisher.connected();
+        publisher.onConnected();
         isConnected = true;
       }
-      NatsEvent event = current == null ? queue.poll(timeoutMs) : current;
+      NatsEvent event = currentEvent == null ? queue.poll(timeoutMs) : currentEvent;
       for (; event != null; event = queue.poll(0)) {
-        current = event;
+        currentEvent = event;
         publisher.publish(event);
-        current = null;
+        currentEvent = null;
         if (!(event instanceof NatsEvent.Live(StreamEvent.Batch _))) {
           clearFailure();
         }
@@ -145,10 +145,12 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   public void tick() {
     queue.tick();
     lagSlots = queue.lagSlots();
-    long losses = publisher.lostSlots.get();
+    long lostSlotCount = publisher.lostSlots.get();
     degradedTicksLeft.set(
-        losses == lastLostSlotCount ? Math.max(0, degradedTicksLeft.get() - 1) : DEGRADED_TICKS);
-    lastLostSlotCount = losses;
+        lostSlotCount == lastLostSlotCount
+            ? Math.max(0, degradedTicksLeft.get() - 1)
+            : DEGRADED_TICKS);
+    lastLostSlotCount = lostSlotCount;
   }
 
   /// Saves the last published finalized slot to a file, for use after a restart. Does nothing if
@@ -168,7 +170,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     metrics.put("waiting", queue.size());
     metrics.put("lag_slots", lagSlots);
     metrics.put("dropped", writer.refused.get());
-    metrics.put("refilled_slots", publisher.refilled.get());
+    metrics.put("refilled_slots", publisher.refilledSlots.get());
     metrics.put("lost_slots", publisher.lostSlots.get());
     metrics.put("gaps", publisher.gaps.get());
     metrics.put("server_rollbacks", publisher.rollbacks.get());

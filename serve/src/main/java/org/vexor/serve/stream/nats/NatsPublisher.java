@@ -26,17 +26,17 @@ final class NatsPublisher {
 
   // Metrics: slots whose missing parts were published at finalization, slots that could not be
   // published, gap statuses, and the times that the server lost acknowledged messages.
-  final AtomicLong refilled = new AtomicLong();
+  final AtomicLong refilledSlots = new AtomicLong();
   final AtomicLong lostSlots = new AtomicLong();
   final AtomicLong gaps = new AtomicLong();
   final AtomicLong rollbacks = new AtomicLong();
   final NatsWriter writer;
 
   private final Broker broker;
-  private final String prefix;
-  private final Optional<LongConsumer> rewind;
+  private final String subjectPrefix;
+  private final Optional<LongConsumer> rewindReplay;
   private final long finalizedAtStart;
-  private final StreamContents contents;
+  private final StreamContents streamContents;
 
   /// The slots that the server lost and the ledger cannot restore. They are kept here until they
   /// have been published as a gap.
@@ -49,35 +49,35 @@ final class NatsPublisher {
 
   /// Creates a publisher.
   ///
-  /// @param rewind restarts the ledger replay at a given slot; empty if there is no ledger
+  /// @param rewindReplay restarts the ledger replay at a given slot; empty if there is no ledger
   /// @param finalizedAtStart the ledger's last finalized slot at start-up; negative if there is
   ///   none
   /// @param checkpoint the initial checkpoint, normally the one saved before the last restart
   NatsPublisher(
       Broker broker,
-      String prefix,
-      Optional<LongConsumer> rewind,
+      String subjectPrefix,
+      Optional<LongConsumer> rewindReplay,
       long finalizedAtStart,
       long checkpoint) {
     this.broker = broker;
-    this.prefix = prefix;
-    this.rewind = rewind;
+    this.subjectPrefix = subjectPrefix;
+    this.rewindReplay = rewindReplay;
     this.finalizedAtStart = finalizedAtStart;
-    writer = new NatsWriter(broker, prefix, checkpoint);
-    contents = writer.contents;
+    writer = new NatsWriter(broker, subjectPrefix, checkpoint);
+    streamContents = writer.contents;
   }
 
   /// Detects lost messages and recovers the checkpoint from the stream. Call after each connect.
-  void connected() throws IOException, InterruptedException {
-    writer.acks.verify(broker).ifPresent(this::onRollback);
-    if (rewind.isPresent() && writer.acks.highest() == 0) {
+  void onConnected() throws IOException, InterruptedException {
+    writer.acks.detectLoss(broker).ifPresent(this::onRollback);
+    if (rewindReplay.isPresent() && writer.acks.highestSequence() == 0) {
       // The stream has no message from this process, so take the checkpoint from its last status.
-      long limit = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
+      long maxCheckpoint = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
       broker
-          .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT_HEADER)
+          .lastHeader(subjectPrefix + ".slots", NatsWriter.CHECKPOINT_HEADER)
           .filter(text -> text.matches("[0-9]{1,18}"))
-          .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), limit));
-      restartChain();
+          .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), maxCheckpoint));
+      restartReplay();
     }
     if (unreportedGap.isPresent()) {
       publishGap(unreportedGap.get(), false);
@@ -85,16 +85,17 @@ final class NatsPublisher {
     }
   }
 
-  private void restartChain() {
-    rewind.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
+  private void restartReplay() {
+    rewindReplay.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
   }
 
   /// Handles the server's loss of acknowledged messages, by replaying them or by reporting a gap.
   private void onRollback(AckHistory.Loss loss) {
     rollbacks.incrementAndGet();
-    contents.clear();
+    streamContents.clear();
     // The ledger can restore the messages if it has finalized blocks, even from before a restart.
-    boolean canRefill = rewind.isPresent() && (hasAdvancedCheckpoint || finalizedAtStart >= 0);
+    boolean canRefill =
+        rewindReplay.isPresent() && (hasAdvancedCheckpoint || finalizedAtStart >= 0);
     LOG.log(
         Level.WARNING,
         "NATS: the server lost acknowledged messages of slots %d to %d; %s"
@@ -104,17 +105,17 @@ final class NatsPublisher {
                 canRefill ? "publishing them again from the ledger" : "publishing a gap"));
     if (canRefill) {
       writer.checkpoint = loss.checkpoint();
-      restartChain();
+      restartReplay();
     } else {
       lostSlots.addAndGet(loss.lastSlot() - loss.firstSlot() + 1);
-      long first =
+      long firstSlot =
           Math.min(
               loss.firstSlot(),
               unreportedGap.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
       long lastSlot =
           Math.max(loss.lastSlot(), unreportedGap.map(ChainEntry.Gap::lastSlot).orElse(-1L));
       unreportedGap =
-          Optional.of(new ChainEntry.Gap(first, lastSlot, ChainEntry.Reason.NOT_STORED));
+          Optional.of(new ChainEntry.Gap(firstSlot, lastSlot, ChainEntry.Reason.NOT_STORED));
     }
   }
 
@@ -125,20 +126,21 @@ final class NatsPublisher {
           publishLive(live);
         }
       }
-      case NatsEvent.Final entry -> {
-        if (isNext(entry.block().parent() + 1, entry.block().slot(), entry.isStored())) {
-          finalized(entry);
+      case NatsEvent.FinalizedBlock entry -> {
+        if (continuesChain(
+            entry.block().parent() + 1, entry.block().slot(), entry.isFromLedger())) {
+          publishFinalized(entry);
         }
       }
-      case NatsEvent.ChainGap(ChainEntry.Gap gap, boolean isStored) -> {
-        if (isNext(gap.firstSlot(), gap.lastSlot(), isStored)) {
+      case NatsEvent.ChainGap(ChainEntry.Gap gap, boolean isFromLedger) -> {
+        if (continuesChain(gap.firstSlot(), gap.lastSlot(), isFromLedger)) {
           publishGap(gap, true);
         }
       }
       case NatsEvent.Reset _ -> {
         writer.checkpoint = -1;
         writer.acks.clear();
-        contents.clear();
+        streamContents.clear();
       }
     }
   }
@@ -147,40 +149,40 @@ final class NatsPublisher {
   /// ledger, each block or gap arrives both live and from the replay, and only the first copy that
   /// covers the slot after the checkpoint is accepted. If there is no checkpoint yet, a replayed
   /// event initializes it. Without a ledger, every event is accepted.
-  private boolean isNext(long firstSlot, long lastSlot, boolean isStored) {
-    if (rewind.isEmpty()) {
+  private boolean continuesChain(long firstSlot, long lastSlot, boolean isFromLedger) {
+    if (rewindReplay.isEmpty()) {
       return true;
     }
-    if (writer.checkpoint < 0 && isStored) {
+    if (writer.checkpoint < 0 && isFromLedger) {
       writer.checkpoint = Math.max(-1, firstSlot - 1);
       return true;
     }
     return lastSlot > writer.checkpoint
         && firstSlot <= writer.checkpoint + 1
-        && (firstSlot > 0 || isStored);
+        && (firstSlot > 0 || isFromLedger);
   }
 
   private void publishLive(StreamEvent event) throws IOException, InterruptedException {
     long slotNumber = event.slot();
-    StreamContents.Slot slot = contents.slot(slotNumber);
+    StreamContents.Slot slot = streamContents.slot(slotNumber);
     switch (event) {
       case StreamEvent.Batch batch -> writer.queueBatch(batch, slot.replacement);
       case StreamEvent.ParentUpdated update ->
           publishVoided(slotNumber, update.firstShred(), slot.replacement);
       case StreamEvent.Completed completed -> {
         writer.flush();
-        if (ownBatches(slot, completed).size() == completed.batches()) {
+        if (ownBatchIds(slot, completed).size() == completed.batches()) {
           writer.publishStatus(
               slotNumber,
               "complete",
-              completed.id().map(NatsPublisher::blockId).orElse(""),
+              completed.id().map(NatsPublisher::blockIdField).orElse(""),
               slot.replacement);
           slot.completion = Optional.of(completed);
           hasLoggedLoss = false;
         } else {
           writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
           // The slot is lost, unless the ledger replay will publish it once it is finalized.
-          if (rewind.isEmpty() || !hasAdvancedCheckpoint) {
+          if (rewindReplay.isEmpty() || !hasAdvancedCheckpoint) {
             recordLostSlot(slotNumber, slot);
           }
         }
@@ -188,7 +190,7 @@ final class NatsPublisher {
       case StreamEvent.Dead dead -> {
         if (dead.replacement().isPresent()) {
           writer.publishStatus(
-              slotNumber, "replaced", blockId(dead.replacement().get()), Optional.empty());
+              slotNumber, "replaced", blockIdField(dead.replacement().get()), Optional.empty());
           slot.replacement = dead.replacement();
         } else {
           writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
@@ -206,31 +208,33 @@ final class NatsPublisher {
 
   /// The message IDs of the batches that this node has published for the completed block, without
   /// those that a parent update has voided.
-  private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed completed) {
+  private static Set<String> ownBatchIds(
+      StreamContents.Slot slot, StreamEvent.Completed completed) {
     return slot.ownBatches.entrySet().stream()
         .filter(batch -> batch.getValue() >= completed.voidBefore())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
-  private void finalized(NatsEvent.Final event) throws IOException, InterruptedException {
+  private void publishFinalized(NatsEvent.FinalizedBlock event)
+      throws IOException, InterruptedException {
     long slotNumber = event.block().slot();
     Hash id = event.block().id();
     writer.flush();
     long lastSequence = broker.lastSequence();
-    if (lastSequence < writer.acks.highest()) {
+    if (lastSequence < writer.acks.highestSequence()) {
       throw new IOException("the stream's sequence numbers went back");
     }
-    contents.scan(broker, lastSequence);
-    StreamContents.Slot slot = contents.slot(slotNumber);
+    streamContents.scan(broker, lastSequence);
+    StreamContents.Slot slot = streamContents.slot(slotNumber);
     boolean hasContents = !event.contents().isEmpty();
     boolean isPublished =
         hasContents ? publishMissingParts(slot, id, event.contents()) : isIntact(slot, id);
     // Skip a block that is no longer in memory. The ledger replay will deliver it with its batches.
-    if (!isPublished && !hasContents && rewind.isPresent()) {
+    if (!isPublished && !hasContents && rewindReplay.isPresent()) {
       return;
     }
-    for (var skipped : List.copyOf(contents.upTo(slotNumber - 1).entrySet())) {
+    for (var skipped : List.copyOf(streamContents.upTo(slotNumber - 1).entrySet())) {
       if (skipped.getKey() > event.block().parent()
           && event.block().parent() >= 0
           && !skipped.getValue().ownBatches.isEmpty()) {
@@ -238,10 +242,10 @@ final class NatsPublisher {
       }
     }
     if (isPublished) {
-      writer.publishCheckpoint(slotNumber, "final", blockId(id));
+      writer.publishCheckpoint(slotNumber, "final", blockIdField(id));
       hasAdvancedCheckpoint = true;
       hasLoggedLoss = false;
-      contents.upTo(slotNumber).clear();
+      streamContents.upTo(slotNumber).clear();
     } else {
       recordLostSlot(slotNumber, slot);
       publishGap(new ChainEntry.Gap(slotNumber, slotNumber, ChainEntry.Reason.OVERLOADED), true);
@@ -255,7 +259,7 @@ final class NatsPublisher {
         slot.completion.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
     return completed != null
         && (slot.replacement.isPresent()
-            || !hasConflictingBlock(slot, ownBatches(slot, completed), completed));
+            || !hasConflictingBlock(slot, ownBatchIds(slot, completed), completed));
   }
 
   /// Whether the stream holds a batch of a different block of the same slot, or a `replaced` status
@@ -291,7 +295,7 @@ final class NatsPublisher {
       return true;
     }
     if (replacement.isPresent()) {
-      writer.publishStatus(completed.slot(), "replaced", blockId(id), Optional.empty());
+      writer.publishStatus(completed.slot(), "replaced", blockIdField(id), Optional.empty());
     }
     if (completed.voidBefore() > 0) {
       publishVoided(completed.slot(), completed.voidBefore(), replacement);
@@ -305,8 +309,8 @@ final class NatsPublisher {
     if (!slot.batches.keySet().containsAll(ids)) {
       return false;
     }
-    writer.publishStatus(completed.slot(), "complete", blockId(id), replacement);
-    refilled.incrementAndGet();
+    writer.publishStatus(completed.slot(), "complete", blockIdField(id), replacement);
+    refilledSlots.incrementAndGet();
     return true;
   }
 
@@ -334,23 +338,23 @@ final class NatsPublisher {
 
   /// Publishes a `gap` status.
   ///
-  /// @param isSettled true if the gap is the next entry of the finalized chain
-  private void publishGap(ChainEntry.Gap gap, boolean isSettled)
+  /// @param advancesCheckpoint true if the gap is the next entry of the finalized chain
+  private void publishGap(ChainEntry.Gap gap, boolean advancesCheckpoint)
       throws IOException, InterruptedException {
     String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
             .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
-    if (isSettled) {
+    if (advancesCheckpoint) {
       writer.publishCheckpoint(gap.lastSlot(), "gap", fields);
       hasAdvancedCheckpoint = true;
-      contents.upTo(gap.lastSlot()).clear();
+      streamContents.upTo(gap.lastSlot()).clear();
     } else {
       writer.publishStatus(gap.lastSlot(), "gap", fields, Optional.empty());
     }
     gaps.incrementAndGet();
   }
 
-  private static String blockId(Hash id) {
+  private static String blockIdField(Hash id) {
     return ",\"block_id\":\"" + id + '"';
   }
 }

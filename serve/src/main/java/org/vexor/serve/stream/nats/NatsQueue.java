@@ -33,22 +33,22 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private static final System.Logger LOG = System.getLogger(NatsQueue.class.getName());
   private static final long MAX_BYTES = 4 << 20;
   private static final int MAX_EVENTS = 4_096;
-  private static final int RETRY_TICKS = 5_000 / Feed.TICK_MS;
+  private static final int RETRY_DELAY_TICKS = 5_000 / Feed.TICK_MS;
 
   private final History history;
   private final Executor streamThread;
   private final Feed<Lane> feed;
   private final LinkedBlockingQueue<NatsEvent> events = new LinkedBlockingQueue<>();
-  private final AtomicLong bytes = new AtomicLong();
-  private final AtomicBoolean isRoomAwaited = new AtomicBoolean();
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicBoolean isFeedPaused = new AtomicBoolean();
 
   /// The events received so far for the block that the `CHAIN` lane is replaying.
   private final List<StreamEvent> blockEvents = new ArrayList<>();
 
   /// The slot at which the ledger replay resumes after a failure.
-  private long nextChainSlot;
+  private long nextReplaySlot;
 
-  private int retryTicks;
+  private int ticksUntilRetry;
   private volatile Optional<String> failure = Optional.empty();
 
   /// Creates the queue. It must be created before `history` receives its first live event.
@@ -62,20 +62,20 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   /// Restarts the ledger replay at `slot`, or at the ledger's first finalized block if `slot` is
   /// negative. Thread-safe.
   void rewind(long slot) {
-    streamThread.execute(() -> startChain(slot));
+    streamThread.execute(() -> startReplay(slot));
   }
 
-  private void startChain(long slot) {
+  private void startReplay(long slot) {
     blockEvents.clear();
-    nextChainSlot = slot;
-    retryTicks = 0;
+    nextReplaySlot = slot;
+    ticksUntilRetry = 0;
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
   }
 
   /// Counts down to the restart of a failed ledger replay. Call every [Feed#TICK_MS] milliseconds.
   void tick() {
-    if (retryTicks > 0 && --retryTicks == 0) {
-      startChain(nextChainSlot);
+    if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
+      startReplay(nextReplaySlot);
     }
   }
 
@@ -87,57 +87,60 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   @Override
   public boolean hasRoom(Lane lane) {
     if (isFull()) {
-      isRoomAwaited.set(true);
+      isFeedPaused.set(true);
     }
     return !isFull();
   }
 
   private boolean isFull() {
-    return bytes.get() >= MAX_BYTES || events.size() >= MAX_EVENTS;
+    return queuedBytes.get() >= MAX_BYTES || events.size() >= MAX_EVENTS;
   }
 
   @Override
   public void deliver(List<Lane> lanes, StreamEvent event) {
     for (Lane lane : lanes) {
       if (lane == Lane.LIVE) {
-        live(event);
+        deliverLive(event);
       } else {
-        chain(event);
+        deliverReplayed(event);
       }
     }
   }
 
-  private void live(StreamEvent event) {
+  private void deliverLive(StreamEvent event) {
     switch (event) {
       case StreamEvent.Started _ -> {}
       case StreamEvent.Finalized block ->
-          add(new NatsEvent.Final(block, history.live().events(block.slot(), block.id()), false));
+          add(
+              new NatsEvent.FinalizedBlock(
+                  block, history.live().events(block.slot(), block.id()), false));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
           add(new NatsEvent.ChainGap(gap, false));
       default -> add(new NatsEvent.Live(event));
     }
   }
 
-  private void chain(StreamEvent event) {
+  private void deliverReplayed(StreamEvent event) {
     switch (event) {
       case StreamEvent.Finalized block ->
-          addChainEvent(block, new NatsEvent.Final(block, List.copyOf(blockEvents), true));
+          addReplayedEvent(
+              block, new NatsEvent.FinalizedBlock(block, List.copyOf(blockEvents), true));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
-          addChainEvent(event, new NatsEvent.ChainGap(gap, true));
+          addReplayedEvent(event, new NatsEvent.ChainGap(gap, true));
       case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
       default -> blockEvents.add(event);
     }
   }
 
-  private void addChainEvent(StreamEvent source, NatsEvent event) {
+  private void addReplayedEvent(StreamEvent source, NatsEvent event) {
     blockEvents.clear();
-    nextChainSlot = source.slot() + 1;
+    nextReplaySlot = source.slot() + 1;
     failure = Optional.empty();
     add(event);
   }
 
   private void add(NatsEvent event) {
-    bytes.addAndGet(event.bytes());
+    queuedBytes.addAndGet(event.sizeInBytes());
     events.add(event);
   }
 
@@ -154,7 +157,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.stop(lane);
     if (lane == Lane.CHAIN) {
       failure = Optional.of(reason);
-      retryTicks = RETRY_TICKS;
+      ticksUntilRetry = RETRY_DELAY_TICKS;
     } else {
       // Restart the live lane at the next event. The publisher marks the slots that this leaves
       // incomplete as abandoned, and publishes their missing batches once they are finalized.
@@ -163,9 +166,9 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   }
 
   @Override
-  public void chainReset(Lane lane) {
+  public void onChainReset(Lane lane) {
     add(new NatsEvent.Reset());
-    startChain(-1);
+    startReplay(-1);
   }
 
   /// How many slots the `LIVE` lane is behind the newest slot.
@@ -178,8 +181,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   @Nullable NatsEvent poll(long timeoutMs) throws InterruptedException {
     NatsEvent event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
     if (event != null) {
-      bytes.addAndGet(-event.bytes());
-      if (!isFull() && isRoomAwaited.getAndSet(false)) {
+      queuedBytes.addAndGet(-event.sizeInBytes());
+      if (!isFull() && isFeedPaused.getAndSet(false)) {
         feed.wake();
       }
     }

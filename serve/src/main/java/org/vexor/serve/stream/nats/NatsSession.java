@@ -65,9 +65,9 @@ public final class NatsSession implements Broker {
   private volatile String serverError = "";
 
   /// False once the server has denied this connection the permission to read messages.
-  private boolean canRead;
+  private boolean canReadMessages;
 
-  private boolean hasCheckedSettings;
+  private boolean hasCheckedDuplicateWindow;
 
   /// Validates the configuration, without connecting.
   ///
@@ -101,12 +101,12 @@ public final class NatsSession implements Broker {
   @Override
   public void connect() throws IOException, InterruptedException {
     serverError = "";
-    canRead = true;
+    canReadMessages = true;
     try {
       connection = connector.connect(this::options);
       openStream();
     } catch (IOException | JetStreamApiException | RuntimeException e) {
-      throw failure(e);
+      throw toIoException(e);
     }
   }
 
@@ -116,7 +116,7 @@ public final class NatsSession implements Broker {
 
   private void openStream() throws IOException, JetStreamApiException {
     try {
-      checkSettings(management().getStreamInfo(config.stream()).getConfiguration());
+      checkDuplicateWindow(management().getStreamInfo(config.stream()).getConfiguration());
     } catch (JetStreamApiException e) {
       if (e.getErrorCode() != NOT_FOUND) {
         throw e;
@@ -137,40 +137,40 @@ public final class NatsSession implements Broker {
 
   /// Warns, on the first call only, if the stream's duplicate window is shorter than both its
   /// retention time and [#MAX_AGE].
-  private void checkSettings(StreamConfiguration stream) {
-    Duration age = stream.getMaxAge();
-    Duration requiredWindow = age.isZero() || age.compareTo(MAX_AGE) > 0 ? MAX_AGE : age;
+  private void checkDuplicateWindow(StreamConfiguration stream) {
+    Duration maxAge = stream.getMaxAge();
+    Duration requiredWindow = maxAge.isZero() || maxAge.compareTo(MAX_AGE) > 0 ? MAX_AGE : maxAge;
     Duration window = Objects.requireNonNullElse(stream.getDuplicateWindow(), Duration.ZERO);
-    if (!hasCheckedSettings && window.compareTo(requiredWindow) < 0) {
+    if (!hasCheckedDuplicateWindow && window.compareTo(requiredWindow) < 0) {
       LOG.log(
           Level.WARNING,
           ("NATS: stream %s has a duplicate window of %d s, so consumers may see batches twice"
                   + " after an outage; raise it to %d s")
               .formatted(config.stream(), window.toSeconds(), requiredWindow.toSeconds()));
     }
-    hasCheckedSettings = true;
+    hasCheckedDuplicateWindow = true;
   }
 
   @Override
   public List<Ack> publish(List<Message> messages) throws IOException, InterruptedException {
     try {
-      Connection current = Objects.requireNonNull(connection);
-      JetStream stream = current.jetStream(jetStreamOptions);
-      List<Optional<CompletableFuture<PublishAck>>> sent = new ArrayList<>();
+      Connection currentConnection = Objects.requireNonNull(connection);
+      JetStream stream = currentConnection.jetStream(jetStreamOptions);
+      List<Optional<CompletableFuture<PublishAck>>> pendingAcks = new ArrayList<>();
       for (Message message : messages) {
-        boolean fits = message.data().length + HEADER_BYTES <= current.getMaxPayload();
-        sent.add(fits ? Optional.of(send(stream, message)) : Optional.empty());
+        boolean fits = message.data().length + HEADER_BYTES <= currentConnection.getMaxPayload();
+        pendingAcks.add(fits ? Optional.of(send(stream, message)) : Optional.empty());
       }
       List<Ack> acks = new ArrayList<>();
       for (int i = 0; i < messages.size(); i++) {
         acks.add(
-            sent.get(i).isPresent()
-                ? await(stream, messages.get(i), sent.get(i).get())
+            pendingAcks.get(i).isPresent()
+                ? awaitAck(stream, messages.get(i), pendingAcks.get(i).get())
                 : new Ack.Refused("a batch exceeds the server's max_payload"));
       }
       return acks;
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
-      throw failure(e);
+      throw toIoException(e);
     }
   }
 
@@ -187,12 +187,15 @@ public final class NatsSession implements Broker {
 
   /// Waits for the acknowledgement of a message. A replicated stream rejects a message while it is
   /// committing another publisher's copy of that message; in that case the message is sent again.
-  private static Ack await(JetStream stream, Message message, CompletableFuture<PublishAck> first)
+  private static Ack awaitAck(
+      JetStream stream, Message message, CompletableFuture<PublishAck> firstAttempt)
       throws ExecutionException, TimeoutException, InterruptedException {
     long deadlineNs = System.nanoTime() + ACK_TIMEOUT.toNanos();
-    for (CompletableFuture<PublishAck> answer = first; ; answer = send(stream, message)) {
+    for (CompletableFuture<PublishAck> pendingAck = firstAttempt;
+        ;
+        pendingAck = send(stream, message)) {
       try {
-        PublishAck ack = answer.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        PublishAck ack = pendingAck.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         return new Ack.Stored(ack.getSeqno(), ack.isDuplicate());
       } catch (ExecutionException e) {
         if (apiCode(e) == MESSAGE_TOO_LARGE) {
@@ -211,52 +214,52 @@ public final class NatsSession implements Broker {
     try {
       return management().getStreamInfo(config.stream()).getStreamState().getLastSequence();
     } catch (IOException | JetStreamApiException | RuntimeException e) {
-      throw failure(e);
+      throw toIoException(e);
     }
   }
 
   @Override
   public Optional<String> idAt(long sequence) throws IOException {
-    return header(() -> management().getMessage(config.stream(), sequence), MESSAGE_ID);
+    return readHeader(() -> management().getMessage(config.stream(), sequence), MESSAGE_ID);
   }
 
   @Override
   public Optional<String> lastHeader(String subject, String name) throws IOException {
-    return header(() -> management().getLastMessage(config.stream(), subject), name);
+    return readHeader(() -> management().getLastMessage(config.stream(), subject), name);
   }
 
-  private interface Read {
+  private interface MessageRequest {
     MessageInfo get() throws IOException, JetStreamApiException;
   }
 
   /// Fetches a message and returns its header `name`; empty if the message or header does not
   /// exist, or if reading messages is not permitted.
-  private Optional<String> header(Read read, String name) throws IOException {
+  private Optional<String> readHeader(MessageRequest request, String name) throws IOException {
     try {
-      return canRead
-          ? Optional.ofNullable(read.get().getHeaders()).map(headers -> headers.getFirst(name))
+      return canReadMessages
+          ? Optional.ofNullable(request.get().getHeaders()).map(headers -> headers.getFirst(name))
           : Optional.empty();
     } catch (JetStreamApiException e) {
       if (e.getErrorCode() != NOT_FOUND) {
-        throw failure(e);
+        throw toIoException(e);
       }
     } catch (IOException | RuntimeException e) {
       if (!serverError.contains(PERMISSIONS_VIOLATION)) {
-        throw failure(e);
+        throw toIoException(e);
       }
       LOG.log(
           Level.WARNING,
           "NATS: cannot read the stream, so another node's losing blocks go unnoticed: "
               + serverError);
       serverError = "";
-      canRead = false;
+      canReadMessages = false;
     }
     return Optional.empty();
   }
 
   /// Converts a failure to an exception whose message includes the server's last error, and omits
   /// the user name and password of any URL.
-  private IOException failure(Exception e) {
+  private IOException toIoException(Exception e) {
     String reason =
         e instanceof TimeoutException
             ? "timeout waiting for an acknowledgement"
@@ -294,10 +297,10 @@ public final class NatsSession implements Broker {
 
   @Override
   public void disconnect() throws InterruptedException {
-    Connection current = connection;
+    Connection currentConnection = connection;
     connection = null;
-    if (current != null) {
-      current.close();
+    if (currentConnection != null) {
+      currentConnection.close();
     }
   }
 }

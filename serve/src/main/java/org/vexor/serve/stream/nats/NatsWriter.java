@@ -19,7 +19,7 @@ final class NatsWriter {
   /// The name of the header in which status messages carry the [#checkpoint].
   static final String CHECKPOINT_HEADER = "Vexor-Finalized";
 
-  private static final int MAX_WINDOW_MESSAGES = 128;
+  private static final int MAX_QUEUED_BATCHES = 128;
 
   /// A message that has not been acknowledged yet.
   ///
@@ -41,12 +41,12 @@ final class NatsWriter {
   String lastRefusal = "";
 
   private final Broker broker;
-  private final String prefix;
-  private final List<Pending> window = new ArrayList<>();
+  private final String subjectPrefix;
+  private final List<Pending> queuedBatches = new ArrayList<>();
 
-  NatsWriter(Broker broker, String prefix, long checkpoint) {
+  NatsWriter(Broker broker, String subjectPrefix, long checkpoint) {
     this.broker = broker;
-    this.prefix = prefix;
+    this.subjectPrefix = subjectPrefix;
     this.checkpoint = checkpoint;
   }
 
@@ -57,17 +57,17 @@ final class NatsWriter {
   ///   same slot
   static String batchId(StreamEvent.Batch batch, Optional<Hash> replacement) {
     return "%d:%d:%08x".formatted(batch.slot(), batch.firstShred(), batch.checksum())
-        + suffix(replacement);
+        + idSuffix(replacement);
   }
 
-  static String suffix(Optional<Hash> replacement) {
-    return replacement.map(block -> ":" + block).orElse("");
+  static String idSuffix(Optional<Hash> replacement) {
+    return replacement.map(blockId -> ":" + blockId).orElse("");
   }
 
   /// Queues a batch for the next [#flush]. Flushes first if the queue is full.
   void queueBatch(StreamEvent.Batch batch, Optional<Hash> replacement)
       throws IOException, InterruptedException {
-    if (window.size() >= MAX_WINDOW_MESSAGES) {
+    if (queuedBatches.size() >= MAX_QUEUED_BATCHES) {
       flush();
     }
     Map<String, String> headers = new LinkedHashMap<>();
@@ -76,8 +76,8 @@ final class NatsWriter {
     replacement.ifPresent(id -> headers.put("Vexor-Block", id.toString()));
     var message =
         new Broker.Message(
-            prefix + ".entries", batchId(batch, replacement), headers, batch.bytes());
-    window.add(new Pending(message, batch.slot(), batch.firstShred()));
+            subjectPrefix + ".entries", batchId(batch, replacement), headers, batch.bytes());
+    queuedBatches.add(new Pending(message, batch.slot(), batch.firstShred()));
   }
 
   /// Publishes a slot's status, once all earlier messages are acknowledged.
@@ -97,15 +97,17 @@ final class NatsWriter {
   }
 
   private void sendStatus(
-      long slot, String status, String fields, Optional<Hash> replacement, long finalized)
+      long slot, String status, String fields, Optional<Hash> replacement, long checkpointSlot)
       throws IOException, InterruptedException {
     flush();
     String json = "{\"slot\":%d,\"status\":\"%s\"%s}".formatted(slot, status, fields);
     var message =
         new Broker.Message(
-            prefix + ".slots",
-            json + suffix(replacement),
-            finalized < 0 ? Map.of() : Map.of(CHECKPOINT_HEADER, Long.toString(finalized)),
+            subjectPrefix + ".slots",
+            json + idSuffix(replacement),
+            checkpointSlot < 0
+                ? Map.of()
+                : Map.of(CHECKPOINT_HEADER, Long.toString(checkpointSlot)),
             json.getBytes(StandardCharsets.US_ASCII));
     if (!publish(List.of(new Pending(message, slot, -1)))) {
       throw new IOException("the stream refuses even a status: " + lastRefusal);
@@ -116,36 +118,36 @@ final class NatsWriter {
   /// Publishes the queued batches, and waits until each is acknowledged or refused. After an
   /// exception the batches stay queued.
   void flush() throws IOException, InterruptedException {
-    if (!window.isEmpty()) {
-      boolean _ = publish(window);
-      window.clear();
+    if (!queuedBatches.isEmpty()) {
+      boolean _ = publish(queuedBatches);
+      queuedBatches.clear();
     }
   }
 
   /// Publishes messages and waits for the server's responses. Returns whether all were stored.
   private boolean publish(List<Pending> messages) throws IOException, InterruptedException {
-    List<Broker.Ack> answers = broker.publish(messages.stream().map(Pending::message).toList());
-    long highest = acks.highest();
-    if (answers.stream()
+    List<Broker.Ack> responses = broker.publish(messages.stream().map(Pending::message).toList());
+    long highestSequence = acks.highestSequence();
+    if (responses.stream()
         .anyMatch(
             ack ->
                 ack instanceof Broker.Ack.Stored(long sequence, boolean isDuplicate)
                     && !isDuplicate
-                    && sequence <= highest)) {
+                    && sequence <= highestSequence)) {
       throw new IOException("the stream's sequence numbers went back");
     }
-    boolean isStored = true;
-    for (int i = 0; i < answers.size(); i++) {
-      switch (answers.get(i)) {
+    boolean areAllStored = true;
+    for (int i = 0; i < responses.size(); i++) {
+      switch (responses.get(i)) {
         case Broker.Ack.Stored ack -> onStored(messages.get(i), ack);
         case Broker.Ack.Refused(String reason) -> {
           refused.incrementAndGet();
           lastRefusal = reason;
-          isStored = false;
+          areAllStored = false;
         }
       }
     }
-    return isStored;
+    return areAllStored;
   }
 
   private void onStored(Pending pending, Broker.Ack.Stored ack) {

@@ -47,21 +47,21 @@ final class StreamContents {
 
   /// The maximum number of other publishers' messages that one scan reads: about 13 s of mainnet
   /// traffic.
-  private static final int MAX_SCAN = 1_024;
+  private static final int MAX_SCANNED_MESSAGES = 1_024;
 
   private static final int MAX_ACKNOWLEDGED = 1 << 16;
-  private static final Pattern BATCH = Pattern.compile("([0-9]{1,18}):([0-9]{1,9}):.*");
-  private static final Pattern REPLACED =
+  private static final Pattern BATCH_ID = Pattern.compile("([0-9]{1,18}):([0-9]{1,9}):.*");
+  private static final Pattern REPLACED_STATUS_ID =
       Pattern.compile("\\{\"slot\":([0-9]{1,18}),\"status\":\"replaced\".*");
 
   private final NavigableMap<Long, Slot> slots = new TreeMap<>();
 
-  /// The sequence numbers above [#scanned] that were acknowledged to this node, and so need not be
-  /// read.
-  private final NavigableSet<Long> acknowledged = new TreeSet<>();
+  /// The sequence numbers above [#scannedSequence] that were acknowledged to this node, and so need
+  /// not be read.
+  private final NavigableSet<Long> acknowledgedSequences = new TreeSet<>();
 
   /// The sequence number up to which the stream has been scanned.
-  private long scanned;
+  private long scannedSequence;
 
   /// Returns the state of a slot, and creates it if necessary. The lowest slot is dropped when
   /// there are more than [#MAX_SLOTS].
@@ -80,43 +80,45 @@ final class StreamContents {
 
   /// Records a message of this node that the server has acknowledged.
   void onAcknowledged(long sequence, String id) {
-    add(id);
-    if (sequence > scanned
-        && acknowledged.add(sequence)
-        && acknowledged.size() > MAX_ACKNOWLEDGED) {
-      acknowledged.pollFirst();
+    recordMessage(id);
+    if (sequence > scannedSequence
+        && acknowledgedSequences.add(sequence)
+        && acknowledgedSequences.size() > MAX_ACKNOWLEDGED) {
+      acknowledgedSequences.pollFirst();
     }
   }
 
-  private void add(String id) {
-    Matcher batch = BATCH.matcher(id);
+  private void recordMessage(String id) {
+    Matcher batch = BATCH_ID.matcher(id);
     if (batch.matches()) {
       slot(Long.parseLong(batch.group(1))).batches.put(id, Integer.valueOf(batch.group(2)));
       return;
     }
-    Matcher replaced = REPLACED.matcher(id);
+    Matcher replaced = REPLACED_STATUS_ID.matcher(id);
     if (replaced.matches()) {
       slot(Long.parseLong(replaced.group(1))).isReplaced = true;
     }
   }
 
   /// Reads the IDs of the messages that other publishers have added since the last scan, up to
-  /// `lastSequence` and limited to about the newest [#MAX_SCAN]. With one publisher, or with
-  /// several that receive the same blocks, there are few such messages or none.
+  /// `lastSequence` and limited to about the newest [#MAX_SCANNED_MESSAGES]. With one publisher, or
+  /// with several that receive the same blocks, there are few such messages or none.
   void scan(Broker broker, long lastSequence) throws IOException {
-    scanned = Math.max(scanned, lastSequence - acknowledged.size() - MAX_SCAN);
-    for (; scanned < lastSequence; scanned++) {
-      if (!acknowledged.contains(scanned + 1)) {
-        broker.idAt(scanned + 1).ifPresent(this::add);
+    scannedSequence =
+        Math.max(
+            scannedSequence, lastSequence - acknowledgedSequences.size() - MAX_SCANNED_MESSAGES);
+    for (; scannedSequence < lastSequence; scannedSequence++) {
+      if (!acknowledgedSequences.contains(scannedSequence + 1)) {
+        broker.idAt(scannedSequence + 1).ifPresent(this::recordMessage);
       }
     }
-    acknowledged.headSet(scanned, true).clear();
+    acknowledgedSequences.headSet(scannedSequence, true).clear();
   }
 
   /// Clears all state. Called when the server has lost messages or the cluster has restarted.
   void clear() {
     slots.clear();
-    acknowledged.clear();
-    scanned = 0;
+    acknowledgedSequences.clear();
+    scannedSequence = 0;
   }
 }

@@ -38,12 +38,12 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   private static final int STALL_TIMEOUT_SECONDS = 120;
   private static final int REQUEST_TIMEOUT_SECONDS = 10;
-  private static final int PING_SECONDS = 10;
+  private static final int PING_INTERVAL_SECONDS = 10;
   private static final String BEARER = "Bearer ";
 
   private final Channel channel;
   private final SseFeed feed;
-  private final AccessControl access;
+  private final AccessControl accessControl;
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /// The client's subscription permit; null until the request has been authenticated and admitted.
@@ -52,10 +52,10 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   private int ageSeconds;
   private int stalledSeconds;
 
-  SseConnection(Channel channel, SseFeed feed, AccessControl access) {
+  SseConnection(Channel channel, SseFeed feed, AccessControl accessControl) {
     this.channel = channel;
     this.feed = feed;
-    this.access = access;
+    this.accessControl = accessControl;
   }
 
   @Override
@@ -82,7 +82,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     } else if (resumeSlot.isPresent() && !resumeSlot.get().matches("[0-9]{1,18}")) {
       refuse(HttpResponseStatus.BAD_REQUEST, "Last-Event-ID and from_slot must be a slot number");
     } else {
-      access
+      accessControl
           .authenticate(token)
           .ifPresentOrElse(
               client -> accept(client, resumeSlot.map(Long::valueOf)),
@@ -100,7 +100,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   private void accept(AccessControl.Client client, Optional<Long> fromSlot) {
     try {
-      permit = access.admit(client);
+      permit = accessControl.admit(client);
     } catch (StatusRuntimeException e) {
       refuse(HttpResponseStatus.TOO_MANY_REQUESTS, String.valueOf(e.getStatus().getDescription()));
       return;
@@ -113,12 +113,12 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
         .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
         .set("X-Accel-Buffering", "no");
     var _ = channel.write(response);
-    feed.join(this, fromSlot);
+    feed.subscribe(this, fromSlot);
   }
 
   /// Flushes the response header. Called on the stream thread while it subscribes the connection,
   /// so that a client that has received the header misses no later event.
-  void joined() {
+  void flushResponseHeader() {
     channel.flush();
   }
 
@@ -140,8 +140,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   /// not each hold a copy.
   static void send(List<SseConnection> recipients, String text) {
     ByteBuf bytes = ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, text);
-    for (SseConnection each : recipients) {
-      var _ = each.channel.writeAndFlush(new DefaultHttpContent(bytes.retainedDuplicate()));
+    for (SseConnection recipient : recipients) {
+      var _ = recipient.channel.writeAndFlush(new DefaultHttpContent(bytes.retainedDuplicate()));
     }
     bytes.release();
   }
@@ -151,13 +151,13 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     return inFlight.get() < MAX_IN_FLIGHT && channel.isWritable();
   }
 
-  /// Counts an event as in flight until [#sent] is called. Thread-safe.
-  void reserve() {
+  /// Counts an event as in flight until [#onEventWritten] is called. Thread-safe.
+  void onEventQueued() {
     inFlight.incrementAndGet();
   }
 
   /// Counts an in-flight event as written, and resumes delivery if the limit had been reached.
-  void sent() {
+  void onEventWritten() {
     if (inFlight.getAndDecrement() == MAX_IN_FLIGHT) {
       feed.wake();
     }
@@ -165,34 +165,34 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   /// Records the connection's lag and queued bytes in the metrics of the client's access token.
   /// Thread-safe.
-  void sample(long lagSlots) {
+  void recordMetrics(long lagSlots) {
     Objects.requireNonNull(permit)
-        .sample(lagSlots, channel.isActive() ? channel.bytesBeforeWritable() : 0);
+        .recordMetrics(lagSlots, channel.isActive() ? channel.bytesBeforeWritable() : 0);
   }
 
   /// Enforces the request timeout, token revocation and the stall timeout, and sends keep-alive
   /// pings. Call once per second.
-  void everySecond() {
+  void onTimerTick() {
     ageSeconds++;
-    AccessControl.Permit current = permit;
-    if (current == null) {
+    AccessControl.Permit currentPermit = permit;
+    if (currentPermit == null) {
       if (ageSeconds > REQUEST_TIMEOUT_SECONDS) {
         close();
       }
-    } else if (current.isRevoked()) {
-      end(Disconnect.REVOKED, "the token was revoked");
+    } else if (currentPermit.isRevoked()) {
+      disconnect(Disconnect.REVOKED, "the token was revoked");
     } else if (!channel.isWritable() && ++stalledSeconds > STALL_TIMEOUT_SECONDS) {
-      end(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
-    } else if (ageSeconds % PING_SECONDS == 0) {
+      disconnect(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
+    } else if (ageSeconds % PING_INTERVAL_SECONDS == 0) {
       send(List.of(this), ": ping\n\n");
     }
   }
 
   /// Sends `text` as an event-stream comment, records `reason` in the metrics, and closes the
   /// connection. The client can resume from its last event ID.
-  void end(Disconnect reason, String text) {
+  void disconnect(Disconnect reason, String text) {
     if (channel.isActive()) {
-      Objects.requireNonNull(permit).disconnected(reason);
+      Objects.requireNonNull(permit).recordDisconnect(reason);
       send(List.of(this), ": " + text + "\n\n");
       close();
     }
@@ -210,10 +210,10 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    AccessControl.Permit current = permit;
-    if (current != null) {
-      current.release();
-      feed.leave(this);
+    AccessControl.Permit currentPermit = permit;
+    if (currentPermit != null) {
+      currentPermit.release();
+      feed.unsubscribe(this);
     }
   }
 

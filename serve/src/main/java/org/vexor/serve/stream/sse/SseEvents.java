@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.vexor.serve.json.GapJson;
 import org.vexor.serve.stream.history.StreamEvent;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
@@ -18,11 +18,11 @@ import org.vexor.solana.transaction.TransactionView;
 final class SseEvents {
   private static final long NO_ID = -1;
 
-  private final KnownTables tables;
+  private final LookupTableResolver tables;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final TransactionAccounts accounts = new TransactionAccounts();
 
-  SseEvents(KnownTables tables) {
+  SseEvents(LookupTableResolver tables) {
     this.tables = tables;
   }
 
@@ -33,32 +33,35 @@ final class SseEvents {
   String render(StreamEvent event, boolean hasFinality) {
     ObjectNode data = JsonNodeFactory.instance.objectNode().put("slot", event.slot());
     return switch (event) {
-      case StreamEvent.Batch batch -> text("entries", describe(batch, data), NO_ID);
+      case StreamEvent.Batch batch -> formatEvent("entries", writeJson(batch, data), NO_ID);
       case StreamEvent.ParentUpdated update ->
-          text("taken_back", data.put("before_shred", update.firstShred()), NO_ID);
-      case StreamEvent.Dead _ -> text("taken_back", data, NO_ID);
+          formatEvent("taken_back", data.put("before_shred", update.firstShred()), NO_ID);
+      case StreamEvent.Dead _ -> formatEvent("taken_back", data, NO_ID);
       case StreamEvent.Completed block ->
-          text("slot", data.put("status", "complete"), hasFinality ? NO_ID : block.resumeSlot());
-      case StreamEvent.Finalized _ -> text("slot", data.put("status", "final"), event.slot() + 1);
+          formatEvent(
+              "slot", data.put("status", "complete"), hasFinality ? NO_ID : block.resumeSlot());
+      case StreamEvent.Finalized _ ->
+          formatEvent("slot", data.put("status", "final"), event.slot() + 1);
       case StreamEvent.Gap(var gap, boolean isInOrder) ->
-          text("gap", GapJson.write(gap, data.removeAll()), isInOrder ? event.slot() + 1 : NO_ID);
+          formatEvent(
+              "gap", GapJson.write(gap, data.removeAll()), isInOrder ? event.slot() + 1 : NO_ID);
       case StreamEvent.Started _, StreamEvent.Evicted _ -> "";
     };
   }
 
-  private ObjectNode describe(StreamEvent.Batch batch, ObjectNode json) {
+  private ObjectNode writeJson(StreamEvent.Batch batch, ObjectNode json) {
     json.put("first_shred", batch.firstShred()).put("last_shred", batch.lastShred());
     ArrayNode transactions = json.putArray("transactions");
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        describe(reader.transaction(), transactions.addObject());
+        writeJson(reader.transaction(), transactions.addObject());
       }
     }
     return json;
   }
 
-  private void describe(TransactionView transaction, ObjectNode json) {
+  private void writeJson(TransactionView transaction, ObjectNode json) {
     if (transaction.signatureCount() > 0) {
       json.put(
           "signature",
@@ -74,7 +77,7 @@ final class SseEvents {
     }
   }
 
-  private static String text(String event, ObjectNode data, long id) {
+  private static String formatEvent(String event, ObjectNode data, long id) {
     return "event: " + event + "\ndata: " + data + (id == NO_ID ? "" : "\nid: " + id) + "\n\n";
   }
 }

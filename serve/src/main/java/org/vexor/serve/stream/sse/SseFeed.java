@@ -21,40 +21,40 @@ import org.vexor.turbine.store.ChainEntry;
 public final class SseFeed implements Output<SseConnection> {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final History history;
-  private final AccessControl access;
+  private final AccessControl accessControl;
   private final Executor streamThread;
-  private final Executor portThread;
+  private final Executor eventLoop;
   private final Feed<SseConnection> feed;
-  private final SseEvents events;
+  private final SseEvents formatter;
 
   /// Creates the feed.
   ///
   /// @param streamThread runs tasks on the stream thread
-  /// @param portThread the single event loop that handles all connections
+  /// @param eventLoop the single event loop that handles all connections
   public SseFeed(
-      History history, AccessControl access, Executor streamThread, Executor portThread) {
+      History history, AccessControl accessControl, Executor streamThread, Executor eventLoop) {
     this.history = history;
-    this.access = access;
+    this.accessControl = accessControl;
     this.streamThread = streamThread;
-    this.portThread = portThread;
+    this.eventLoop = eventLoop;
     feed = history.feed(this);
-    events = new SseEvents(history.tables());
+    formatter = new SseEvents(history.tables());
   }
 
   /// Creates the handler for a new connection, which goes into the pipeline after an HTTP codec.
   /// Thread-safe.
   public SseConnection connection(Channel channel) {
-    return new SseConnection(channel, this, access);
+    return new SseConnection(channel, this, accessControl);
   }
 
   /// Starts delivery to a connection: from `fromSlot` if it is present, and otherwise with the next
   /// live event. Without a ledger, delivery always starts live, and the slots from `fromSlot` to
   /// the newest slot are reported as a gap. Thread-safe.
-  void join(SseConnection connection, Optional<Long> fromSlot) {
+  void subscribe(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
           connections.add(connection);
-          connection.joined();
+          connection.flushResponseHeader();
 
           if (fromSlot.isPresent() && history.stored().isPresent()) {
             feed.start(connection, OptionalLong.of(fromSlot.get()), false);
@@ -63,17 +63,17 @@ public final class SseFeed implements Output<SseConnection> {
           feed.start(connection);
           fromSlot
               .map(
-                  first ->
+                  firstSlot ->
                       new ChainEntry.Gap(
-                          first,
-                          Math.max(first, history.newestSlot()),
+                          firstSlot,
+                          Math.max(firstSlot, history.newestSlot()),
                           ChainEntry.Reason.NOT_STORED))
               .ifPresent(gap -> deliver(List.of(connection), new StreamEvent.Gap(gap, true)));
         });
   }
 
   /// Stops delivery to a connection. Thread-safe.
-  void leave(SseConnection connection) {
+  void unsubscribe(SseConnection connection) {
     streamThread.execute(
         () -> {
           connections.remove(connection);
@@ -88,12 +88,12 @@ public final class SseFeed implements Output<SseConnection> {
 
   /// Records each connection's lag and queued bytes in the metrics of its access token. Call once
   /// per second.
-  public void everySecond() {
-    connections.forEach(reader -> reader.sample(feed.lagSlots(reader)));
+  public void updateMetrics() {
+    connections.forEach(connection -> connection.recordMetrics(feed.lagSlots(connection)));
   }
 
   /// The number of subscribed connections. Thread-safe.
-  public int subscribers() {
+  public int subscriberCount() {
     return connections.size();
   }
 
@@ -114,22 +114,22 @@ public final class SseFeed implements Output<SseConnection> {
     }
     List<SseConnection> recipients = List.copyOf(consumers);
     boolean hasFinality = history.finalizedSlot() >= 0;
-    recipients.forEach(SseConnection::reserve);
-    portThread.execute(
+    recipients.forEach(SseConnection::onEventQueued);
+    eventLoop.execute(
         () -> {
-          SseConnection.send(recipients, events.render(event, hasFinality));
-          recipients.forEach(SseConnection::sent);
+          SseConnection.send(recipients, formatter.render(event, hasFinality));
+          recipients.forEach(SseConnection::onEventWritten);
         });
   }
 
   @Override
   public boolean overrun(SseConnection connection) {
-    portThread.execute(() -> connection.end(Disconnect.LAGGED, "fell behind; read faster"));
+    eventLoop.execute(() -> connection.disconnect(Disconnect.LAGGED, "fell behind; read faster"));
     return true;
   }
 
   @Override
   public void failed(SseConnection connection, String reason) {
-    portThread.execute(() -> connection.end(Disconnect.UNAVAILABLE, reason));
+    eventLoop.execute(() -> connection.disconnect(Disconnect.UNAVAILABLE, reason));
   }
 }

@@ -24,7 +24,7 @@ import org.vexor.serve.http.UndecodableRequests;
 /// closes it.
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong refusedCount = new AtomicLong();
   private final InetSocketAddress address;
 
   /// Binds the port.
@@ -48,24 +48,24 @@ public final class SseServer {
               .pipeline()
               .addLast(
                   HttpLimits.codec(),
-                  new UndecodableRequests(_ -> refused.incrementAndGet()),
+                  new UndecodableRequests(_ -> refusedCount.incrementAndGet()),
                   new CorsHandler(cors),
                   connection);
         };
-    ChannelFuture bound =
+    ChannelFuture bindFuture =
         new HttpAcceptor(
-                loop, Optional.empty(), maxConnections, refused::incrementAndGet, onAccepted)
+                loop, Optional.empty(), maxConnections, refusedCount::incrementAndGet, onAccepted)
             .bind(config.address());
-    if (!bound.isSuccess()) {
+    if (!bindFuture.isSuccess()) {
       throw new IOException(
           "cannot bind %s (--sse): %s"
-              .formatted(Endpoint.of(config.address()), bound.cause().getMessage()),
-          bound.cause());
+              .formatted(Endpoint.of(config.address()), bindFuture.cause().getMessage()),
+          bindFuture.cause());
     }
-    address = (InetSocketAddress) bound.channel().localAddress();
+    address = (InetSocketAddress) bindFuture.channel().localAddress();
     var _ =
         loop.scheduleWithFixedDelay(
-            () -> connections.forEach(SseConnection::everySecond), 1, 1, TimeUnit.SECONDS);
+            () -> connections.forEach(SseConnection::onTimerTick), 1, 1, TimeUnit.SECONDS);
   }
 
   /// The bound address.
@@ -76,6 +76,6 @@ public final class SseServer {
   /// The number of connections that were refused for exceeding the connection limit, or the size
   /// limit of the URL or the headers. Thread-safe.
   public long refusedConnections() {
-    return refused.get();
+    return refusedCount.get();
   }
 }

@@ -47,7 +47,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
           && (bytes[instruction.accountsOffset()] & 0xff) < transaction.accountCount()
           && instruction.dataLength() >= Integer.BYTES) {
         int tableOffset = transaction.accountOffset(bytes[instruction.accountsOffset()] & 0xff);
-        add(
+        parseChange(
             changes,
             Pubkey.of(bytes, tableOffset),
             ByteBuffer.wrap(bytes, instruction.dataOffset(), instruction.dataLength())
@@ -68,7 +68,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
     return false;
   }
 
-  private static void add(List<TableChange> changes, Pubkey table, ByteBuffer data) {
+  private static void parseChange(List<TableChange> changes, Pubkey table, ByteBuffer data) {
     // The other instructions, which freeze or deactivate a table, do not change its addresses.
     switch (data.getInt(0)) {
       case CREATE -> changes.add(new TableChange(table, Kind.CREATED, List.of()));

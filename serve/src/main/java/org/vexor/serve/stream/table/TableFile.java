@@ -27,10 +27,10 @@ public final class TableFile {
 
   private final Path path;
   private final int shredVersion;
-  private final KnownTables tables;
+  private final LookupTableResolver tables;
   private long savedRevision;
 
-  public TableFile(Path directory, int shredVersion, KnownTables tables) {
+  public TableFile(Path directory, int shredVersion, LookupTableResolver tables) {
     path = directory.resolve("lookup-tables.cache");
     this.shredVersion = shredVersion;
     this.tables = tables;

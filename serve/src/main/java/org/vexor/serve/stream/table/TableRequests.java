@@ -27,7 +27,7 @@ final class TableRequests {
   static final int MAX_KEYS = 100;
 
   private static final int MAX_QUEUED = 16_384;
-  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long RESPONSE_EXPIRY_NS = TimeUnit.MINUTES.toNanos(2);
 
   private final LongSupplier clockNs;
@@ -42,12 +42,12 @@ final class TableRequests {
   private final LinkedHashMap<Pubkey, Long> retries = new LinkedHashMap<>();
 
   // The time of the last request for each table, oldest first.
-  private final LinkedHashMap<Pubkey, Long> requestedNs = new LinkedHashMap<>();
+  private final LinkedHashMap<Pubkey, Long> requestTimesNs = new LinkedHashMap<>();
   // The last response for each table, oldest first.
   private final LinkedHashMap<Pubkey, Response> responses = new LinkedHashMap<>();
 
-  private boolean wasRetry;
-  private long dropped;
+  private boolean isRetryTurn;
+  private long droppedCount;
 
   TableRequests(LongSupplier clockNs) {
     this.clockNs = clockNs;
@@ -59,27 +59,27 @@ final class TableRequests {
     return response != null && response.contextSlot() >= slot;
   }
 
-  /// Queues a table for fetching, unless it was requested within the last [#RETRY_NS].
+  /// Queues a table for fetching, unless it was requested within the last [#RETRY_INTERVAL_NS].
   ///
   /// @param slot the slot of the transaction that waits for the table, or 0 if none is waiting. It
   ///   becomes the `minContextSlot` if the RPC node has responded for this table before.
   void requestFetch(Pubkey key, long slot) {
-    Long lastRequestedNs = requestedNs.get(key);
-    if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_NS) {
+    Long lastRequestedNs = requestTimesNs.get(key);
+    if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_INTERVAL_NS) {
       enqueue(key, responses.containsKey(key) ? slot : 0);
     }
   }
 
   /// Allows a table to be requested again at once. Called when the table may have changed.
   void invalidate(Pubkey key) {
-    requestedNs.remove(key);
+    requestTimesNs.remove(key);
   }
 
   private void enqueue(Pubkey key, long minContextSlot) {
     Map<Pubkey, Long> queue = minContextSlot > 0 ? retries : firstAttempts;
-    if (queued() >= MAX_QUEUED && !queue.containsKey(key)) {
+    if (queuedCount() >= MAX_QUEUED && !queue.containsKey(key)) {
       // Dropping is safe, because a waiting transaction requests its table again.
-      dropped++;
+      droppedCount++;
     } else {
       queue.merge(key, minContextSlot, Math::min);
     }
@@ -89,17 +89,17 @@ final class TableRequests {
   /// both queues are empty. The two queues take turns, so that neither starves the other.
   Optional<Request> next() {
     long nowNs = clockNs.getAsLong();
-    expire(requestedNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_NS);
+    expire(requestTimesNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_INTERVAL_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
-    wasRetry = firstAttempts.isEmpty() || (!wasRetry && !retries.isEmpty());
-    LinkedHashMap<Pubkey, Long> queue = wasRetry ? retries : firstAttempts;
+    isRetryTurn = firstAttempts.isEmpty() || (!isRetryTurn && !retries.isEmpty());
+    LinkedHashMap<Pubkey, Long> queue = isRetryTurn ? retries : firstAttempts;
     List<Pubkey> keys = new ArrayList<>();
     long minContextSlot = Long.MAX_VALUE;
     while (keys.size() < MAX_KEYS && !queue.isEmpty()) {
       Map.Entry<Pubkey, Long> entry = queue.pollFirstEntry();
       keys.add(entry.getKey());
       minContextSlot = Math.min(minContextSlot, entry.getValue());
-      requestedNs.putLast(entry.getKey(), nowNs);
+      requestTimesNs.putLast(entry.getKey(), nowNs);
     }
     return keys.isEmpty() ? Optional.empty() : Optional.of(new Request(keys, minContextSlot));
   }
@@ -126,12 +126,12 @@ final class TableRequests {
     request.keys().forEach(key -> enqueue(key, request.minContextSlot()));
   }
 
-  int queued() {
+  int queuedCount() {
     return firstAttempts.size() + retries.size();
   }
 
   /// The number of fetches that were dropped because the queues were full.
-  long dropped() {
-    return dropped;
+  long droppedCount() {
+    return droppedCount;
   }
 }

@@ -6,7 +6,8 @@ import org.vexor.solana.transaction.TransactionView;
 
 /// The account addresses of a transaction, as far as they are known, in message order: the static
 /// accounts, then the writable and the read-only accounts loaded from lookup tables.
-/// [KnownTables#resolve] fills an instance, which is reused for many transactions. Not thread-safe.
+/// [LookupTableResolver#resolve] fills an instance, which is reused for many transactions. Not
+/// thread-safe.
 public final class TransactionAccounts {
   private byte[] keys = new byte[256 * Pubkey.LENGTH];
   private int count;

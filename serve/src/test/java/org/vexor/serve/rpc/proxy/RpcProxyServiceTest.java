@@ -45,10 +45,10 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.route.Egress;
-import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.ServerResponse;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -72,13 +72,13 @@ final class RpcProxyServiceTest {
   private static final Keypair LEADER = Keypair.generate();
   private static final int LARGE_RESPONSE_BYTES = 3 << 20;
 
-  private final Map<String, Object> statuses = new ConcurrentHashMap<>();
-  private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+  private final Map<String, Object> upstreamStatuses = new ConcurrentHashMap<>();
+  private final Queue<String> upstreamMethods = new ConcurrentLinkedQueue<>();
   private final CyclicBarrier concurrencyBarrier = new CyclicBarrier(10);
   private final HttpClient http = HttpClient.newHttpClient();
   private final long startNs = System.nanoTime();
   private final HttpPort upstream =
-      HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY_PORT);
+      HttpPort.start(new HttpSite().on("POST", "/", this::respondAsUpstream), ANY_PORT);
   private final RpcProxyService proxy = new RpcProxyService(ANY_PORT, "1.2.3", () -> Egress.DIRECT);
   private final VexorNode node =
       VexorNode.start(
@@ -112,10 +112,10 @@ final class RpcProxyServiceTest {
     return 1_000 + (System.nanoTime() - startNs) / SlotClock.DEFAULT_SLOT_NS;
   }
 
-  private HttpAnswer respond(HttpCall call) throws IOException {
+  private ServerResponse respondAsUpstream(HttpCall call) throws IOException {
     JsonNode request = JSON.readTree(call.body());
     JsonNode params = request.path("params");
-    requests.add(request.path("method").asText());
+    upstreamMethods.add(request.path("method").asText());
     Object result =
         switch (request.path("method").asText()) {
           case "getSlot" -> slot();
@@ -129,7 +129,11 @@ final class RpcProxyServiceTest {
             List<Object> value = new ArrayList<>();
             params
                 .path(0)
-                .forEach(each -> value.add(statuses.getOrDefault(each.asText(), JSON.nullNode())));
+                .forEach(
+                    signatureText ->
+                        value.add(
+                            upstreamStatuses.getOrDefault(
+                                signatureText.asText(), JSON.nullNode())));
             yield Map.of("context", Map.of("slot", slot()), "value", value);
           }
           // The fake getBlock returns a string whose length is the first parameter.
@@ -138,7 +142,7 @@ final class RpcProxyServiceTest {
           case "getBalance" -> awaitConcurrentRequests(params.path(0));
           default -> JSON.nullNode();
         };
-    return HttpAnswer.of(
+    return ServerResponse.of(
         "application/json",
         JSON.writeValueAsBytes(Map.of("id", request.path("id"), "result", result)));
   }
@@ -171,18 +175,18 @@ final class RpcProxyServiceTest {
             .body());
   }
 
-  private final class Client implements WebSocket.Listener {
+  private final class WebSocketClient implements WebSocket.Listener {
     private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-    private final StringBuilder parts = new StringBuilder();
+    private final StringBuilder fragments = new StringBuilder();
     private final WebSocket socket = http.newWebSocketBuilder().buildAsync(url("ws"), this).join();
 
     @Override
     public @Nullable CompletionStage<?> onText(
         WebSocket webSocket, CharSequence text, boolean last) {
-      parts.append(text);
+      fragments.append(text);
       if (last) {
-        messages.add(parts.toString());
-        parts.setLength(0);
+        messages.add(fragments.toString());
+        fragments.setLength(0);
       }
       webSocket.request(1);
       return null;
@@ -190,10 +194,10 @@ final class RpcProxyServiceTest {
 
     JsonNode request(Object request) throws Exception {
       socket.sendText(JSON.writeValueAsString(request), true).join();
-      return next();
+      return nextMessage();
     }
 
-    JsonNode next() throws Exception {
+    JsonNode nextMessage() throws Exception {
       return JSON.readTree(Objects.requireNonNull(messages.poll(1, TimeUnit.MINUTES), "timed out"));
     }
   }
@@ -235,7 +239,7 @@ final class RpcProxyServiceTest {
   @Test
   void aReceivedTransactionHasNoResultUntilUpstreamReportsIt() throws Exception {
     String signature = signature(-1).toString();
-    var client = new Client();
+    var client = new WebSocketClient();
     client.request(
         call(
             1,
@@ -244,13 +248,13 @@ final class RpcProxyServiceTest {
             Map.of("commitment", "processed", "enableReceivedNotification", true)));
     long slot = slot();
     sendBlock(slot, signature(-1));
-    assertEquals("receivedSignature", client.next().at("/params/result/value").asText());
+    assertEquals("receivedSignature", client.nextMessage().at("/params/result/value").asText());
     assertTrue(
         post(call(1, "getSignatureStatuses", List.of(signature))).at("/result/value/0").isNull());
 
-    statuses.put(
+    upstreamStatuses.put(
         signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
-    assertEquals("Failed", client.next().at("/params/result/value/err").asText());
+    assertEquals("Failed", client.nextMessage().at("/params/result/value/err").asText());
 
     // A block far in the future does not become the current slot.
     client.request(
@@ -260,14 +264,14 @@ final class RpcProxyServiceTest {
             signature(-3).toString(),
             Map.of("commitment", "processed", "enableReceivedNotification", true)));
     sendBlock(slot + 3_000, signature(-3));
-    assertEquals("receivedSignature", client.next().at("/params/result/value").asText());
+    assertEquals("receivedSignature", client.nextMessage().at("/params/result/value").asText());
     assertTrue(
         post(call(5, "getSlot", Map.of("commitment", "processed"))).path("result").asLong()
             <= slot());
 
     // The node receives no further block, so later slots come from upstream.
     client.request(call(2, "slotSubscribe"));
-    assertTrue(client.next().at("/params/result/slot").asLong() > slot);
+    assertTrue(client.nextMessage().at("/params/result/slot").asLong() > slot);
     assertTrue(
         post(call(3, "getSlot", Map.of("commitment", "processed"))).path("result").asLong() > slot);
   }
@@ -282,23 +286,25 @@ final class RpcProxyServiceTest {
   }
 
   @Test
-  void pollsSubscribedSignaturesTogetherWithoutAnyBlock() throws Exception {
-    var client = new Client();
-    long before = Collections.frequency(requests, "getSignatureStatuses");
+  void pollsSignatureStatusesInBatchesEvenWithoutBlocks() throws Exception {
+    var client = new WebSocketClient();
+    long initialRequestCount = Collections.frequency(upstreamMethods, "getSignatureStatuses");
     long firstSlot = slot();
     for (int i = 0; i < 200; i++) {
       assertTrue(
           client.request(call(i, "signatureSubscribe", signature(i).toString())).has("result"));
     }
     for (int i = 0; i < 200; i++) {
-      statuses.put(signature(i).toString(), Map.of("slot", 5, "confirmationStatus", "finalized"));
+      upstreamStatuses.put(
+          signature(i).toString(), Map.of("slot", 5, "confirmationStatus", "finalized"));
     }
     for (int i = 0; i < 200; i++) {
-      assertEquals(5, client.next().at("/params/result/context/slot").asLong());
+      assertEquals(5, client.nextMessage().at("/params/result/context/slot").asLong());
     }
     // The proxy must make about one status request per slot, and not one per signature.
     assertTrue(
-        Collections.frequency(requests, "getSignatureStatuses") - before <= slot() - firstSlot + 2);
+        Collections.frequency(upstreamMethods, "getSignatureStatuses") - initialRequestCount
+            <= slot() - firstSlot + 2);
   }
 
   @Test
@@ -325,7 +331,7 @@ final class RpcProxyServiceTest {
 
   @Test
   void refusesAResponseThatIsTooLongForAWebSocket() throws Exception {
-    var client = new Client();
+    var client = new WebSocketClient();
     assertEquals(
         LARGE_RESPONSE_BYTES,
         client.request(call(1, "getBlock", LARGE_RESPONSE_BYTES)).path("result").asText().length());
@@ -345,7 +351,7 @@ final class RpcProxyServiceTest {
             .size());
     assertEquals(
         2,
-        Collections.frequency(requests, "getLeaderSchedule"),
+        Collections.frequency(upstreamMethods, "getLeaderSchedule"),
         "the schedules of the current and the next epoch must be fetched once each");
   }
 }

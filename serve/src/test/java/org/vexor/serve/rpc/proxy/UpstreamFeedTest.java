@@ -52,17 +52,17 @@ final class UpstreamFeedTest {
 
   private final class FakeUpstream implements SocketListener {
     @Override
-    public void joined(HttpCall call, SocketClient client) {
+    public void onConnect(HttpCall call, SocketClient client) {
       clients.add(client);
     }
 
     @Override
-    public void received(SocketClient client, String text) {
-      JsonNode request = read(text);
+    public void onMessage(SocketClient client, String text) {
+      JsonNode request = parseJson(text);
       if (request.path("method").asText().equals("slowSubscribe")) {
-        withheldResponses.add(answer(request));
+        withheldResponses.add(responseTo(request));
       } else {
-        client.send(answer(request));
+        client.send(responseTo(request));
       }
       // Record the method last, so that a test that waits for it finds the response sent or
       // withheld.
@@ -70,7 +70,7 @@ final class UpstreamFeedTest {
     }
 
     @Override
-    public void left(SocketClient client) {
+    public void onDisconnect(SocketClient client) {
       clients.remove(client);
     }
   }
@@ -81,7 +81,7 @@ final class UpstreamFeedTest {
     upstream.close();
   }
 
-  private JsonNode read(String text) {
+  private JsonNode parseJson(String text) {
     try {
       return mapper.readTree(text);
     } catch (JacksonException e) {
@@ -89,7 +89,7 @@ final class UpstreamFeedTest {
     }
   }
 
-  private static String answer(JsonNode request) {
+  private static String responseTo(JsonNode request) {
     String outcome =
         request.path("method").asText().equals("unsupportedSubscribe")
             ? "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}"
@@ -109,7 +109,7 @@ final class UpstreamFeedTest {
     notifications.add(method + ' ' + result);
   }
 
-  private static String next(BlockingQueue<String> queue) throws InterruptedException {
+  private static String takeNext(BlockingQueue<String> queue) throws InterruptedException {
     String text = queue.poll(2, TimeUnit.MINUTES);
     return text == null ? "timed out" : text;
   }
@@ -118,45 +118,45 @@ final class UpstreamFeedTest {
   void mergesIdenticalSubscriptions() throws Exception {
     Runnable cancelFirst = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
     Runnable cancelSecond = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
-    assertEquals("accountSubscribe", next(requestedMethods));
+    assertEquals("accountSubscribe", takeNext(requestedMethods));
     sendNotification(1);
-    assertEquals("accountNotification 1", next(notifications));
-    assertEquals("accountNotification 1", next(notifications));
+    assertEquals("accountNotification 1", takeNext(notifications));
+    assertEquals("accountNotification 1", takeNext(notifications));
     cancelFirst.run();
     sendNotification(2);
-    assertEquals("accountNotification 2", next(notifications));
+    assertEquals("accountNotification 2", takeNext(notifications));
     cancelSecond.run();
-    assertEquals("accountUnsubscribe", next(requestedMethods));
+    assertEquals("accountUnsubscribe", takeNext(requestedMethods));
     assertTrue(notifications.isEmpty());
     assertEquals(1, clients.size());
   }
 
   @Test
-  void cancelsASubscriptionThatIsConfirmedAfterItsLastListenerLeft() throws Exception {
-    var subscriber =
+  void cancelsASubscriptionThatIsConfirmedAfterItsListenerWasRemoved() throws Exception {
+    var subscribeTask =
         new FutureTask<>(() -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification));
-    Thread thread = Thread.ofPlatform().start(subscriber);
-    assertEquals("slowSubscribe", next(requestedMethods));
+    Thread thread = Thread.ofPlatform().start(subscribeTask);
+    assertEquals("slowSubscribe", takeNext(requestedMethods));
     thread.interrupt();
-    assertThrows(ExecutionException.class, subscriber::get);
-    clients.element().send(next(withheldResponses));
-    assertEquals("slowUnsubscribe", next(requestedMethods));
+    assertThrows(ExecutionException.class, subscribeTask::get);
+    clients.element().send(takeNext(withheldResponses));
+    assertEquals("slowUnsubscribe", takeNext(requestedMethods));
   }
 
   @Test
   void resubscribesAfterReconnecting() throws Exception {
     feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
-    assertEquals("accountSubscribe", next(requestedMethods));
-    SocketClient first = clients.remove();
-    first.close();
-    assertEquals("accountSubscribe", next(requestedMethods));
+    assertEquals("accountSubscribe", takeNext(requestedMethods));
+    SocketClient firstConnection = clients.remove();
+    firstConnection.close();
+    assertEquals("accountSubscribe", takeNext(requestedMethods));
     assertEquals(1, clients.size());
     sendNotification(3);
-    assertEquals("accountNotification 3", next(notifications));
+    assertEquals("accountNotification 3", takeNext(notifications));
   }
 
   @Test
-  void passesOnAnUpstreamRefusal() {
+  void propagatesAnUpstreamError() {
     RpcException e =
         assertThrows(
             RpcException.class,

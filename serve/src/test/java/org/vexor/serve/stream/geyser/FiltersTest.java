@@ -64,14 +64,14 @@ final class FiltersTest {
     "commitment: 3, INVALID_ARGUMENT",
     "from_slot: 18446744073709551615, INVALID_ARGUMENT"
   })
-  void unsupportedAndInvalidRequestsAreRefused(String request, Status.Code code) {
+  void unsupportedAndInvalidRequestsAreRefused(String request, Status.Code expectedCode) {
     assertEquals(
-        code,
+        expectedCode,
         assertThrows(StatusRuntimeException.class, () -> parse(request)).getStatus().getCode());
   }
 
   @Test
-  void aFilterOfANewerProtocolIsRefused() throws IOException {
+  void anUnknownRequestFieldIsRefused() throws IOException {
     // An empty, length-delimited field with the undefined number 15.
     var request = SubscribeRequest.parseFrom(new byte[] {15 << 3 | 2, 0});
     assertEquals(
@@ -88,10 +88,10 @@ final class FiltersTest {
     "interslot_updates: true, 0123456",
     "filter_by_commitment: true, 16"
   })
-  void slotFiltersSelectStatuses(String filter, String statuses) throws IOException {
+  void slotFiltersSelectStatuses(String filter, String expectedStatusNumbers) throws IOException {
     Filters filters = parse("commitment: CONFIRMED slots {value {" + filter + "}}");
     assertEquals(
-        statuses,
+        expectedStatusNumbers,
         Stream.of(SlotStatus.values())
             .filter(status -> filters.names(status) != null)
             .map(status -> "" + status.getNumber())
@@ -107,32 +107,32 @@ final class FiltersTest {
     List<String> required = randomKeys(random, random.nextInt(3));
     // For `signatureCondition` and `voteCondition`: 0 sets a condition that matches, 1 sets a
     // condition that does not match, and any other value sets no condition.
-    int signature = random.nextInt(8);
-    int vote = random.nextInt(8);
+    int signatureCondition = random.nextInt(8);
+    int voteCondition = random.nextInt(8);
     var filter =
         new TransactionFilter(
-            Optional.of(vote == 1).filter(_ -> vote < 2),
+            Optional.of(voteCondition == 1).filter(_ -> voteCondition < 2),
             include,
             exclude,
             required,
-            Optional.of(Base58.encode(Arrays.copyOf(new byte[] {(byte) signature}, 64)))
-                .filter(_ -> signature < 2));
+            Optional.of(Base58.encode(Arrays.copyOf(new byte[] {(byte) signatureCondition}, 64)))
+                .filter(_ -> signatureCondition < 2));
     boolean expected =
-        signature != 1
-            && vote != 1
+        signatureCondition != 1
+            && voteCondition != 1
             && (include.isEmpty() || !Collections.disjoint(include, transactionAccounts))
             && Collections.disjoint(exclude, transactionAccounts)
             && transactionAccounts.containsAll(required);
     TransactionView view = view(transactionAccounts);
     Runnable remove = INDEX.add(List.of(filter), each -> each);
-    boolean isCandidate = !filter.isIndexed() || candidates(view).contains(filter);
+    boolean isCandidate = !filter.isIndexable() || candidates(view).contains(filter);
     remove.run();
     assertEquals(expected, isCandidate && filter.matches(view, accounts(view)));
     assertEquals(List.of(), candidates(view));
   }
 
   @Test
-  void filtersThatShareAProgramAreFoundByTheirWallet() {
+  void filtersThatShareAProgramAreIndexedByTheirOtherAccount() {
     String program = Pubkey.ZERO.toString();
     var filters =
         IntStream.range(0, 3_000)
@@ -211,7 +211,7 @@ final class FiltersTest {
                 ? Filters.of(SubscribeDeshredRequest.parseFrom(bytes))
                 : Filters.of(SubscribeRequest.parseFrom(bytes));
         INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
-        assertTrue(filters.count() + filters.accounts() <= bytes.length);
+        assertTrue(filters.filterCount() + filters.accountCount() <= bytes.length);
       } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
         assertTrue(
             String.valueOf(e.getMessage()).length() < 1_000,
@@ -221,7 +221,7 @@ final class FiltersTest {
   }
 
   @Test
-  void blockMetasReachTheDeduplicationOfReconnectingClients() throws IOException {
+  void blockMetaForOnlyTheReconnectFilterHasNoFilterNames() throws IOException {
     Filters filters = parse("blocks_meta {key: '__autoreconnect'}");
     assertArrayEquals(new byte[0], filters.names(Filters.Topic.BLOCK_META));
   }

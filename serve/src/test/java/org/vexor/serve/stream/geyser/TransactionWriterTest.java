@@ -19,7 +19,7 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
 import org.vexor.serve.stream.TestBlock;
-import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -37,7 +37,7 @@ import org.vexor.solana.transaction.TransactionView;
 
 /// Tests the hand-written serializer by parsing its output with the generated protobuf classes.
 final class TransactionWriterTest {
-  private static final Position POSITION = new Position(9, 3, 32, 63);
+  private static final BatchPosition POSITION = new BatchPosition(9, 3, 32, 63);
   private static final List<Pubkey> KEYS =
       List.of(
           TestBlock.key(1),
@@ -51,17 +51,17 @@ final class TransactionWriterTest {
 
   @Test
   void everyFieldOfTheSchemaIsWritten() throws Exception {
-    try (var tables = new KnownTables((_, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
-      var legacy =
-          write(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
+    try (var tables = new LookupTableResolver((_, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
+      var legacyMessage =
+          writeAndParse(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
               .getTransaction()
               .getMessage();
-      assertFalse(legacy.getVersioned() || legacy.hasConfig());
-      assertEquals(KEYS, keys(legacy.getAccountKeysList()));
-      assertEquals(300, legacy.getInstructions(0).getData().size());
+      assertFalse(legacyMessage.getVersioned() || legacyMessage.hasConfig());
+      assertEquals(KEYS, keys(legacyMessage.getAccountKeysList()));
+      assertEquals(300, legacyMessage.getInstructions(0).getData().size());
 
       var meta =
-          write(
+          writeAndParse(
                   tables,
                   0,
                   List.of(new AddressLookup(TABLE.key(), Octets.of((byte) 1), Octets.of((byte) 0))),
@@ -72,20 +72,20 @@ final class TransactionWriterTest {
 
       // In a version 1 transaction's config mask, 16 selects only the heap size, and 31 selects all
       // values. The priority fee takes two 32-bit words, the low one first.
-      var expected = StorageProto.TransactionConfig.newBuilder().setHeapSize(5);
+      var expectedConfig = StorageProto.TransactionConfig.newBuilder().setHeapSize(5);
       assertEquals(
-          expected.build(),
-          write(tables, 1, List.of(), new TransactionConfig(16, List.of(5)))
+          expectedConfig.build(),
+          writeAndParse(tables, 1, List.of(), new TransactionConfig(16, List.of(5)))
               .getTransaction()
               .getMessage()
               .getConfig());
-      expected
+      expectedConfig
           .setPriorityFee(0x2_ffff_ffffL)
           .setComputeUnitLimit(3)
           .setLoadedAccountsDataSizeLimit(4);
       assertEquals(
-          expected.build(),
-          write(tables, 1, List.of(), new TransactionConfig(31, List.of(-1, 2, 3, 4, 5)))
+          expectedConfig.build(),
+          writeAndParse(tables, 1, List.of(), new TransactionConfig(31, List.of(-1, 2, 3, 4, 5)))
               .getTransaction()
               .getMessage()
               .getConfig());
@@ -99,8 +99,11 @@ final class TransactionWriterTest {
 
   /// Serializes a transaction as both kinds of update, parses them, and records their fields.
   /// Returns the transaction of the `SubscribeUpdate`.
-  private SubscribeUpdateTransactionInfo write(
-      KnownTables tables, int version, List<AddressLookup> lookups, TransactionConfig config)
+  private SubscribeUpdateTransactionInfo writeAndParse(
+      LookupTableResolver tables,
+      int version,
+      List<AddressLookup> lookups,
+      TransactionConfig config)
       throws Exception {
     var instruction = new CompiledInstruction(2, Octets.of((byte) 1), Octets.of(new byte[300]));
     byte[] bytes =
@@ -122,16 +125,16 @@ final class TransactionWriterTest {
     var deshred =
         SubscribeUpdateDeshred.parseFrom(new TransactionWriter().deshred(POSITION, view, accounts));
     assertTrue(update.hasCreatedAt() && deshred.hasCreatedAt());
-    visit(update.getTransaction());
-    visit(deshred.getDeshredTransaction());
+    recordFields(update.getTransaction());
+    recordFields(deshred.getDeshredTransaction());
     return update.getTransaction().getTransaction();
   }
 
   /// Recursively adds the fields of a message, or of a list of messages, to `declaredFields` and
   /// `writtenFields`. Fails if a message has a field that the schema does not declare.
-  private void visit(Object value) {
+  private void recordFields(Object value) {
     if (value instanceof List<?> list) {
-      list.forEach(this::visit);
+      list.forEach(this::recordFields);
     } else if (value instanceof MessageOrBuilder message) {
       assertEquals(Map.of(), message.getUnknownFields().asMap());
       message.getDescriptorForType().getFields().stream()
@@ -140,20 +143,20 @@ final class TransactionWriterTest {
       message
           .getAllFields()
           .forEach(
-              (field, inner) -> {
+              (field, fieldValue) -> {
                 writtenFields.add(field.getFullName());
-                visit(inner);
+                recordFields(fieldValue);
               });
     }
   }
 
   @FuzzTest
-  void anyParsedTransactionIsValidProtobuf(byte[] bytes) throws Exception {
+  void anyParsedTransactionSerializesToValidProtobuf(byte[] bytes) throws Exception {
     var view = new TransactionView();
     if (bytes != null && view.parse(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
       var accounts = new TransactionAccounts();
-      new KnownTables().resolve(view, accounts);
-      visit(
+      new LookupTableResolver().resolve(view, accounts);
+      recordFields(
           SubscribeUpdate.parseFrom(
               new TransactionWriter().update(POSITION, 0, view, accounts, true)));
     }

@@ -35,7 +35,7 @@ final class OutboxTest {
   /// Whether the fake transport accepts messages.
   private boolean isReady;
 
-  private Outbox outbox(AccessControl access) {
+  private Outbox outbox(AccessControl accessControl) {
     return new Outbox(
         new ServerCall<Encoded, Encoded>() {
           @Override
@@ -70,21 +70,21 @@ final class OutboxTest {
           }
         },
         Optional.empty(),
-        access.admit(access.authenticate(Optional.empty()).orElseThrow()),
+        accessControl.admit(accessControl.authenticate(Optional.empty()).orElseThrow()),
         new Outbox.Shared(budget, new Compression(), () -> {}));
   }
 
-  private static AccessControl access(int subscribers) throws IOException {
-    return new AccessControl(Optional.empty(), new StreamLimits(subscribers, 1, 1));
+  private static AccessControl accessControl(int maxSubscribers) throws IOException {
+    return new AccessControl(Optional.empty(), new StreamLimits(maxSubscribers, 1, 1));
   }
 
-  private static Encoded message(int bytes) {
-    return new Encoded(new byte[1], new Encoded.Body(new byte[bytes]));
+  private static Encoded message(int bodyBytes) {
+    return new Encoded(new byte[1], new Encoded.Body(new byte[bodyBytes]));
   }
 
   @Test
   void theStatusFollowsTheQueuedMessages() throws IOException {
-    Outbox outbox = outbox(access(1));
+    Outbox outbox = outbox(accessControl(1));
     Encoded message = message(1);
     outbox.add(message);
     outbox.end(Disconnect.GAP, Status.OUT_OF_RANGE);
@@ -93,40 +93,40 @@ final class OutboxTest {
     isReady = true;
     outbox.drain();
     assertEquals(List.of(message, Status.Code.OUT_OF_RANGE), sent);
-    assertEquals(0, budget.bytes());
+    assertEquals(0, budget.usedBytes());
   }
 
   @Test
-  void aSharedBodyCountsOnceAndATightBudgetStopsQueueing() throws IOException {
-    AccessControl access = access(2);
-    List<Outbox> outboxes = List.of(outbox(access), outbox(access));
+  void aSharedBodyCountsOnceAndQueuesHaveNoRoomAboveHalfTheBudget() throws IOException {
+    AccessControl accessControl = accessControl(2);
+    List<Outbox> outboxes = List.of(outbox(accessControl), outbox(accessControl));
     Encoded shared = message(400 << 10);
     outboxes.forEach(outbox -> outbox.send(shared));
     assertTrue(outboxes.getFirst().hasRoom());
     outboxes.getLast().send(message(400 << 10));
     assertFalse(outboxes.getFirst().hasRoom());
-    var wakeUps = new AtomicInteger();
-    outboxes.getFirst().onRoom(wakeUps::incrementAndGet);
+    var onRoomCalls = new AtomicInteger();
+    outboxes.getFirst().onRoom(onRoomCalls::incrementAndGet);
     isReady = true;
     outboxes.getFirst().drain();
-    assertEquals(1, wakeUps.get());
+    assertEquals(1, onRoomCalls.get());
     assertTrue(outboxes.getFirst().hasRoom());
   }
 
   @Test
   void aStalledCallReleasesItsPermitAndMemory() throws IOException {
-    AccessControl access = access(1);
-    Outbox outbox = outbox(access);
+    AccessControl accessControl = accessControl(1);
+    Outbox outbox = outbox(accessControl);
     outbox.send(message(1));
     // Until the stall timeout of 120 seconds has passed, the call holds the only permit, so no
     // second call is admitted.
     for (int second = 0; second <= 120; second++) {
-      assertThrows(StatusRuntimeException.class, () -> outbox(access));
+      assertThrows(StatusRuntimeException.class, () -> outbox(accessControl));
       outbox.checkStallTimeout();
     }
     assertEquals(List.of(Status.Code.RESOURCE_EXHAUSTED), sent);
-    assertEquals(0, budget.bytes());
-    assertTrue(outbox(access).hasRoom());
+    assertEquals(0, budget.usedBytes());
+    assertTrue(outbox(accessControl).hasRoom());
   }
 
   @Test
@@ -140,13 +140,13 @@ final class OutboxTest {
     try (var gzip = new MessageCompressor.Gzip();
         var zstd = new MessageCompressor.Zstd()) {
       for (byte[] names : List.of(head, head.clone(), new byte[] {1})) {
-        check(new Codec.Gzip(), gzip, new Encoded(names, shared));
+        assertRoundTrip(new Codec.Gzip(), gzip, new Encoded(names, shared));
       }
-      check(new ZstdCodec(), zstd, new Encoded(head, shared));
+      assertRoundTrip(new ZstdCodec(), zstd, new Encoded(head, shared));
     }
   }
 
-  private static void check(Codec codec, MessageCompressor compressor, Encoded message)
+  private static void assertRoundTrip(Codec codec, MessageCompressor compressor, Encoded message)
       throws IOException {
     try (var in = codec.decompress(new ByteArrayInputStream(compressor.compress(message)))) {
       assertArrayEquals(message.head(), in.readNBytes(message.head().length));

@@ -20,7 +20,7 @@ final class TableFileFormatTest {
     try (InputStream sample = getClass().getResourceAsStream("lookup-tables-v1.cache")) {
       Files.copy(sample, directory.resolve("lookup-tables.cache"));
     }
-    var tables = new KnownTables();
+    var tables = new LookupTableResolver();
     new TableFile(directory, 1234, tables).load();
 
     Map<Pubkey, byte[]> loaded = tables.snapshot();

@@ -21,7 +21,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. Unless the client
 /// skips it, a preflight check verifies the signatures and asks the [RpcSource] to simulate the
 /// transaction. Thread-safe.
-final class TransactionIntake {
+final class SendTransactionMethod {
   /// The maximum size of a version 1 transaction (SIMD-0385).
   private static final int MAX_BYTES = 4_096;
 
@@ -34,11 +34,11 @@ final class TransactionIntake {
 
   private final RpcSource source;
 
-  TransactionIntake(RpcSource source) {
+  SendTransactionMethod(RpcSource source) {
     this.source = source;
   }
 
-  RpcAnswer send(RpcParams params) throws RpcParams.Invalid, IOException {
+  RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(1);
     byte[] bytes = decode(params.text(0, "transaction"), options.path("encoding").asText("base58"));
     TransactionView view = new TransactionView();
@@ -47,19 +47,19 @@ final class TransactionIntake {
       refusal = view.sanitize();
     }
     if (refusal != TransactionRefusal.NONE) {
-      return RpcAnswer.refused(
-          RpcAnswer.INVALID_PARAMS, "invalid transaction: failed to sanitize: " + refusal);
+      return RpcOutcome.error(
+          RpcOutcome.INVALID_PARAMS, "invalid transaction: failed to sanitize: " + refusal);
     }
     if (view.version() != 1 && bytes.length > MAX_BYTES_BEFORE_V1) {
-      return RpcAnswer.refused(
-          RpcAnswer.INVALID_PARAMS,
+      return RpcOutcome.error(
+          RpcOutcome.INVALID_PARAMS,
           "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES_BEFORE_V1 + ")");
     }
     params.checkMinContextSlot(1, Commitment.PROCESSED, source);
     if (!options.path("skipPreflight").asBoolean()) {
-      Optional<RpcAnswer> failure = preflight(view, options);
-      if (failure.isPresent()) {
-        return failure.get();
+      Optional<RpcOutcome> preflightFailure = preflight(view, options);
+      if (preflightFailure.isPresent()) {
+        return preflightFailure.get();
       }
     }
     Signature signature = Signature.of(bytes, view.signatureOffset(0));
@@ -69,9 +69,9 @@ final class TransactionIntake {
             ? OptionalInt.of(maxRetries.intValue())
             : OptionalInt.empty();
     return switch (source.submit(signature, bytes, retries)) {
-      case Submitted.Accepted() -> RpcAnswer.of(signature.toString());
-      case Submitted.Refused(String reason) ->
-          RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "not sent: " + reason);
+      case SubmitResult.Accepted() -> RpcOutcome.of(signature.toString());
+      case SubmitResult.Refused(String reason) ->
+          RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);
     };
   }
 
@@ -102,23 +102,26 @@ final class TransactionIntake {
 
   /// Runs the preflight check, and returns its error; empty if the check passes. If no simulation
   /// is available, only the signatures and the blockhash are checked.
-  private Optional<RpcAnswer> preflight(TransactionView view, JsonNode options) throws IOException {
+  private Optional<RpcOutcome> preflight(TransactionView view, JsonNode options)
+      throws IOException {
     Ed25519Verifier verifier = new Ed25519Verifier();
-    boolean isSigned =
+    boolean hasValidSignatures =
         view.verify(
             (bytes, key, signature, message, length) ->
                 verifier.verify(bytes, message, length, bytes, signature, bytes, key));
-    if (!isSigned) {
-      return Optional.of(failure("SignatureFailure"));
+    if (!hasValidSignatures) {
+      return Optional.of(preflightFailure("SignatureFailure"));
     }
-    Optional<JsonNode> outcome = simulate(view, options);
-    if (outcome.isPresent()) {
-      return outcome.filter(result -> result.hasNonNull("err")).map(TransactionIntake::failure);
+    Optional<JsonNode> simulationResult = simulate(view, options);
+    if (simulationResult.isPresent()) {
+      return simulationResult
+          .filter(result -> result.hasNonNull("err"))
+          .map(SendTransactionMethod::preflightFailure);
     }
     Hash blockhash = Hash.of(view.bytes(), view.blockhashOffset());
     return SystemProgram.advancesNonce(view) || source.isBlockhashValid(blockhash).orElse(true)
         ? Optional.empty()
-        : Optional.of(failure("BlockhashNotFound"));
+        : Optional.of(preflightFailure("BlockhashNotFound"));
   }
 
   /// Simulates the transaction and returns the simulation result. Returns empty if the source
@@ -128,20 +131,22 @@ final class TransactionIntake {
   private Optional<JsonNode> simulate(TransactionView view, JsonNode options) throws IOException {
     byte[] transaction =
         Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
-    ArrayNode call = JsonNodeFactory.instance.arrayNode();
-    call.add(Base64.getEncoder().encodeToString(transaction));
-    ObjectNode config = call.addObject().put("encoding", "base64");
+    ArrayNode simulateParams = JsonNodeFactory.instance.arrayNode();
+    simulateParams.add(Base64.getEncoder().encodeToString(transaction));
+    ObjectNode config = simulateParams.addObject().put("encoding", "base64");
     config.put("commitment", options.path("preflightCommitment").asText("finalized"));
     if (options.has("minContextSlot")) {
       config.set("minContextSlot", options.get("minContextSlot"));
     }
     try {
-      return source.call("simulateTransaction", call).map(answer -> answer.path("value"));
+      return source
+          .call("simulateTransaction", simulateParams)
+          .map(response -> response.path("value"));
     } catch (RpcException e) {
-      boolean isRefusal =
+      boolean failsRequest =
           e.retryAfter().isPresent()
-              || (e.code() != RpcException.NO_ANSWER && e.code() != RpcAnswer.METHOD_NOT_FOUND);
-      if (isRefusal) {
+              || (e.code() != RpcException.NO_ANSWER && e.code() != RpcOutcome.METHOD_NOT_FOUND);
+      if (failsRequest) {
         throw e;
       }
       return Optional.empty();
@@ -151,18 +156,18 @@ final class TransactionIntake {
   /// Creates the preflight error for a failure that was found without a simulation.
   ///
   /// @param error the name of the transaction error, such as `BlockhashNotFound`
-  private static RpcAnswer failure(String error) {
-    ObjectNode outcome = JsonNodeFactory.instance.objectNode().put("err", error);
-    outcome.putArray("logs");
-    outcome.putNull("accounts").putNull("returnData").put("unitsConsumed", 0);
-    return failure(outcome);
+  private static RpcOutcome preflightFailure(String error) {
+    ObjectNode simulationResult = JsonNodeFactory.instance.objectNode().put("err", error);
+    simulationResult.putArray("logs");
+    simulationResult.putNull("accounts").putNull("returnData").put("unitsConsumed", 0);
+    return preflightFailure(simulationResult);
   }
 
   /// Creates the preflight error for a simulation result that has an `err` member.
-  private static RpcAnswer failure(JsonNode outcome) {
-    return new RpcAnswer.Refused(
-        RpcAnswer.PREFLIGHT_FAILURE,
-        "Transaction simulation failed: " + TransactionErrorText.of(outcome.path("err")),
-        Optional.of(outcome));
+  private static RpcOutcome preflightFailure(JsonNode simulationResult) {
+    return new RpcOutcome.Failure(
+        RpcOutcome.PREFLIGHT_FAILURE,
+        "Transaction simulation failed: " + TransactionErrorText.of(simulationResult.path("err")),
+        Optional.of(simulationResult));
   }
 }

@@ -14,26 +14,26 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// forwards all events to another listener. The status is degraded until the nodes have discovered
 /// each other, and while finalization is stalled. Events must come from one thread; reading the
 /// status is thread-safe.
-public final class ClusterRow implements LocalnetListener, ComponentSource {
-  private final LocalnetListener output;
+public final class LocalnetStatus implements LocalnetListener, ComponentSource {
+  private final LocalnetListener delegate;
   private volatile String stallReason = "the nodes are discovering each other";
   private volatile String lastSlotSummary = "";
-  private final LongAdder slots = new LongAdder();
+  private final LongAdder slotCount = new LongAdder();
   private final LongAdder skippedCount = new LongAdder();
 
-  public ClusterRow(LocalnetListener output) {
-    this.output = output;
+  public LocalnetStatus(LocalnetListener delegate) {
+    this.delegate = delegate;
   }
 
   @Override
   public void discovered(long elapsedNs) {
     stallReason = "";
-    output.discovered(elapsedNs);
+    delegate.discovered(elapsedNs);
   }
 
   @Override
   public void slot(SlotReport report) {
-    slots.increment();
+    slotCount.increment();
     lastSlotSummary =
         "slot %d on %d of %d nodes%s"
             .formatted(
@@ -49,27 +49,27 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
                                 + TimeUnit.NANOSECONDS.toMillis(finality.medianNs())
                                 + " ms")
                     .orElse(""));
-    output.slot(report);
+    delegate.slot(report);
   }
 
   /// Counts a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     skippedCount.increment();
-    output.skipped(slot, leader, lateNs);
+    delegate.skipped(slot, leader, lateNs);
   }
 
   /// Counts a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
     skippedCount.increment();
-    output.passedOver(slot, leader, reason);
+    delegate.passedOver(slot, leader, reason);
   }
 
   @Override
   public void standstill(long durationNs, String reason) {
     stallReason = reason;
-    output.standstill(durationNs, reason);
+    delegate.standstill(durationNs, reason);
   }
 
   /// Returns why no blocks are being finalized (discovery is still running, or finalization has
@@ -87,6 +87,6 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
             stallReason,
             lastSlotSummary,
             "",
-            Map.of("slots", slots.sum(), "skipped", skippedCount.sum())));
+            Map.of("slots", slotCount.sum(), "skipped", skippedCount.sum())));
   }
 }

@@ -10,48 +10,48 @@ import org.vexor.solana.rpc.RpcException;
 
 /// The outcome of one JSON-RPC call: a result, an error, or an already serialized response. The
 /// error codes are those of JSON-RPC 2.0 §5.1 and of Agave (rpc-client-api/src/custom_error.rs).
-sealed interface RpcAnswer {
+sealed interface RpcOutcome {
   int PARSE_ERROR = -32700;
   int INVALID_REQUEST = -32600;
   int METHOD_NOT_FOUND = -32601;
   int INVALID_PARAMS = -32602;
-  int INTERNAL = -32603;
+  int INTERNAL_ERROR = -32603;
   int PREFLIGHT_FAILURE = -32002;
   int SIGNATURE_FAILURE = -32003;
   int NODE_UNHEALTHY = -32005;
-  int NO_HISTORY = -32011;
-  int MIN_CONTEXT_SLOT = -32016;
+  int HISTORY_NOT_AVAILABLE = -32011;
+  int MIN_CONTEXT_SLOT_NOT_REACHED = -32016;
 
   /// The error code for a rate limit. It equals the HTTP status code, which RPC providers also use
   /// as a JSON-RPC error code.
   int TOO_MANY_REQUESTS = 429;
 
   /// A successful result.
-  record Result(JsonNode value) implements RpcAnswer {}
+  record Result(JsonNode value) implements RpcOutcome {}
 
   /// A complete, serialized JSON-RPC response object, which is copied to the client without
   /// parsing. It is used for large responses.
-  record Streamed(InputStream body) implements RpcAnswer {}
+  record Streamed(InputStream body) implements RpcOutcome {}
 
   /// A JSON-RPC error, with the members of the `error` object.
-  record Refused(int code, String message, Optional<JsonNode> data) implements RpcAnswer {}
+  record Failure(int code, String message, Optional<JsonNode> data) implements RpcOutcome {}
 
-  static RpcAnswer of(long value) {
+  static RpcOutcome of(long value) {
     return new Result(JsonNodeFactory.instance.numberNode(value));
   }
 
-  static RpcAnswer of(String value) {
+  static RpcOutcome of(String value) {
     return new Result(JsonNodeFactory.instance.textNode(value));
   }
 
-  static RpcAnswer of(boolean value) {
+  static RpcOutcome of(boolean value) {
     return new Result(JsonNodeFactory.instance.booleanNode(value));
   }
 
   /// Creates an error. A [#NODE_UNHEALTHY] error gets the field `numSlotsBehind`, without which
   /// client SDKs cannot parse it (Agave's `NodeUnhealthyErrorData`).
-  static RpcAnswer refused(int code, String message) {
-    return new Refused(
+  static RpcOutcome error(int code, String message) {
+    return new Failure(
         code,
         message,
         code == NODE_UNHEALTHY
@@ -61,23 +61,23 @@ sealed interface RpcAnswer {
 
   /// Converts a failed upstream call to an error. The error reports an upstream rate limit, the
   /// reason why the upstream node did not respond, or the upstream node's own error.
-  static RpcAnswer upstreamError(RpcException failure) {
+  static RpcOutcome upstreamError(RpcException failure) {
     if (failure.retryAfter().isPresent()) {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
-      return new Refused(
+      return new Failure(
           TOO_MANY_REQUESTS,
           "the upstream RPC node is rate limiting requests; retry in " + seconds + " s",
           Optional.of(JsonNodeFactory.instance.objectNode().put("retryAfter", seconds)));
     }
     return failure.code() == RpcException.NO_ANSWER
-        ? refused(INTERNAL, "the upstream RPC node is unavailable: " + failure.said())
-        : new Refused(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
+        ? error(INTERNAL_ERROR, "the upstream RPC node is unavailable: " + failure.said())
+        : new Failure(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
   }
 
   /// Returns how many seconds the client should wait if this is a [#TOO_MANY_REQUESTS] error, and
   /// empty otherwise.
   default OptionalLong retryAfter() {
-    return this instanceof Refused(int code, _, Optional<JsonNode> data)
+    return this instanceof Failure(int code, _, Optional<JsonNode> data)
             && code == TOO_MANY_REQUESTS
         ? OptionalLong.of(data.map(errorData -> errorData.path("retryAfter").asLong(1)).orElse(1L))
         : OptionalLong.empty();
@@ -85,9 +85,9 @@ sealed interface RpcAnswer {
 
   /// Creates the error for a value that this node does not know yet.
   ///
-  /// @param what names the value, such as "the slot"
-  static RpcAnswer unknown(String what) {
-    return refused(NODE_UNHEALTHY, what + " is not known to this node yet");
+  /// @param description names the value, such as "the slot"
+  static RpcOutcome notKnownYet(String description) {
+    return error(NODE_UNHEALTHY, description + " is not known to this node yet");
   }
 
   /// Builds the JSON-RPC response object for the request with this ID.
@@ -98,7 +98,7 @@ sealed interface RpcAnswer {
     switch (this) {
       case Result(JsonNode value) -> response.set("result", value);
       case Streamed _ -> throw new IllegalStateException("a streamed response is not parsed");
-      case Refused(int code, String message, Optional<JsonNode> data) -> {
+      case Failure(int code, String message, Optional<JsonNode> data) -> {
         ObjectNode error = response.putObject("error").put("code", code).put("message", message);
         data.ifPresent(errorData -> error.set("data", errorData));
       }

@@ -17,7 +17,7 @@ import org.vexor.node.Main;
 /// The first argument is a comma-separated list of rules, and the others are passed to `vexor`. The
 /// rule `CALL=ERRNO` makes a system call fail with that error number, and `CALL=kill` makes it kill
 /// the process.
-final class RefusedCalls {
+final class SeccompLauncher {
   private static final int SECCOMP_SET_MODE_FILTER = 1;
   private static final int SECCOMP_FILTER_FLAG_TSYNC = 1;
   private static final int SECCOMP_RET_ALLOW = 0x7fff_0000;
@@ -31,33 +31,34 @@ final class RefusedCalls {
   private static final int JUMP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
 
-  private RefusedCalls() {}
+  private SeccompLauncher() {}
 
   public static void main(String[] arguments) {
     install(arguments[0].split(",", -1));
     Main.main(Arrays.copyOfRange(arguments, 1, arguments.length));
   }
 
-  private static void install(String[] refusals) {
+  private static void install(String[] rules) {
     try (Arena arena = Arena.ofConfined()) {
       // One load, a comparison and a return for each rule, and a final return.
-      int length = 2 + 2 * refusals.length;
-      MemorySegment filter = arena.allocate((long) length * INSTRUCTION_BYTES, 4);
+      int instructionCount = 2 + 2 * rules.length;
+      MemorySegment filter = arena.allocate((long) instructionCount * INSTRUCTION_BYTES, 4);
       // Load the system call number, which is at offset 0 of struct seccomp_data.
-      put(filter, 0, LOAD_WORD, 0, 0);
-      for (int i = 0; i < refusals.length; i++) {
-        String[] refusal = refusals[i].split("=", -1);
-        put(filter, 1 + 2 * i, JUMP_IF_EQUAL, 1, Syscall.valueOf(refusal[0]).number());
+      putInstruction(filter, 0, LOAD_WORD, 0, 0);
+      for (int i = 0; i < rules.length; i++) {
+        String[] callAndAction = rules[i].split("=", -1);
+        putInstruction(
+            filter, 1 + 2 * i, JUMP_IF_EQUAL, 1, Syscall.valueOf(callAndAction[0]).number());
         int action =
-            refusal[1].equals("kill")
+            callAndAction[1].equals("kill")
                 ? SECCOMP_RET_KILL_PROCESS
-                : SECCOMP_RET_ERRNO | Integer.parseInt(refusal[1]);
-        put(filter, 2 + 2 * i, RETURN, 0, action);
+                : SECCOMP_RET_ERRNO | Integer.parseInt(callAndAction[1]);
+        putInstruction(filter, 2 + 2 * i, RETURN, 0, action);
       }
-      put(filter, length - 1, RETURN, 0, SECCOMP_RET_ALLOW);
+      putInstruction(filter, instructionCount - 1, RETURN, 0, SECCOMP_RET_ALLOW);
       // struct sock_fprog: the u16 instruction count, then a pointer to the instructions.
       MemorySegment program = arena.allocate(16, 8);
-      program.set(JAVA_SHORT, 0, (short) length);
+      program.set(JAVA_SHORT, 0, (short) instructionCount);
       program.set(JAVA_LONG, 8, filter.address());
       Syscall.SECCOMP.check(
           Syscall.SECCOMP.call(
@@ -70,10 +71,11 @@ final class RefusedCalls {
   ///
   /// @param skipIfFalse the number of instructions to skip when a comparison fails (`jf`)
   /// @param operand the constant operand (`k`)
-  private static void put(MemorySegment filter, int index, int code, int elseSkip, int value) {
+  private static void putInstruction(
+      MemorySegment filter, int index, int opcode, int skipIfFalse, int operand) {
     long offset = (long) index * INSTRUCTION_BYTES;
-    filter.set(JAVA_SHORT, offset, (short) code);
-    filter.set(JAVA_BYTE, offset + 3, (byte) elseSkip);
-    filter.set(JAVA_INT, offset + 4, value);
+    filter.set(JAVA_SHORT, offset, (short) opcode);
+    filter.set(JAVA_BYTE, offset + 3, (byte) skipIfFalse);
+    filter.set(JAVA_INT, offset + 4, operand);
   }
 }

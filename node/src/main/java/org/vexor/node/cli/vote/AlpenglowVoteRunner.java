@@ -24,25 +24,25 @@ import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
 /// Implements `vexor vote send` for Alpenglow: it opens the vote history, fetches the validator
-/// set, joins gossip, sends the vote with [VoteCast] and prints the outcome.
-final class AlpenglowVote {
-  private final LandingOptions cluster;
+/// set, joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
+final class AlpenglowVoteRunner {
+  private final LandingOptions clusterOptions;
   private final PrintWriter out;
   private final PrintWriter messages;
 
-  AlpenglowVote(LandingOptions cluster, PrintWriter out, PrintWriter messages) {
-    this.cluster = cluster;
+  AlpenglowVoteRunner(LandingOptions clusterOptions, PrintWriter out, PrintWriter messages) {
+    this.clusterOptions = clusterOptions;
     this.out = out;
     this.messages = messages;
   }
 
   /// Fails if the cluster runs Alpenglow, where a Tower vote would fail and still cost a fee.
   static void requireTowerCluster(RpcClient rpc) throws UserException, RpcException {
-    OptionalLong genesis = AlpenglowGenesis.slot(rpc);
-    if (genesis.isPresent()) {
+    OptionalLong genesisSlot = AlpenglowGenesis.slot(rpc);
+    if (genesisSlot.isPresent()) {
       throw new UserException(
           "the cluster has run Alpenglow since slot "
-              + genesis.getAsLong()
+              + genesisSlot.getAsLong()
               + ", so a vote transaction would fail and still cost a fee; use --notarize SLOT:BLOCK_ID, --finalize SLOT or --skip SLOT instead of --like");
     }
   }
@@ -55,11 +55,11 @@ final class AlpenglowVote {
       Vote vote,
       Keypair identity,
       Keypair voter,
-      Pubkey account,
+      Pubkey voteAccount,
       Path historyDirectory,
       Duration timeout)
       throws UserException {
-    if (!cluster.hasEntrypoints()) {
+    if (!clusterOptions.hasEntrypoints()) {
       throw new UserException(
           "Alpenglow votes require --entrypoint HOST:PORT, to find the validators through gossip");
     }
@@ -67,9 +67,9 @@ final class AlpenglowVote {
       throw new UserException(
           "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
     }
-    try (RpcClient rpc = cluster.rpc();
-        VoteHistory history = VoteHistory.open(historyDirectory, account);
-        ClusterLink link = cluster.link(Keypair.generate(), messages).orElseThrow()) {
+    try (RpcClient rpc = clusterOptions.rpc();
+        VoteHistory history = VoteHistory.open(historyDirectory, voteAccount);
+        ClusterLink link = clusterOptions.link(Keypair.generate(), messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
         throw new UserException(
             "the cluster runs Tower consensus: use --like to copy a vote transaction");
@@ -86,8 +86,8 @@ final class AlpenglowVote {
       }
       // Only gossip is needed, so pass a placeholder leader schedule and ignore blocks.
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
-      var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
-      return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
+      var sender = new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), ranks);
+      return report(vote, sender.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
     } catch (IOException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -102,10 +102,10 @@ final class AlpenglowVote {
   }
 
   /// Prints the outcome and returns the exit code.
-  private int report(Vote vote, VoteCast.Outcome outcome) {
+  private int report(Vote vote, AlpenglowVoteSender.Outcome outcome) {
     switch (outcome) {
-      case VoteCast.Outcome.Refused refused -> out.println("not sent: " + refused.why());
-      case VoteCast.Outcome.Sent sent -> {
+      case AlpenglowVoteSender.Outcome.Refused refused -> out.println("not sent: " + refused.why());
+      case AlpenglowVoteSender.Outcome.Sent sent -> {
         out.println(
             "%s: sent to %d of %d validators, with %.0f %% of stake"
                 .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
@@ -125,6 +125,6 @@ final class AlpenglowVote {
       }
     }
     out.flush();
-    return outcome instanceof VoteCast.Outcome.Sent sent && sent.reached() > 0 ? 0 : 1;
+    return outcome instanceof AlpenglowVoteSender.Outcome.Sent sent && sent.reached() > 0 ? 0 : 1;
   }
 }

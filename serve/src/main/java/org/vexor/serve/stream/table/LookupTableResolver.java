@@ -32,7 +32,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// tables. With an RPC node, a table is fetched after its first use. Without one, a table is known
 /// only if the node has received the block that created it. The [EntryListener] methods must be
 /// called by one thread; everything else is thread-safe.
-public final class KnownTables implements EntryListener, ComponentSource, AutoCloseable {
+public final class LookupTableResolver implements EntryListener, ComponentSource, AutoCloseable {
   /// The default cache size in MiB. It holds about 8,000 full tables, or 30,000 of 64 addresses
   /// each.
   public static final int DEFAULT_MIB = 64;
@@ -64,10 +64,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// addresses are unknown.
   private final Set<Pubkey> frozenTables = new HashSet<>();
 
-  private final LookupCursor lookup = new LookupCursor();
+  private final LookupCursor lookupCursor = new LookupCursor();
   private long revision;
-  private long resolved;
-  private long unresolved;
+  private long resolvedCount;
+  private long unresolvedCount;
   private long fetchFailures;
   private Optional<String> failure = Optional.empty();
   private long failingSinceNs;
@@ -76,7 +76,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   /// The table changes in incomplete blocks, by slot and then by the first shred index of the
   /// batch.
-  private final Map<Long, NavigableMap<Integer, List<TableChange>>> changes = new HashMap<>();
+  private final Map<Long, NavigableMap<Integer, List<TableChange>>> pendingChanges =
+      new HashMap<>();
 
   private final Thread fetcher =
       Thread.ofPlatform().name("address-tables").daemon().unstarted(this::fetchUntilClosed);
@@ -88,12 +89,12 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   }
 
   /// Creates a cache of the default size that learns tables from blocks alone.
-  public KnownTables() {
+  public LookupTableResolver() {
     this(Optional.empty(), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
   /// Creates a cache of the default size that fetches tables from `source`.
-  public KnownTables(Source source) {
+  public LookupTableResolver(Source source) {
     this(Optional.of(source), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
@@ -102,7 +103,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// @param source fetches tables; empty to learn them from blocks alone
   /// @param maxBytes the cache size
   /// @param clockNs a monotonic clock in nanoseconds
-  public KnownTables(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
+  public LookupTableResolver(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
     requests = new TableRequests(clockNs);
@@ -135,7 +136,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   }
 
   private synchronized void awaitRequest() throws InterruptedException {
-    while (requests.queued() == 0) {
+    while (requests.queuedCount() == 0) {
       wait();
     }
   }
@@ -203,10 +204,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     metrics.put("tables", tables.size());
     metrics.put("bytes", tables.bytes());
     metrics.put("evictions", tables.evictions());
-    metrics.put("resolved", resolved);
-    metrics.put("unresolved", unresolved);
-    metrics.put("fetches_pending", requests.queued());
-    metrics.put("fetches_dropped", requests.dropped());
+    metrics.put("resolved", resolvedCount);
+    metrics.put("unresolved", unresolvedCount);
+    metrics.put("fetches_pending", requests.queuedCount());
+    metrics.put("fetches_dropped", requests.droppedCount());
     metrics.put("fetch_failures", fetchFailures);
     Optional<String> problem =
         failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
@@ -215,7 +216,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
             "Lookup tables",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
             problem.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
-            "%,d lookups resolved, %,d unresolved".formatted(resolved, unresolved),
+            "%,d lookups resolved, %,d unresolved".formatted(resolvedCount, unresolvedCount),
             problem.isEmpty() ? "" : "check the RPC node (--rpc)",
             metrics));
   }
@@ -230,22 +231,25 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   private synchronized void resolveLookups(
       TransactionView transaction, TransactionAccounts accounts) {
-    for (var each = lookup.wrap(transaction); each.next(); ) {
-      load(transaction.bytes(), each.writableOffset(), each.writableCount(), accounts);
+    for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
+      addTableAddresses(
+          transaction.bytes(), cursor.writableOffset(), cursor.writableCount(), accounts);
     }
     accounts.writableEnd = accounts.count();
-    for (var each = lookup.wrap(transaction); each.next(); ) {
-      load(transaction.bytes(), each.readonlyOffset(), each.readonlyCount(), accounts);
+    for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
+      addTableAddresses(
+          transaction.bytes(), cursor.readonlyOffset(), cursor.readonlyCount(), accounts);
     }
     if (accounts.isComplete) {
-      resolved++;
+      resolvedCount++;
     } else {
-      unresolved++;
+      unresolvedCount++;
     }
   }
 
-  private void load(byte[] bytes, int offset, int count, TransactionAccounts accounts) {
-    Pubkey key = Pubkey.of(bytes, lookup.tableOffset());
+  private void addTableAddresses(
+      byte[] bytes, int offset, int count, TransactionAccounts accounts) {
+    Pubkey key = Pubkey.of(bytes, lookupCursor.tableOffset());
     byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
     for (int i = offset; i < offset + count; i++) {
       int addressOffset = (bytes[i] & 0xff) * Pubkey.LENGTH;
@@ -268,13 +272,13 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   private synchronized boolean requestMissing(TransactionView transaction, long slot) {
     boolean isPending = false;
     byte[] bytes = transaction.bytes();
-    for (var each = lookup.wrap(transaction); each.next(); ) {
-      Pubkey key = Pubkey.of(bytes, each.tableOffset());
-      int highest =
+    for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
+      Pubkey key = Pubkey.of(bytes, cursor.tableOffset());
+      int highestIndex =
           Math.max(
-              highest(bytes, each.writableOffset(), each.writableCount()),
-              highest(bytes, each.readonlyOffset(), each.readonlyCount()));
-      if (highest * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
+              highestIndex(bytes, cursor.writableOffset(), cursor.writableCount()),
+              highestIndex(bytes, cursor.readonlyOffset(), cursor.readonlyCount()));
+      if (highestIndex * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
           && !requests.hasResponseAt(key, slot)) {
         isPending = true;
         requestFetch(key, slot);
@@ -283,12 +287,12 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return isPending;
   }
 
-  private static int highest(byte[] indexes, int offset, int count) {
-    int highest = -1;
+  private static int highestIndex(byte[] indexes, int offset, int count) {
+    int highestIndex = -1;
     for (int i = offset; i < offset + count; i++) {
-      highest = Math.max(highest, indexes[i] & 0xff);
+      highestIndex = Math.max(highestIndex, indexes[i] & 0xff);
     }
-    return highest;
+    return highestIndex;
   }
 
   /// Returns a counter that increases whenever a fetch or a block may have changed a table.
@@ -317,15 +321,15 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    List<TableChange> found = new ArrayList<>();
+    List<TableChange> batchChanges = new ArrayList<>();
     var _ = reader.wrap(bytes, 0, length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        found.addAll(TableChange.of(reader.transaction()));
+        batchChanges.addAll(TableChange.of(reader.transaction()));
       }
     }
-    if (!found.isEmpty()) {
-      changes.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, found);
+    if (!batchChanges.isEmpty()) {
+      pendingChanges.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, batchChanges);
     }
   }
 
@@ -351,12 +355,12 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   @Override
   public void voided(long slot, int beforeIndex) {
-    changes.getOrDefault(slot, new TreeMap<>()).headMap(beforeIndex).clear();
+    pendingChanges.getOrDefault(slot, new TreeMap<>()).headMap(beforeIndex).clear();
   }
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
-    NavigableMap<Integer, List<TableChange>> blockChanges = changes.remove(slot);
+    NavigableMap<Integer, List<TableChange>> blockChanges = pendingChanges.remove(slot);
     if (blockChanges != null) {
       blockChanges.values().forEach(batch -> batch.forEach(this::applyChange));
     }
@@ -364,7 +368,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   @Override
   public void abandoned(long slot) {
-    changes.remove(slot);
+    pendingChanges.remove(slot);
   }
 
   @Override

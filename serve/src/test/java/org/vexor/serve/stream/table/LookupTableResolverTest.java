@@ -41,7 +41,7 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests resolving, fetching and caching address lookup tables.
-final class KnownTablesTest {
+final class LookupTableResolverTest {
   // The instruction discriminators of the address lookup table program.
   private static final int CREATE = 0;
   private static final int EXTEND = 2;
@@ -79,11 +79,11 @@ final class KnownTablesTest {
 
   /// Builds an instruction of the lookup table program for [#TABLE].
   ///
-  /// @param kind [#CREATE], [#EXTEND] or [#CLOSE]
+  /// @param discriminator [#CREATE], [#EXTEND] or [#CLOSE]
   /// @param added the addresses that an extend instruction appends
-  private static Instruction change(int kind, Pubkey... added) {
+  private static Instruction tableInstruction(int discriminator, Pubkey... added) {
     ByteBuffer data = ByteBuffer.allocate(12 + 32 * added.length).order(ByteOrder.LITTLE_ENDIAN);
-    data.putInt(kind).putLong(added.length);
+    data.putInt(discriminator).putLong(added.length);
     for (Pubkey key : added) {
       data.put(key.bytes());
     }
@@ -94,49 +94,58 @@ final class KnownTablesTest {
   }
 
   /// Passes `tables` an entry batch that has one transaction with these instructions.
-  private static void deliver(KnownTables tables, long slot, int first, Instruction... changes) {
+  private static void deliverBatch(
+      LookupTableResolver tables, long slot, int firstShred, Instruction... instructions) {
     var message = new MessageBuilder(PAYER.publicKey());
-    for (Instruction change : changes) {
-      message.add(change);
+    for (Instruction tableInstruction : instructions) {
+      message.add(tableInstruction);
     }
     byte[] batch =
         EntryBatches.serialize(
             List.of(new EntryChain(Hash.ZERO).record(1, List.of(sign(message)))));
-    tables.entries(slot, first, first + 31, batch, batch.length);
+    tables.entries(slot, firstShred, firstShred + 31, batch, batch.length);
   }
 
   @Test
   void learnsTablesCreatedInCompleteBlocks() {
-    var tables = new KnownTables();
-    assertFalse(resolves(tables));
-    deliver(tables, 5, 0, change(CREATE), change(EXTEND, key(9)));
+    var tables = new LookupTableResolver();
+    assertFalse(resolvesRecipient(tables));
+    deliverBatch(tables, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(9)));
     tables.voided(5, 32);
-    deliver(tables, 5, 32, change(CREATE), change(EXTEND, key(2)), change(EXTEND, RECIPIENT));
-    assertFalse(resolves(tables));
+    deliverBatch(
+        tables,
+        5,
+        32,
+        tableInstruction(CREATE),
+        tableInstruction(EXTEND, key(2)),
+        tableInstruction(EXTEND, RECIPIENT));
+    assertFalse(resolvesRecipient(tables));
     tables.finished(5, Optional.empty());
-    assertTrue(resolves(tables));
+    assertTrue(resolvesRecipient(tables));
 
-    deliver(tables, 6, 0, change(CLOSE));
+    deliverBatch(tables, 6, 0, tableInstruction(CLOSE));
     tables.abandoned(6);
-    assertTrue(resolves(tables));
-    deliver(tables, 7, 0, change(CLOSE));
+    assertTrue(resolvesRecipient(tables));
+    deliverBatch(tables, 7, 0, tableInstruction(CLOSE));
     tables.finished(7, Optional.empty());
-    assertFalse(resolves(tables));
+    assertFalse(resolvesRecipient(tables));
   }
 
   @Test
   void fetchesTablesAtTheirFirstUse() throws Exception {
     try (var tables =
-        new KnownTables(
+        new LookupTableResolver(
             (keys, _) ->
                 new ClusterRpc.Tables(
                     0, keys.equals(List.of(TABLE)) ? List.of(TABLE_CONTENT) : List.of()))) {
-      assertFalse(resolves(tables));
+      assertFalse(resolvesRecipient(tables));
       tables.fetch();
-      assertTrue(resolves(tables));
-      deliver(tables, 5, 0, change(EXTEND, key(9)), change(CLOSE));
+      assertTrue(resolvesRecipient(tables));
+      deliverBatch(tables, 5, 0, tableInstruction(EXTEND, key(9)), tableInstruction(CLOSE));
       tables.finished(5, Optional.empty());
-      assertTrue(resolves(tables), "the table must stay cached, because the close may have failed");
+      assertTrue(
+          resolvesRecipient(tables),
+          "the table must stay cached, because the close may have failed");
       Map<String, Number> metrics = tables.status().getFirst().figures();
       assertEquals(2L, metrics.get("resolved"));
       assertNotEquals(0L, metrics.get("unresolved"));
@@ -148,7 +157,7 @@ final class KnownTablesTest {
     var clock = new AtomicLong();
     var rpcSlot = new AtomicLong(90);
     var tables =
-        new KnownTables(
+        new LookupTableResolver(
             Optional.of(
                 (_, minSlot) -> {
                   if (rpcSlot.get() < minSlot) {
@@ -172,14 +181,14 @@ final class KnownTablesTest {
   }
 
   @Test
-  void extensionsAfterAGapAreNotGuessed() {
-    var tables = new KnownTables();
-    deliver(tables, 5, 0, change(CREATE), change(EXTEND, key(2)));
+  void ignoresExtensionsAfterAGap() {
+    var tables = new LookupTableResolver();
+    deliverBatch(tables, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(2)));
     tables.finished(5, Optional.empty());
     tables.gap(new ChainEntry.Gap(6, 6, ChainEntry.Reason.OVERLOADED));
-    deliver(tables, 7, 0, change(EXTEND, RECIPIENT));
+    deliverBatch(tables, 7, 0, tableInstruction(EXTEND, RECIPIENT));
     tables.finished(7, Optional.empty());
-    assertFalse(resolves(tables));
+    assertFalse(resolvesRecipient(tables));
   }
 
   @Test
@@ -195,7 +204,7 @@ final class KnownTablesTest {
   }
 
   @Test
-  void theCacheEvictsTheLeastRecentlyUsedBytes() {
+  void evictsTheLeastRecentlyUsedTableAtTheSizeLimit() {
     var cache = new TableCache(2L * (64 + TableCache.OVERHEAD_BYTES), _ -> {});
     cache.put(key(1), new byte[64]);
     cache.put(key(2), new byte[32]);
@@ -207,29 +216,31 @@ final class KnownTablesTest {
     assertEquals(96 + 2 * TableCache.OVERHEAD_BYTES, cache.bytes());
   }
 
-  private static boolean resolves(KnownTables tables) {
+  private static boolean resolvesRecipient(LookupTableResolver tables) {
     var accounts = new TransactionAccounts();
     tables.resolve(transfer(), accounts);
     return accounts.contains(RECIPIENT.bytes(), 0);
   }
 
   @Test
-  void savedTablesAreUsedOnlyIfIntactAndOfThisCluster(@TempDir Path directory) throws IOException {
-    var saved = new KnownTables();
-    deliver(saved, 5, 0, change(CREATE), change(EXTEND, key(2), RECIPIENT));
+  void loadsSavedTablesOnlyIfIntactAndFromTheSameCluster(@TempDir Path directory)
+      throws IOException {
+    var saved = new LookupTableResolver();
+    deliverBatch(
+        saved, 5, 0, tableInstruction(CREATE), tableInstruction(EXTEND, key(2), RECIPIENT));
     saved.finished(5, Optional.empty());
     new TableFile(directory, 1, saved).save();
     Path file = directory.resolve("lookup-tables.cache");
     byte[] intact = Files.readAllBytes(file);
     byte[] damaged = intact.clone();
     damaged[60] ^= 1;
-    var tables = new KnownTables();
+    var tables = new LookupTableResolver();
     new TableFile(directory, 2, tables).load();
     Files.write(file, damaged);
     assertThrows(IOException.class, new TableFile(directory, 1, tables)::load);
-    assertFalse(resolves(tables));
+    assertFalse(resolvesRecipient(tables));
     Files.write(file, intact);
     new TableFile(directory, 1, tables).load();
-    assertTrue(resolves(tables));
+    assertTrue(resolvesRecipient(tables));
   }
 }

@@ -6,4 +6,4 @@ package org.vexor.serve.stream.geyser;
 ///   change its parent
 /// @param firstShred the index of the batch's first data shred
 /// @param lastShred the index of the batch's last data shred, inclusive
-record Position(long slot, long bankId, int firstShred, int lastShred) {}
+record BatchPosition(long slot, long bankId, int firstShred, int lastShred) {}

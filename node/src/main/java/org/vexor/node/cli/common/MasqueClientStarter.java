@@ -20,7 +20,7 @@ import org.vexor.solana.crypto.Keypair;
 /// Starts a node's MASQUE client on a background thread, so that loading the client's classes,
 /// which takes longer than connecting, does not delay the node's start-up. Only [#await] is
 /// thread-safe.
-public final class ProxyStart implements AutoCloseable {
+public final class MasqueClientStarter implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -32,41 +32,45 @@ public final class ProxyStart implements AutoCloseable {
 
   private boolean closed;
 
-  private ProxyStart(
+  private MasqueClientStarter(
       Optional<MasqueConfig> config, Optional<Keypair> identity, PrintWriter messages) {
     usage =
         config
-            .map(proxy -> new ProxyUsage(true, proxy.isRequired(), proxy.hasBoundPorts()))
+            .map(
+                proxyConfig ->
+                    new ProxyUsage(true, proxyConfig.isRequired(), proxyConfig.hasBoundPorts()))
             .orElse(ProxyUsage.NONE);
     blocksStartup = usage.isRequired() || usage.hasBoundPorts();
     startTask =
         config.map(
-            proxy ->
+            proxyConfig ->
                 new FutureTask<>(
-                    () -> MasqueOptions.start(proxy, identity, messages, () -> blocksStartup)));
+                    () ->
+                        MasqueOptions.start(proxyConfig, identity, messages, () -> blocksStartup)));
   }
 
   /// Registers the proxy as a route for outbound TCP connections.
   ///
   /// @param pendingClient completes when the MASQUE client has started
-  static void route(MasqueConfig config, Future<ProxyUse> started) {
-    OutboundRouter.installed().ifPresent(router -> router.useTunnel(started, config.isRequired()));
+  static void registerRoute(MasqueConfig config, Future<ProxyUse> pendingClient) {
+    OutboundRouter.installed()
+        .ifPresent(router -> router.useTunnel(pendingClient, config.isRequired()));
   }
 
   /// Begins to start the client in the background, if a proxy is enabled.
   ///
   /// @param identity the key for the client certificate, in case the proxy requests one
   /// @throws UserException if the options are invalid
-  public static ProxyStart begin(
+  public static MasqueClientStarter begin(
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
       throws UserException {
-    options.warn(messages);
+    options.printWarnings(messages);
     Optional<MasqueConfig> enabledConfig = options.enabledConfig();
-    var start = new ProxyStart(enabledConfig, identity, messages);
-    start.startTask.ifPresent(task -> route(enabledConfig.orElseThrow(), task));
-    start.startTask.ifPresent(
+    var starter = new MasqueClientStarter(enabledConfig, identity, messages);
+    starter.startTask.ifPresent(task -> registerRoute(enabledConfig.orElseThrow(), task));
+    starter.startTask.ifPresent(
         task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
-    return start;
+    return starter;
   }
 
   /// Returns whether a proxy is enabled, whether it is required, and whether it binds public ports
@@ -109,10 +113,10 @@ public final class ProxyStart implements AutoCloseable {
   ///
   /// @throws UserException if a setting is invalid
   public Optional<ProxyUse> await() throws UserException {
-    return startTask.isEmpty() ? Optional.empty() : Optional.of(result(startTask.get()));
+    return startTask.isEmpty() ? Optional.empty() : Optional.of(awaitResult(startTask.get()));
   }
 
-  private static ProxyUse result(FutureTask<ProxyUse> task) throws UserException {
+  private static ProxyUse awaitResult(FutureTask<ProxyUse> task) throws UserException {
     try {
       return task.get();
     } catch (ExecutionException e) {

@@ -1,10 +1,10 @@
 package org.vexor.serve.rpc;
 
 /// The result of submitting a transaction.
-public sealed interface Submitted {
+public sealed interface SubmitResult {
   /// The transaction will be sent, or had already been submitted.
-  record Accepted() implements Submitted {}
+  record Accepted() implements SubmitResult {}
 
   /// The transaction will not be sent.
-  record Refused(String reason) implements Submitted {}
+  record Refused(String reason) implements SubmitResult {}
 }

@@ -35,14 +35,14 @@ import org.vexor.votor.voter.VoteHistory;
 
 /// Tests sending Alpenglow votes in a validator set of two with equal stakes: the sender, and a
 /// peer whose server runs on loopback.
-final class VoteCastTest {
+final class AlpenglowVoteSenderTest {
   private static final int SHRED_VERSION = 5;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 9, Hash.ZERO);
 
-  private final Keypair self = Keypair.generate();
+  private final Keypair senderIdentity = Keypair.generate();
   private final Keypair voter = Keypair.generate();
-  private final Keypair peer = Keypair.generate();
+  private final Keypair peerIdentity = Keypair.generate();
   private final RankMap ranks = ranks();
   private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
   private final PortLoops loops =
@@ -51,18 +51,19 @@ final class VoteCastTest {
       VotorServer.start(
           loops,
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-          peer,
-          self.publicKey()::equals,
+          peerIdentity,
+          senderIdentity.publicKey()::equals,
           (_, datagram) -> received.add(datagram));
 
   private RankMap ranks() {
     List<RankedValidator> validators = new ArrayList<>();
-    for (Keypair identity : List.of(self, peer)) {
+    for (Keypair identity : List.of(senderIdentity, peerIdentity)) {
       validators.add(
           new RankedValidator(
               identity.publicKey(),
               identity.publicKey(),
-              BlsSecretKey.derive(identity.equals(self) ? voter : peer).publicKey(),
+              BlsSecretKey.derive(identity.equals(senderIdentity) ? voter : peerIdentity)
+                  .publicKey(),
               50));
     }
     return RankMap.ordered(0, validators);
@@ -74,17 +75,17 @@ final class VoteCastTest {
     loops.close();
   }
 
-  private VoteCast.Outcome send(Keypair authorized, VoteHistory history, Vote vote)
+  private AlpenglowVoteSender.Outcome send(Keypair authorizedVoter, VoteHistory history, Vote vote)
       throws IOException {
-    return new VoteCast(self, authorized, history, SHRED_VERSION, ranks)
-        .send(vote, () -> Map.of(peer.publicKey(), server.localAddress()), TIMEOUT);
+    return new AlpenglowVoteSender(senderIdentity, authorizedVoter, history, SHRED_VERSION, ranks)
+        .send(vote, () -> Map.of(peerIdentity.publicKey(), server.localAddress()), TIMEOUT);
   }
 
   @Test
   void sendsAVoteAndRefusesAConflictingOne() throws Exception {
     VoteHistory history = VoteHistory.inMemory();
-    VoteCast.Outcome.Sent sent =
-        assertInstanceOf(VoteCast.Outcome.Sent.class, send(voter, history, NOTARIZE));
+    AlpenglowVoteSender.Outcome.Sent sent =
+        assertInstanceOf(AlpenglowVoteSender.Outcome.Sent.class, send(voter, history, NOTARIZE));
     assertEquals(1, sent.reached());
     assertEquals(50, sent.stakePercent());
     assertArrayEquals(
@@ -93,57 +94,65 @@ final class VoteCastTest {
             BlsSecretKey.derive(voter).sign(NOTARIZE.payload(SHRED_VERSION)),
             SHRED_VERSION),
         received.poll(2, TimeUnit.MINUTES));
-    VoteCast.Outcome.Refused refused =
+    AlpenglowVoteSender.Outcome.Refused refused =
         assertInstanceOf(
-            VoteCast.Outcome.Refused.class, send(voter, history, Vote.of(VoteKind.SKIP, 9)));
+            AlpenglowVoteSender.Outcome.Refused.class,
+            send(voter, history, Vote.of(VoteKind.SKIP, 9)));
     assertTrue(refused.why().contains("CONTRADICTING"), refused::why);
   }
 
-  private VoteCast cast(VoteHistory history) {
-    return new VoteCast(self, voter, history, SHRED_VERSION, ranks);
+  private AlpenglowVoteSender newSender(VoteHistory history) {
+    return new AlpenglowVoteSender(senderIdentity, voter, history, SHRED_VERSION, ranks);
   }
 
   @Test
   void waitsForGossipToFindAValidator() throws IOException {
     var lookups = new AtomicInteger();
-    VoteCast.Outcome outcome =
-        cast(VoteHistory.inMemory())
+    AlpenglowVoteSender.Outcome outcome =
+        newSender(VoteHistory.inMemory())
             .send(
                 NOTARIZE,
                 () ->
                     lookups.incrementAndGet() < 20
                         ? Map.of()
-                        : Map.of(peer.publicKey(), server.localAddress()),
+                        : Map.of(peerIdentity.publicKey(), server.localAddress()),
                 TIMEOUT);
-    assertEquals(1, assertInstanceOf(VoteCast.Outcome.Sent.class, outcome).reached());
+    assertEquals(1, assertInstanceOf(AlpenglowVoteSender.Outcome.Sent.class, outcome).reached());
   }
 
   @Test
   void aValidatorThatBansTheSenderIsNotReached() throws IOException {
-    VoteCast.Outcome outcome =
-        cast(VoteHistory.inMemory())
+    AlpenglowVoteSender.Outcome outcome =
+        newSender(VoteHistory.inMemory())
             .send(
                 NOTARIZE,
                 () -> {
                   if (!received.isEmpty()) {
-                    server.ban(self.publicKey());
+                    server.ban(senderIdentity.publicKey());
                   }
-                  return Map.of(peer.publicKey(), server.localAddress());
+                  return Map.of(peerIdentity.publicKey(), server.localAddress());
                 },
                 TIMEOUT);
-    assertEquals(new VoteCast.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
+    assertEquals(
+        new AlpenglowVoteSender.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
   }
 
   @Test
   void reportsDiscoveryAndConnectionFailuresSeparately() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     Duration timeout = Duration.ofMillis(200);
-    String undiscovered = cast(history).send(NOTARIZE, Map::of, timeout).toString();
-    assertTrue(undiscovered.contains("gossip found none of the 1 other"), undiscovered);
-    try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      var peers = Map.of(peer.publicKey(), (InetSocketAddress) silent.getLocalSocketAddress());
-      String unconnected = cast(history).send(NOTARIZE, () -> peers, timeout).toString();
-      assertTrue(unconnected.contains("none accepted a QUIC connection"), unconnected);
+    String undiscoveredOutcome = newSender(history).send(NOTARIZE, Map::of, timeout).toString();
+    assertTrue(
+        undiscoveredOutcome.contains("gossip found none of the 1 other"), undiscoveredOutcome);
+    try (var unresponsiveSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      var peers =
+          Map.of(
+              peerIdentity.publicKey(),
+              (InetSocketAddress) unresponsiveSocket.getLocalSocketAddress());
+      String unconnectedOutcome =
+          newSender(history).send(NOTARIZE, () -> peers, timeout).toString();
+      assertTrue(
+          unconnectedOutcome.contains("none accepted a QUIC connection"), unconnectedOutcome);
     }
     assertEquals(List.of(), history.votes());
   }
@@ -151,10 +160,12 @@ final class VoteCastTest {
   @Test
   void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
-    assertInstanceOf(VoteCast.Outcome.Refused.class, send(self, history, NOTARIZE));
-    var unstakedSender = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
     assertInstanceOf(
-        VoteCast.Outcome.Refused.class, unstakedSender.send(NOTARIZE, Map::of, TIMEOUT));
+        AlpenglowVoteSender.Outcome.Refused.class, send(senderIdentity, history, NOTARIZE));
+    var unstakedSender =
+        new AlpenglowVoteSender(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
+    assertInstanceOf(
+        AlpenglowVoteSender.Outcome.Refused.class, unstakedSender.send(NOTARIZE, Map::of, TIMEOUT));
     assertEquals(List.of(), history.votes());
   }
 }

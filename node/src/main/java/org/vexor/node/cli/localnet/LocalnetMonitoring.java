@@ -18,12 +18,13 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// Builds the data sources of the dashboard, the metrics and the health check of `vexor localnet`.
 /// Slots, traffic and gossip are shown as the first node sees them.
-final class LocalnetPage {
-  private LocalnetPage() {}
+final class LocalnetMonitoring {
+  private LocalnetMonitoring() {}
 
-  static MonitoringSources of(Localnet localnet, ClusterRow cluster) throws UserException {
+  static MonitoringSources of(Localnet localnet, LocalnetStatus clusterStatus)
+      throws UserException {
     var components = new Components();
-    components.add(cluster);
+    components.add(clusterStatus);
     TvuReceiver receiver = localnet.receiver();
     var rates = new RateSampler(receiver.engine().counters(), System::nanoTime);
     var feed = HttpOptions.feed("localnet", components);
@@ -51,6 +52,6 @@ final class LocalnetPage {
                 .map(TransactionMetrics::new)
                 .map(TransactionMetrics::get)
                 .orElse(""),
-        () -> Optional.of(cluster.stallReason()).filter(why -> !why.isEmpty()));
+        () -> Optional.of(clusterStatus.stallReason()).filter(reason -> !reason.isEmpty()));
   }
 }

@@ -7,23 +7,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /// An HTTP response. Immutable, and reusable unless it is streamed.
-public final class HttpAnswer {
-  public static final HttpAnswer NOT_FOUND = empty(404);
+public final class ServerResponse {
+  public static final ServerResponse NOT_FOUND = empty(404);
 
-  static final HttpAnswer METHOD_NOT_ALLOWED = empty(405);
+  static final ServerResponse METHOD_NOT_ALLOWED = empty(405);
 
-  static final HttpAnswer INTERNAL_ERROR = empty(500);
+  static final ServerResponse INTERNAL_ERROR = empty(500);
 
   private final int status;
   private final Map<String, String> headers;
   private final byte[] body;
   private final Optional<InputStream> stream;
 
-  private HttpAnswer(int status, Map<String, String> headers, byte[] body) {
+  private ServerResponse(int status, Map<String, String> headers, byte[] body) {
     this(status, headers, body, Optional.empty());
   }
 
-  private HttpAnswer(
+  private ServerResponse(
       int status, Map<String, String> headers, byte[] body, Optional<InputStream> stream) {
     this.stream = stream;
     this.status = status;
@@ -32,37 +32,38 @@ public final class HttpAnswer {
   }
 
   /// A response without a body.
-  public static HttpAnswer empty(int status) {
-    return new HttpAnswer(status, Map.of(), new byte[0]);
+  public static ServerResponse empty(int status) {
+    return new ServerResponse(status, Map.of(), new byte[0]);
   }
 
   /// A 200 response with a text body and a content type such as `text/plain`.
-  public static HttpAnswer of(String contentType, String text) {
+  public static ServerResponse of(String contentType, String text) {
     return of(contentType, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// A 200 response with a binary body. The caller must not modify the array afterwards.
-  public static HttpAnswer of(String contentType, byte[] body) {
-    return new HttpAnswer(200, Map.of("Content-Type", contentType), body);
+  public static ServerResponse of(String contentType, byte[] body) {
+    return new ServerResponse(200, Map.of("Content-Type", contentType), body);
   }
 
   /// A 200 response with a body of unknown length. The server reads `body` as fast as the client
   /// receives it, and then closes it. Such a response can be sent only once, and only as the result
   /// of a [Responder], not of the filter of [HttpSite#guard].
-  public static HttpAnswer streamed(String contentType, InputStream body) {
-    return new HttpAnswer(200, Map.of("Content-Type", contentType), new byte[0], Optional.of(body));
+  public static ServerResponse streamed(String contentType, InputStream body) {
+    return new ServerResponse(
+        200, Map.of("Content-Type", contentType), new byte[0], Optional.of(body));
   }
 
   /// A copy with another status.
-  public HttpAnswer withStatus(int newStatus) {
-    return new HttpAnswer(newStatus, headers, body, stream);
+  public ServerResponse withStatus(int newStatus) {
+    return new ServerResponse(newStatus, headers, body, stream);
   }
 
   /// A copy in which the header `name` is set to `value`.
-  public HttpAnswer with(String name, String value) {
+  public ServerResponse withHeader(String name, String value) {
     var newHeaders = new LinkedHashMap<>(headers);
     newHeaders.put(name, value);
-    return new HttpAnswer(status, newHeaders, body, stream);
+    return new ServerResponse(status, newHeaders, body, stream);
   }
 
   int status() {

@@ -3,7 +3,7 @@ package org.vexor.serve.simulation;
 import org.vexor.serve.stream.SimulatedStreams;
 
 /// A simulated stream subscriber. The simulation reconnects it whenever its connection ends.
-interface Client {
+interface SimulatedClient {
   boolean isConnected();
 
   /// Connects and subscribes.

@@ -28,9 +28,9 @@ import org.vexor.votor.voter.VoteHistory;
 
 /// Sends one Alpenglow vote to the validator set, after recording it in the vote history. The vote
 /// is sent to each validator as soon as that validator is found in gossip and connected.
-public final class VoteCast {
+public final class AlpenglowVoteSender {
   /// The interval between copies of the vote, at which gossip and the connections are also checked.
-  private static final long TICK_NS = 150_000_000;
+  private static final long SEND_INTERVAL_NS = 150_000_000;
 
   /// How many times the vote is sent to each validator. A datagram may be lost, and a repeated vote
   /// is harmless.
@@ -49,7 +49,7 @@ public final class VoteCast {
   private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;
-  private final BlsSecretKey key;
+  private final BlsSecretKey blsKey;
   private final VoteHistory history;
   private final int shredVersion;
   private final RankMap ranks;
@@ -87,10 +87,10 @@ public final class VoteCast {
   /// @param voter the vote account's authorized voter
   /// @param history the vote account's history, which the caller must close
   /// @param ranks the validator set of the vote's epoch
-  public VoteCast(
+  public AlpenglowVoteSender(
       Keypair identity, Keypair voter, VoteHistory history, int shredVersion, RankMap ranks) {
     this.identity = identity;
-    this.key = BlsSecretKey.derive(voter);
+    this.blsKey = BlsSecretKey.derive(voter);
     this.history = history;
     this.shredVersion = shredVersion;
     this.ranks = ranks;
@@ -109,7 +109,7 @@ public final class VoteCast {
     if (rank.isEmpty()) {
       return new Outcome.Refused(identity.publicKey() + " is not in this epoch's validator set");
     }
-    if (!ranks.validators().get(rank.getAsInt()).key().equals(key.publicKey())) {
+    if (!ranks.validators().get(rank.getAsInt()).key().equals(blsKey.publicKey())) {
       return new Outcome.Refused(
           "the BLS key registered for "
               + identity.publicKey()
@@ -142,7 +142,7 @@ public final class VoteCast {
         break;
       }
       dialler.peers(peers);
-      LockSupport.parkNanos(TICK_NS / 10);
+      LockSupport.parkNanos(SEND_INTERVAL_NS / 10);
       peers = addresses.get();
     }
     if (dialler.reachable() == 0) {
@@ -156,11 +156,11 @@ public final class VoteCast {
           "double-vote protection (" + admission + "): the vote conflicts with an earlier one");
     }
     byte[] datagram =
-        VotorDatagrams.write(vote, key.sign(vote.payload(shredVersion)), shredVersion);
+        VotorDatagrams.write(vote, blsKey.sign(vote.payload(shredVersion)), shredVersion);
     Map<Pubkey, Progress> progress = new HashMap<>();
     // Extend the deadline, so that a validator that connected at the last moment still gets all
     // copies and has time to reject the vote.
-    long endNs = deadlineNs + (COPIES + 1) * TICK_NS + REJECTION_WAIT_NS;
+    long endNs = deadlineNs + (COPIES + 1) * SEND_INTERVAL_NS + REJECTION_WAIT_NS;
     while (true) {
       long nowNs = System.nanoTime();
       peers = addresses.get();
@@ -168,16 +168,17 @@ public final class VoteCast {
       progress.keySet().removeIf(peer -> !dialler.isReachable(peer));
       Set<Pubkey> reached = new HashSet<>();
       for (Pubkey peer : peers.keySet()) {
-        Progress sent = progress.getOrDefault(peer, new Progress(0, nowNs));
-        if (sent.copies() < COPIES && dialler.isReachable(peer)) {
+        Progress peerProgress = progress.getOrDefault(peer, new Progress(0, nowNs));
+        if (peerProgress.copies() < COPIES && dialler.isReachable(peer)) {
           dialler.send(peer, datagram);
-          progress.put(peer, new Progress(sent.copies() + 1, nowNs));
-        } else if (sent.copies() == COPIES && nowNs - sent.lastSentNs() >= REJECTION_WAIT_NS) {
+          progress.put(peer, new Progress(peerProgress.copies() + 1, nowNs));
+        } else if (peerProgress.copies() == COPIES
+            && nowNs - peerProgress.lastSentNs() >= REJECTION_WAIT_NS) {
           reached.add(peer);
         }
       }
-      double percent = stakePercent(reached);
-      if (percent + stakePercent(Set.of(identity.publicKey())) >= QUORUM_PERCENT
+      double reachedStakePercent = stakePercent(reached);
+      if (reachedStakePercent + stakePercent(Set.of(identity.publicKey())) >= QUORUM_PERCENT
           && !reached.isEmpty()
           && endNs - nowNs > STRAGGLER_WAIT_NS) {
         endNs = nowNs + STRAGGLER_WAIT_NS;
@@ -187,12 +188,12 @@ public final class VoteCast {
       if (nowNs - endNs >= 0 || isSettled(dialler, unreached, reached.size())) {
         return new Outcome.Sent(
             reached.size(),
-            otherValidators(),
+            otherValidatorCount(),
             peers.size(),
-            percent,
+            reachedStakePercent,
             countCloseReasons(dialler, unreached));
       }
-      LockSupport.parkNanos(TICK_NS);
+      LockSupport.parkNanos(SEND_INTERVAL_NS);
     }
   }
 
@@ -203,35 +204,37 @@ public final class VoteCast {
   private boolean isSettled(VotorDialler dialler, Set<Pubkey> unreachedPeers, int reachedCount) {
     return reachedCount
             + countCloseReasons(dialler, unreachedPeers).getOrDefault(VotorClose.BANNED, 0)
-        >= otherValidators();
+        >= otherValidatorCount();
   }
 
-  private int otherValidators() {
+  private int otherValidatorCount() {
     return ranks.validators().size() - 1;
   }
 
   /// Counts the peers that have closed a connection, by the reason of their latest close.
   private static Map<VotorClose, Integer> countCloseReasons(
       VotorDialler dialler, Set<Pubkey> peers) {
-    Map<VotorClose, Integer> closes = new TreeMap<>();
+    Map<VotorClose, Integer> closeCounts = new TreeMap<>();
     peers.forEach(
-        peer -> dialler.lastClose(peer).ifPresent(why -> closes.merge(why, 1, Integer::sum)));
-    return closes;
+        peer -> dialler.lastClose(peer).ifPresent(why -> closeCounts.merge(why, 1, Integer::sum)));
+    return closeCounts;
   }
 
   private String unreachableMessage(
-      Map<Pubkey, InetSocketAddress> peers, Map<VotorClose, Integer> closes, Duration timeout) {
+      Map<Pubkey, InetSocketAddress> peers,
+      Map<VotorClose, Integer> closeCounts,
+      Duration timeout) {
     if (peers.isEmpty()) {
       return "gossip found none of the %d other validators within %d s; check --entrypoint, or raise --timeout"
-          .formatted(otherValidators(), timeout.toSeconds());
+          .formatted(otherValidatorCount(), timeout.toSeconds());
     }
     return "gossip found %d of the %d other validators, but none accepted a QUIC connection: %s"
         .formatted(
             peers.size(),
-            otherValidators(),
-            closes.isEmpty()
+            otherValidatorCount(),
+            closeCounts.isEmpty()
                 ? "no response within " + timeout.toSeconds() + " s; check that outbound UDP passes"
-                : "closed with " + closes.keySet());
+                : "closed with " + closeCounts.keySet());
   }
 
   private double stakePercent(Set<Pubkey> validators) {
@@ -244,10 +247,10 @@ public final class VoteCast {
 
   /// Returns the loopback address if all peers are on loopback, and otherwise the wildcard address.
   private static InetSocketAddress bindAddress(Map<Pubkey, InetSocketAddress> peers) {
-    boolean isLocal =
+    boolean isAllLoopback =
         !peers.isEmpty()
             && peers.values().stream().allMatch(each -> each.getAddress().isLoopbackAddress());
-    return isLocal
+    return isAllLoopback
         ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
         : new InetSocketAddress("0.0.0.0", 0);
   }

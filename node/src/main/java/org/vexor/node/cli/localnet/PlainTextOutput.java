@@ -4,34 +4,34 @@ import java.io.PrintWriter;
 import org.vexor.localnet.SlotReport;
 
 /// The plain text output of a localnet, which prints one line for each slot.
-final class SlotLines extends TextOutput {
-  SlotLines(PrintWriter out) {
+final class PlainTextOutput extends TextOutput {
+  PlainTextOutput(PrintWriter out) {
     super(out);
   }
 
   @Override
   public void slot(SlotReport report) {
-    out().println(Text.line(report));
+    out().println(LocalnetText.slotLine(report));
     out().flush();
   }
 
   /// Prints a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
-    out().println(Text.passedOver(slot, leader, reason));
+    out().println(LocalnetText.skippedByVotesLine(slot, leader, reason));
     out().flush();
   }
 
   @Override
   public void standstill(long durationNs, String reason) {
-    out().println(Text.standstill(durationNs, reason));
+    out().println(LocalnetText.standstillLine(durationNs, reason));
     out().flush();
   }
 
   /// Prints a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
-    out().println(Text.skipped(slot, leader, lateNs));
+    out().println(LocalnetText.skippedLateLine(slot, leader, lateNs));
     out().flush();
   }
 }

@@ -19,7 +19,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Tests that an IP tunnel recovers from failures and restores the host's network state afterwards.
 /// The proxy's pool has a single client address.
 @RequiresRoot
-final class IpTunnelLifeTest {
+final class IpTunnelRecoveryTest {
   private static final String PORT_SUFFIX = ":22544";
   private static final Pattern MTU = Pattern.compile("mtu (\\d+)");
 
@@ -29,7 +29,7 @@ final class IpTunnelLifeTest {
 
   @BeforeEach
   void recordState() {
-    initialState = state();
+    initialState = networkState();
   }
 
   @AfterEach
@@ -39,7 +39,7 @@ final class IpTunnelLifeTest {
 
   /// Returns the client host's addresses, routes and routing rules, except the addresses and routes
   /// of its veth interface `v0`.
-  private String state() {
+  private String networkState() {
     return hosts
         .left()
         .run(
@@ -108,43 +108,43 @@ final class IpTunnelLifeTest {
   /// Returns whether an unfragmented ping through the tunnel succeeds.
   ///
   /// @param packetBytes the size of the IP packet, including 28 bytes of IPv4 and ICMP headers
-  private boolean pings(int bytes) {
-    String ping = "ping -c 1 -W 1 -M do -s " + (bytes - 28) + " 198.18.0.1 || true";
+  private boolean pingSucceeds(int packetBytes) {
+    String ping = "ping -c 1 -W 1 -M do -s " + (packetBytes - 28) + " 198.18.0.1 || true";
     return hosts.left().run("sh", "-c", ping).contains(" 0% packet loss");
   }
 
   private int mtu(String device) {
-    var found = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
-    assertTrue(found.find());
-    return Integer.parseInt(found.group(1));
+    var matcher = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
+    assertTrue(matcher.find());
+    return Integer.parseInt(matcher.group(1));
   }
 
   @Test
   void survivesAProxyRestartALinkFlapAndAnMtuChange() throws Exception {
-    try (VexorProcess first = startProxy();
+    try (VexorProcess firstProxy = startProxy();
         VexorProcess client = startClient("alice")) {
-      client.await(() -> hasTunnelAddress("alice") && pings(1_400));
-      assertTrue(kill(first));
+      client.await(() -> hasTunnelAddress("alice") && pingSucceeds(1_400));
+      assertTrue(kill(firstProxy));
       awaitLine(client, "lost");
       assertTrue(
           hasTunnelAddress("alice"),
           "the interface must keep its address while the tunnel is down");
       try (VexorProcess _ = startProxy()) {
-        client.await(() -> pings(100));
+        client.await(() -> pingSucceeds(100));
         hosts.cut();
-        assertTrue(!pings(100));
+        assertTrue(!pingSucceeds(100));
         hosts.join();
-        client.await(() -> pings(100));
+        client.await(() -> pingSucceeds(100));
         for (VirtualHosts.Host host : List.of(hosts.left(), hosts.right())) {
           host.ip("link", "set", "v0", "mtu", "1300");
         }
         // The smaller MTU is detected only after large packets are lost.
-        client.await(() -> pings(mtu("alice")) && mtu("alice") < 1_300);
+        client.await(() -> pingSucceeds(mtu("alice")) && mtu("alice") < 1_300);
         assertEquals(0, client.terminate());
       }
     }
     hosts.left().ip("link", "set", "v0", "mtu", "1500");
-    assertEquals(initialState, state());
+    assertEquals(initialState, networkState());
   }
 
   @Test
@@ -155,10 +155,10 @@ final class IpTunnelLifeTest {
       try (VexorProcess bob = startClient("bob")) {
         awaitLine(bob, "pool is exhausted");
         assertTrue(kill(alice));
-        bob.await(() -> hasTunnelAddress("bob") && pings(1_400));
+        bob.await(() -> hasTunnelAddress("bob") && pingSucceeds(1_400));
         assertEquals(0, bob.terminate());
       }
     }
-    assertEquals(initialState, state());
+    assertEquals(initialState, networkState());
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 ///
 /// @param parser the marshaller that parses the request
 /// @param maxBytes the maximum size of a request
-record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
+record DeferredErrorMarshaller<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
     implements MethodDescriptor.Marshaller<Supplier<R>> {
   @Override
   public InputStream stream(Supplier<R> request) {
@@ -27,18 +27,19 @@ record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
     try {
       byte[] bytes = in.readNBytes(maxBytes + 1);
       if (bytes.length > maxBytes) {
-        return refusal(
+        return failingSupplier(
             Status.INVALID_ARGUMENT,
             "the request exceeds " + maxBytes + " bytes (--grpc-max-request)");
       }
       R request = parser.parse(new ByteArrayInputStream(bytes));
       return () -> request;
     } catch (IOException | StatusRuntimeException _) {
-      return refusal(Status.INVALID_ARGUMENT, "the request is not a valid protobuf message");
+      return failingSupplier(
+          Status.INVALID_ARGUMENT, "the request is not a valid protobuf message");
     }
   }
 
-  private Supplier<R> refusal(Status status, String reason) {
+  private Supplier<R> failingSupplier(Status status, String reason) {
     return () -> {
       throw status.withDescription(reason).asRuntimeException();
     };

@@ -7,13 +7,13 @@ import org.vexor.solana.Signature;
 
 /// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
 /// attempt per target leader. Thread-safe.
-final class Pending {
+final class PendingTransaction {
   private final SendRequest request;
   private final long submittedNs;
   private final boolean isOneShot;
 
   /// Targets with an attempt that has no outcome yet.
-  private final List<TpuTarget> outstanding = new ArrayList<>(2);
+  private final List<TpuTarget> outstandingTargets = new ArrayList<>(2);
 
   private boolean acknowledged;
   private boolean isLastRound;
@@ -21,11 +21,11 @@ final class Pending {
   private boolean paused;
   private int retriesLeft;
 
-  Pending(SendRequest request, long nowNs) {
+  PendingTransaction(SendRequest request, long nowNs) {
     this(request, nowNs, false);
   }
 
-  Pending(SendRequest request, long nowNs, boolean isOneShot) {
+  PendingTransaction(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;
     this.submittedNs = nowNs;
@@ -78,30 +78,30 @@ final class Pending {
   /// Registers an attempt to `target`. Returns false if the transaction has ended, or an attempt to
   /// this target is already outstanding.
   synchronized boolean beginAttempt(TpuTarget target) {
-    return !ended && !outstanding.contains(target) && outstanding.add(target);
+    return !ended && !outstandingTargets.contains(target) && outstandingTargets.add(target);
   }
 
   /// Records that all attempts of a round have started. After the last round, the transaction ends
   /// as soon as no attempt is outstanding.
   ///
   /// @return how the transaction ends, if it ends now
-  synchronized Optional<Ending> roundStarted(boolean lastRound) {
+  synchronized Optional<Ending> onRoundStarted(boolean lastRound) {
     isLastRound = lastRound;
-    return ending();
+    return endingIfComplete();
   }
 
   /// Records the outcome of an attempt.
   ///
   /// @return how the transaction ends, if it ends now
   synchronized Optional<Ending> completeAttempt(TpuTarget target, boolean delivered) {
-    outstanding.remove(target);
+    outstandingTargets.remove(target);
     acknowledged |= delivered;
-    return ending();
+    return endingIfComplete();
   }
 
   /// Returns how the transaction ends if its last round has just completed; otherwise empty.
-  private Optional<Ending> ending() {
-    if (!isLastRound || ended || !outstanding.isEmpty()) {
+  private Optional<Ending> endingIfComplete() {
+    if (!isLastRound || ended || !outstandingTargets.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);

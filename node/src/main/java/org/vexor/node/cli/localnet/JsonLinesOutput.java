@@ -15,30 +15,30 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
-/// Prints each localnet event as one JSON object per line, with the event type in the `event`
+/// Prints each localnet event as one JSON object per line, with the event type in the `newEvent`
 /// field. Nodes are numbered from 1.
-final class JsonLines implements LocalnetOutput {
+final class JsonLinesOutput implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;
 
   private final PrintWriter out;
 
-  JsonLines(PrintWriter out) {
+  JsonLinesOutput(PrintWriter out) {
     this.out = out;
   }
 
-  private static ObjectNode event(String name) {
+  private static ObjectNode newEvent(String name) {
     return JsonNodeFactory.instance.objectNode().put("event", name);
   }
 
-  private void print(ObjectNode node) {
-    out.println(node);
+  private void print(ObjectNode json) {
+    out.println(json);
     out.flush();
   }
 
   @Override
   public void start(LocalnetOptions options, Localnet localnet) {
-    ObjectNode node =
-        event("start")
+    ObjectNode json =
+        newEvent("start")
             .put("consensus", options.rules().consensus().name().toLowerCase(Locale.ROOT))
             .put("slot_ms", options.slotNs() / NS_PER_MS)
             .put("tps", options.transactionsPerSecond())
@@ -48,7 +48,7 @@ final class JsonLines implements LocalnetOutput {
             .put("shred_version", localnet.cluster().shredVersion())
             .put("backend", localnet.backend())
             .put("gossip_entrypoint", localnet.entrypoint().toString());
-    ArrayNode members = node.putArray("nodes");
+    ArrayNode members = json.putArray("nodes");
     localnet
         .cluster()
         .members()
@@ -59,21 +59,21 @@ final class JsonLines implements LocalnetOutput {
                     .put("node", member.number() + 1)
                     .put("identity", member.identity().publicKey().toString())
                     .put("stake_lamports", member.lamports()));
-    print(node);
+    print(json);
   }
 
   @Override
   public void discovered(long elapsedNs) {
-    print(event("discovered").put("after_ms", elapsedNs / NS_PER_MS));
+    print(newEvent("discovered").put("after_ms", elapsedNs / NS_PER_MS));
   }
 
   @Override
   public void slot(SlotReport report) {
-    print(putSlotReport(event("slot"), report));
+    print(putSlotReport(newEvent("slot"), report));
   }
 
-  private static ObjectNode putSlotReport(ObjectNode node, SlotReport report) {
-    node.put("slot", report.slot())
+  private static ObjectNode putSlotReport(ObjectNode json, SlotReport report) {
+    json.put("slot", report.slot())
         .put("leader", report.leader() + 1)
         .put("shreds", report.shreds())
         .put("recovered", report.recovered())
@@ -81,17 +81,17 @@ final class JsonLines implements LocalnetOutput {
         .put("complete_on", report.completeOn())
         .put("nodes", report.nodes())
         .put("complete_ms", report.completeNs() / NS_PER_MS);
-    addNodeNumbers(node.putArray("missing_on"), report.missingOn());
-    addNodeNumbers(node.putArray("different_on"), report.differentOn());
+    addNodeNumbers(json.putArray("missing_on"), report.missingOn());
+    addNodeNumbers(json.putArray("different_on"), report.differentOn());
     report
         .finality()
         .ifPresent(
             finality ->
-                node.put("final_on", finality.finalOn())
+                json.put("final_on", finality.finalOn())
                     .put("median_final_ms", finality.medianNs() / NS_PER_MS)
                     .put("longest_final_ms", finality.longestNs() / NS_PER_MS)
                     .put("final_fast", finality.isFast()));
-    return node;
+    return json;
   }
 
   /// Adds the nodes with these 0-based indexes to `array`, as 1-based node numbers.
@@ -103,7 +103,7 @@ final class JsonLines implements LocalnetOutput {
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     print(
-        event("skipped")
+        newEvent("skipped")
             .put("slot", slot)
             .put("leader", leader + 1)
             .put("late_ms", lateNs / NS_PER_MS));
@@ -112,27 +112,27 @@ final class JsonLines implements LocalnetOutput {
   /// Prints a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String reason) {
-    print(event("skipped").put("slot", slot).put("leader", leader + 1).put("why", reason));
+    print(newEvent("skipped").put("slot", slot).put("leader", leader + 1).put("why", reason));
   }
 
   @Override
   public void standstill(long durationNs, String reason) {
-    print(event("standstill").put("for_ms", durationNs / NS_PER_MS).put("why", reason));
+    print(newEvent("standstill").put("for_ms", durationNs / NS_PER_MS).put("why", reason));
   }
 
   @Override
   public void rpc(InetSocketAddress address) {
     print(
-        event("rpc")
-            .put("http", Text.http(address))
-            .put("websocket", Text.webSocket(address))
-            .put("dashboard", Text.http(address) + "/"));
+        newEvent("rpc")
+            .put("http", LocalnetText.httpUrl(address))
+            .put("websocket", LocalnetText.webSocketUrl(address))
+            .put("dashboard", LocalnetText.httpUrl(address) + "/"));
   }
 
   @Override
   public void end(LocalnetSummary summary) {
-    ObjectNode node =
-        event("summary")
+    ObjectNode json =
+        newEvent("summary")
             .put("good", summary.isGood())
             .put("nodes", summary.nodes())
             .put("slots", summary.slots())
@@ -143,13 +143,13 @@ final class JsonLines implements LocalnetOutput {
             .put("votes", summary.votes())
             .put("median_complete_ms", summary.medianCompleteNs() / NS_PER_MS)
             .put("longest_complete_ms", summary.longestCompleteNs() / NS_PER_MS);
-    ArrayNode found = node.putArray("transactions_found");
-    summary.transactionsFound().forEach(found::add);
+    ArrayNode transactionsFound = json.putArray("transactions_found");
+    summary.transactionsFound().forEach(transactionsFound::add);
     summary
         .client()
         .ifPresent(
             client ->
-                node.putObject("by_quic")
+                json.putObject("by_quic")
                     .put("sent", client.sent())
                     .put("landed", client.landed())
                     .put("expired", client.expired())
@@ -160,15 +160,15 @@ final class JsonLines implements LocalnetOutput {
         .finality()
         .ifPresent(
             finality ->
-                node.putObject("finality")
+                json.putObject("finality")
                     .put("slots", finality.slots())
                     .put("median_ms", finality.medianNs() / NS_PER_MS)
                     .put("longest_ms", finality.longestNs() / NS_PER_MS));
-    ArrayNode incomplete = node.putArray("incomplete");
+    ArrayNode incomplete = json.putArray("incomplete");
     summary.incomplete().forEach(report -> putSlotReport(incomplete.addObject(), report));
     ShredAccount shreds = summary.shreds();
     ObjectNode shredCounters =
-        node.putObject("shreds")
+        json.putObject("shreds")
             .put("sent", shreds.sent())
             .put("lost_by_injection", shreds.lostByInjection())
             .put("received", shreds.received())
@@ -178,10 +178,10 @@ final class JsonLines implements LocalnetOutput {
             .put("unexplained", shreds.unexplainedOnTheWay() + shreds.unexplainedAtReceivers());
     putCounts(shredCounters.putObject("lost_on_the_way"), shreds.lostOnTheWay());
     putCounts(shredCounters.putObject("refused"), shreds.refused());
-    print(node);
+    print(json);
   }
 
-  private static void putCounts(ObjectNode node, Map<String, Long> counts) {
-    new TreeMap<>(counts).forEach(node::put);
+  private static void putCounts(ObjectNode json, Map<String, Long> counts) {
+    new TreeMap<>(counts).forEach(json::put);
   }
 }

@@ -12,13 +12,13 @@ import org.vexor.turbine.shred.ShredRefusal;
 /// @param legacy the number of legacy shreds, which have no Merkle root
 /// @param withoutBlock the counts of other dropped shreds that are not counted in any of the
 ///   blocks, by reason
-public record Decoded(
+public record DecodedCapture(
     List<DecodedBlock> blocks,
     int datagrams,
     Map<ShredRefusal, Integer> refused,
     int legacy,
     Map<String, Integer> withoutBlock) {
-  public Decoded {
+  public DecodedCapture {
     blocks = List.copyOf(blocks);
     refused = Map.copyOf(refused);
     withoutBlock = Map.copyOf(withoutBlock);

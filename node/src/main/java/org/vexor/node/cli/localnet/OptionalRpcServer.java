@@ -13,12 +13,12 @@ import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.RpcSource;
 
 /// The JSON-RPC server of a localnet, or a placeholder that does nothing if JSON-RPC is disabled.
-final class RpcPort implements AutoCloseable {
-  private static final int MAX_PAIRS = 20;
+final class OptionalRpcServer implements AutoCloseable {
+  private static final int MAX_PAIRS_TO_TRY = 20;
 
   private final Optional<RpcServer> server;
 
-  private RpcPort(Optional<RpcServer> server) {
+  private OptionalRpcServer(Optional<RpcServer> server) {
     this.server = server;
   }
 
@@ -26,23 +26,23 @@ final class RpcPort implements AutoCloseable {
   ///
   /// @param port the TCP port, or 0 to start no server
   /// @param source creates the implementation of the RPC methods; it is not called if `port` is 0
-  /// @param program provides the dashboard, which is served on the same port
-  static RpcPort open(int port, Supplier<RpcSource> source, MonitoringSources program)
+  /// @param monitoring provides the dashboard, which is served on the same port
+  static OptionalRpcServer open(int port, Supplier<RpcSource> source, MonitoringSources monitoring)
       throws UserException {
     if (port == 0) {
-      return new RpcPort(Optional.empty());
+      return new OptionalRpcServer(Optional.empty());
     }
     if (port < 1 || port > 65_534) {
       throw new UserException("--rpc-port " + port + " is out of range: must be 1 to 65534");
     }
     try {
-      return new RpcPort(
+      return new OptionalRpcServer(
           Optional.of(
               RpcServer.start(
                   source.get(),
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                   BuildVersion.version(),
-                  program.site())));
+                  monitoring.site())));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -51,8 +51,8 @@ final class RpcPort implements AutoCloseable {
   /// Finds two consecutive free TCP ports on loopback. It tries 20 pairs, starting at `firstPort`.
   ///
   /// @return the lower port of the first free pair, or 0 if there is none
-  static int findFreePair(int from) {
-    for (int port = from; port < from + 2 * MAX_PAIRS; port += 2) {
+  static int findFreePair(int firstPort) {
+    for (int port = firstPort; port < firstPort + 2 * MAX_PAIRS_TO_TRY; port += 2) {
       if (isFree(port) && isFree(port + 1)) {
         return port;
       }

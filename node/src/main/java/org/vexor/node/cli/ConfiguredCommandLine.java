@@ -17,7 +17,7 @@ import picocli.CommandLine.ParseResult;
 
 /// A picocli command line that converts the settings in `vexor.toml` and the environment to
 /// options, and inserts them between the command name and the user's own arguments.
-final class ConfiguredLine extends CommandLine implements Settings.Holder {
+final class ConfiguredCommandLine extends CommandLine implements Settings.Holder {
   private final Supplier<CommandLine> parserFactory;
   private final Map<String, String> environment;
   private Optional<Settings> currentSettings = Optional.empty();
@@ -26,7 +26,7 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
   ///
   /// @param parserFactory creates a separate parser for the same commands, which is used to inspect
   ///   the arguments before they are executed
-  ConfiguredLine(
+  ConfiguredCommandLine(
       Object command, Supplier<CommandLine> parserFactory, Map<String, String> environment) {
     super(command);
     this.parserFactory = parserFactory;
@@ -41,21 +41,21 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
   @Override
   public int execute(String... arguments) {
     currentSettings = Optional.empty();
-    String[] all = arguments;
+    String[] allArguments = arguments;
     if (mayHaveSettings(arguments)) {
       try {
-        all = withSettings(arguments);
+        allArguments = withSettings(arguments);
       } catch (ConfigException e) {
         getErr().println("vexor: " + e.getMessage());
         getErr().flush();
         return ExitCode.USAGE;
       }
     }
-    return super.execute(all);
+    return super.execute(allArguments);
   }
 
   private boolean mayHaveSettings(String... arguments) {
-    return Arrays.stream(arguments).anyMatch(each -> each.startsWith(OptionTable.FILE))
+    return Arrays.stream(arguments).anyMatch(each -> each.startsWith(OptionTable.CONFIG_OPTION))
         || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"));
   }
 
@@ -63,42 +63,42 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
   /// after the command name.
   private String[] withSettings(String... arguments) throws ConfigException {
     CommandSpec command = getCommandSpec();
-    int commandWords = 0;
+    int commandWordCount = 0;
     for (String word : arguments) {
-      CommandLine next = command.subcommands().get(word);
-      if (next == null) {
+      CommandLine subcommand = command.subcommands().get(word);
+      if (subcommand == null) {
         break;
       }
-      command = next.getCommandSpec();
-      commandWords++;
+      command = subcommand.getCommandSpec();
+      commandWordCount++;
     }
-    if (!OptionTable.exists(command)) {
+    if (!OptionTable.hasTable(command)) {
       return arguments;
     }
-    ParseResult explicit = parseLeniently(parserFactory.get(), arguments);
+    ParseResult userArguments = parseLeniently(parserFactory.get(), arguments);
     Optional<Path> file =
-        Optional.ofNullable(explicit.<Path>matchedOptionValue(OptionTable.FILE, null))
+        Optional.ofNullable(userArguments.<Path>matchedOptionValue(OptionTable.CONFIG_OPTION, null))
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
-    var all = new ArrayList<>(List.of(arguments).subList(0, commandWords));
-    if (!explicit.hasMatchedOption(OptionTable.FILE) && file.isPresent()) {
-      all.add(OptionTable.FILE + "=" + file.get());
+    var allArguments = new ArrayList<>(List.of(arguments).subList(0, commandWordCount));
+    if (!userArguments.hasMatchedOption(OptionTable.CONFIG_OPTION) && file.isPresent()) {
+      allArguments.add(OptionTable.CONFIG_OPTION + "=" + file.get());
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
-    all.addAll(settings.withCommandLine(explicit).arguments());
+    allArguments.addAll(settings.withCommandLine(userArguments).arguments());
     currentSettings = Optional.of(settings);
     settings.attributeErrors(
-        parseLeniently(parserFactory.get(), all.toArray(String[]::new)).errors());
-    all.addAll(List.of(arguments).subList(commandWords, arguments.length));
-    return all.toArray(String[]::new);
+        parseLeniently(parserFactory.get(), allArguments.toArray(String[]::new)).errors());
+    allArguments.addAll(List.of(arguments).subList(commandWordCount, arguments.length));
+    return allArguments.toArray(String[]::new);
   }
 
   /// Parses arguments and collects the errors instead of throwing them.
   ///
   /// @param parser is left in error-collecting mode, so the caller must not reuse it
   /// @return the parse result of the innermost subcommand
-  static ParseResult parseLeniently(CommandLine line, String... arguments) {
-    CommandTree.all(line.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
-    ParseResult result = line.parseArgs(arguments);
+  static ParseResult parseLeniently(CommandLine parser, String... arguments) {
+    CommandTree.all(parser.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
+    ParseResult result = parser.parseArgs(arguments);
     while (result.hasSubcommand()) {
       result = result.subcommand();
     }

@@ -17,13 +17,13 @@ import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 
 /// Formats the human-readable output of `vexor localnet`. Nodes are numbered from 1.
-final class Text {
+final class LocalnetText {
   private static final double NS_PER_MS = 1e6;
 
-  private Text() {}
+  private LocalnetText() {}
 
   /// Returns the first line of the output, which is printed before the nodes start.
-  static String prepare(LocalnetOptions options) {
+  static String bannerLine(LocalnetOptions options) {
     return String.format(
         Locale.ROOT,
         "localnet: %d nodes, %s, slots of %d ms",
@@ -35,7 +35,7 @@ final class Text {
   }
 
   /// Returns the lines that describe the stakes, the load and the gossip entrypoint.
-  static List<String> start(LocalnetOptions options, Localnet localnet) {
+  static List<String> startLines(LocalnetOptions options, Localnet localnet) {
     // 10^15 lamports are one million SOL.
     String stakes =
         localnet.cluster().members().stream()
@@ -56,26 +56,26 @@ final class Text {
   }
 
   /// Returns the lines that show the RPC addresses and example commands.
-  static List<String> rpc(InetSocketAddress address, String entrypoint) {
-    String url = http(address);
+  static List<String> rpcLines(InetSocketAddress address, String entrypoint) {
+    String url = httpUrl(address);
     return List.of(
-        "  JSON-RPC " + url + ", WebSocket " + webSocket(address),
+        "  JSON-RPC " + url + ", WebSocket " + webSocketUrl(address),
         "  dashboard " + url + "/",
         "try in another shell:",
         "  solana airdrop 5 ADDRESS --url " + url,
         "  ./vexor run --entrypoint " + entrypoint + " --rpc " + url);
   }
 
-  static String http(InetSocketAddress address) {
+  static String httpUrl(InetSocketAddress address) {
     return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
   /// Returns the WebSocket URL, whose port follows that of the HTTP `address`.
-  static String webSocket(InetSocketAddress address) {
+  static String webSocketUrl(InetSocketAddress address) {
     return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
   }
 
-  static String discovered(int nodes, long elapsedNs) {
+  static String discoveryLine(int nodes, long elapsedNs) {
     return String.format(
         Locale.ROOT,
         "  gossip: each of %d nodes knows the other %d after %.0f ms",
@@ -84,9 +84,9 @@ final class Text {
         elapsedNs / NS_PER_MS);
   }
 
-  /// Returns the column headings for [#line]. `ms` is the time until the block was complete. With
-  /// Alpenglow, `final` and `last` are the median and the maximum of the nodes' finalization times.
-  /// All times are in milliseconds.
+  /// Returns the column headings for [#slotLine]. `ms` is the time until the block was complete.
+  /// With Alpenglow, `final` and `last` are the median and the maximum of the nodes' finalization
+  /// times. All times are in milliseconds.
   static String header(Consensus consensus) {
     String header =
         String.format(
@@ -105,8 +105,8 @@ final class Text {
   }
 
   /// Formats the table row of a slot, followed by its problems if it has any.
-  static String line(SlotReport report) {
-    String line =
+  static String slotLine(SlotReport report) {
+    String slotLine =
         String.format(
             Locale.ROOT,
             "%6d  %6d  %6d  %9d  %12d  %8s  %5.0f",
@@ -117,8 +117,8 @@ final class Text {
             report.transactions(),
             report.completeOn() + "/" + report.nodes(),
             report.completeNs() / NS_PER_MS);
-    line += report.finality().map(Text::finalityColumns).orElse("");
-    return report.isGood() ? line : line + "  " + problems(report);
+    slotLine += report.finality().map(LocalnetText::finalityColumns).orElse("");
+    return report.isGood() ? slotLine : slotLine + "  " + describeProblems(report);
   }
 
   private static String finalityColumns(SlotFinality finality) {
@@ -132,13 +132,13 @@ final class Text {
   }
 
   /// Formats the line for a slot that the cluster voted to skip.
-  static String passedOver(long slot, int leader, String reason) {
+  static String skippedByVotesLine(long slot, int leader, String reason) {
     return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, reason);
   }
 
   /// Formats the line for stalled finalization. A duration of 0 means that finalization has
   /// resumed.
-  static String standstill(long durationNs, String reason) {
+  static String standstillLine(long durationNs, String reason) {
     return durationNs == 0
         ? "        finality resumed"
         : String.format(
@@ -146,7 +146,7 @@ final class Text {
   }
 
   /// Formats the line for a slot that ended before its leader could start it.
-  static String skipped(long slot, int leader, long lateNs) {
+  static String skippedLateLine(long slot, int leader, long lateNs) {
     return String.format(
         Locale.ROOT,
         "%6d  %6d  skipped: the leader was %.0f ms late",
@@ -155,7 +155,7 @@ final class Text {
         lateNs / NS_PER_MS);
   }
 
-  private static String problems(SlotReport report) {
+  private static String describeProblems(SlotReport report) {
     List<String> parts = new ArrayList<>();
     if (!report.missingOn().isEmpty()) {
       parts.add("missing on " + formatNodeList(report.missingOn()));
@@ -171,16 +171,18 @@ final class Text {
     return String.join(", ", parts);
   }
 
-  private static String formatNodeList(List<Integer> numbers) {
+  private static String formatNodeList(List<Integer> nodeIndexes) {
     return "node "
-        + numbers.stream().map(n -> String.valueOf(n + 1)).collect(Collectors.joining(", "));
+        + nodeIndexes.stream()
+            .map(index -> String.valueOf(index + 1))
+            .collect(Collectors.joining(", "));
   }
 
   /// Returns the lines of the final summary.
   ///
-  /// @param nominalSlots the number of slots that the run was to last, or
+  /// @param plannedSlots the number of slots that the run was to last, or
   ///   [LocalnetOptions#MAX_SLOTS] if it was to run until stopped
-  static List<String> summary(LocalnetSummary summary, long nominalSlots) {
+  static List<String> summary(LocalnetSummary summary, long plannedSlots) {
     List<String> lines = new ArrayList<>();
     lines.add("");
     lines.add(
@@ -188,7 +190,7 @@ final class Text {
             Locale.ROOT,
             "slots         %d produced%s, %d complete on all %d nodes, %d skipped",
             summary.slots(),
-            nominalSlots == LocalnetOptions.MAX_SLOTS ? "" : " of " + nominalSlots + " nominal",
+            plannedSlots == LocalnetOptions.MAX_SLOTS ? "" : " of " + plannedSlots + " nominal",
             summary.completeSlots(),
             summary.nodes(),
             summary.skipped()));
@@ -204,8 +206,9 @@ final class Text {
         .forEach(
             slot ->
                 lines.add(
-                    String.format(Locale.ROOT, "  slot %d: %s", slot.slot(), problems(slot))));
-    lines.add(transactions(summary));
+                    String.format(
+                        Locale.ROOT, "  slot %d: %s", slot.slot(), describeProblems(slot))));
+    lines.add(transactionsLine(summary));
     summary.client().ifPresent(client -> lines.addAll(quicClientLines(client)));
     ShredAccount shreds = summary.shreds();
     lines.add(
@@ -228,7 +231,7 @@ final class Text {
             formatAddends(shreds.refused()),
             unexplainedSuffix(shreds.unexplainedAtReceivers())));
     lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
-    lines.add(verdict(summary));
+    lines.add(verdictLine(summary));
     return lines;
   }
 
@@ -256,7 +259,7 @@ final class Text {
             client.landP50Ns() / NS_PER_MS));
   }
 
-  private static String transactions(LocalnetSummary summary) {
+  private static String transactionsLine(LocalnetSummary summary) {
     if (summary.hasAllTransactions()) {
       return String.format(
           Locale.ROOT,
@@ -287,7 +290,7 @@ final class Text {
   }
 
   /// Returns the last line of the summary, which states whether the run succeeded.
-  private static String verdict(LocalnetSummary summary) {
+  private static String verdictLine(LocalnetSummary summary) {
     String skippedText =
         summary.skipped() == 0
             ? "no slots skipped"

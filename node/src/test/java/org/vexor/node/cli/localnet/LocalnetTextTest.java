@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 
-final class TextTest {
+final class LocalnetTextTest {
   /// Returns the last summary line of a run with these numbers of complete blocks and skipped
   /// slots.
-  private static String verdict(long blocks, long skipped) {
+  private static String lastSummaryLine(long blocks, long skipped) {
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
-    return Text.summary(
+    return LocalnetText.summary(
             new LocalnetSummary(
                 2,
                 blocks,
@@ -34,10 +34,12 @@ final class TextTest {
   }
 
   @Test
-  void theVerdictStatesSkippedSlots() {
-    assertEquals("16 blocks complete, no slots skipped, shred counters reconcile", verdict(16, 0));
+  void theLastSummaryLineReportsSkippedSlots() {
     assertEquals(
-        "6 blocks complete, 10 of 16 slots skipped, shred counters reconcile", verdict(6, 10));
-    assertEquals("FAILED: no block was produced; 4 of 4 slots skipped", verdict(0, 4));
+        "16 blocks complete, no slots skipped, shred counters reconcile", lastSummaryLine(16, 0));
+    assertEquals(
+        "6 blocks complete, 10 of 16 slots skipped, shred counters reconcile",
+        lastSummaryLine(6, 10));
+    assertEquals("FAILED: no block was produced; 4 of 4 slots skipped", lastSummaryLine(0, 4));
   }
 }

@@ -1,11 +1,11 @@
 package org.vexor.node.settings;
 
 /// Rewrites picocli's error messages so that they are shorter and contain no Java type names.
-public final class PlainWords {
-  private PlainWords() {}
+public final class ParseErrorMessages {
+  private ParseErrorMessages() {}
 
   /// Returns a one-line form of `message` that gives the option, its value and what was expected.
-  public static String of(String message) {
+  public static String simplify(String message) {
     return message
         .lines()
         .findFirst()
