@@ -134,9 +134,8 @@ public final class ProcessLog extends Handler {
   private void logMessageLine(String line) {
     if (line.startsWith("vexor: ")) {
       write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
-      if (logsToFile) { // An error explains why the process exits, so also show it in the terminal
-        // or
-        // journal.
+      if (logsToFile) {
+        // An error explains why the process exits, so also show it in the terminal or journal.
         System.err.println(Printable.line(line));
       }
     } else if (line.startsWith("warning: ")) {

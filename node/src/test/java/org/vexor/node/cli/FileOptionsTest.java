@@ -42,7 +42,7 @@ final class FileOptionsTest {
 
   /// The keys of path options that this test skips, because they name an output, a directory, a
   /// socket, an executable or a file that Vexor writes. The transaction file of `--like` is covered
-  /// by [TransactionFilesTest].
+  /// by `TransactionFilesTest`.
   private static final Set<String> SKIPPED_KEYS =
       Set.of(
           "access_log",

@@ -60,8 +60,8 @@ final class NodeRow {
     }
   }
 
-  /// Returns up to [#MAX_ALERTS] alerts from the topic `components`, which lists the node's
-  /// components. A component is an alert if its field `now` is true.
+  /// Returns up to [#MAX_ALERTS] alerts from the topic `parts`, which lists the node's components.
+  /// A component is an alert if its field `now` is true.
   private static ArrayNode alerts(JsonNode components) {
     ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
     for (JsonNode component : components) {

@@ -181,7 +181,7 @@ final class Outputs implements ComponentSource {
     }
   }
 
-  /// Advances the outputs' timeouts and retries. Call it every [Feed#TICK_MS] milliseconds on the
+  /// Advances the outputs' timeouts and retries. Call it every `Feed.TICK_MS` milliseconds on the
   /// stream thread.
   void tick() {
     geyser.ifPresent(GeyserService::tick);

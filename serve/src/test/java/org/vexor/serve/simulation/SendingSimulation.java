@@ -106,10 +106,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private record Task(long atNs, long order, Runnable action) {}
 
-  /// A submitted transaction.
-  ///
-  /// @param step the simulation step in which it was submitted
-  /// @param isIgnored whether all leaders ignore the transaction, as if its fee were too low
+  /// A transaction that was submitted in the simulation step `step`. If `isIgnored` is true, all
+  /// leaders ignore it, as if its fee were too low.
   private record SubmittedTransaction(
       Transaction transaction, long step, long lastValidHeight, boolean isIgnored) {}
 

@@ -178,9 +178,8 @@ final class ResumptionTest {
     try (var rig = new StreamRig(directory)) {
       var lines = rig.events("", "Last-Event-ID", "10").body();
       rig.receiveAndFinalize(TestBlock.of(16, 15));
-      // Each block produces three `shredstream` events and two `slot` events (complete and final).
-      // The
-      // numbers are event IDs, each of which is the slot at which to resume.
+      // Each block produces three `entries` events and two `slot` events (complete and final).
+      // The numbers are event IDs, each of which is the slot at which to resume.
       String blockEvents = "entries entries entries slot slot";
       assertEquals(
           "%s 11 gap 15 %s 16 %s".formatted(blockEvents, blockEvents, blockEvents),

@@ -15,7 +15,7 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
-/// Prints each localnet event as one JSON object per line, with the event type in the `newEvent`
+/// Prints each localnet event as one JSON object per line, with the event type in the `event`
 /// field. Nodes are numbered from 1.
 final class JsonLinesOutput implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;

@@ -35,7 +35,7 @@ public final class GeyserService {
     return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshredFeed::open);
   }
 
-  /// Advances timeouts and retries. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
+  /// Advances timeouts and retries. Call it every `Feed.TICK_MS` milliseconds on the stream thread.
   public void tick() {
     subscribeFeed.tick();
     deshredFeed.tick();
