@@ -43,7 +43,8 @@ final class BlackHoleDetector {
   private final Runnable onBlackHole;
   private long sentBytes;
 
-  /// Whether a full packet's worth of data was sent since the last probe.
+  /// Whether more than a minimum-size packet's worth of bytes was sent in any one poll interval
+  /// since the last probe. An idle connection is not probed.
   private boolean probeDue;
 
   private long probeStream = NO_STREAM;
@@ -86,7 +87,8 @@ final class BlackHoleDetector {
     activePolls += pathStats.recv() > receivedPackets ? 1 : 0;
     receivedPackets = pathStats.recv();
     if (probeStream != NO_STREAM && QuicheCalls.capacity(address, probeStream) < 0) {
-      // The probe was fully acknowledged, so quiche has freed its stream.
+      // A negative capacity is an error code: quiche has freed the probe's stream, normally because
+      // it was fully acknowledged.
       probeStream = NO_STREAM;
     }
     probeDue |= pathStats.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;

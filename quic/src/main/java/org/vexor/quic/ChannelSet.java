@@ -121,7 +121,8 @@ final class ChannelSet {
               () -> {
                 if (channel.isOpen() && channel.pipeline().get(CODEC_NAME) != null) {
                   channel.pipeline().remove(CODEC_NAME);
-                  channel.pipeline().remove(DirectIoHandler.class); // It needs the codec.
+                  // The direct I/O handler cannot work without the codec.
+                  channel.pipeline().remove(DirectIoHandler.class);
                 }
               });
     } catch (RejectedExecutionException _) {

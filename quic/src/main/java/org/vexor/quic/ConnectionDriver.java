@@ -61,7 +61,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    context.channel().closeFuture().addListener(_ -> closed());
+    context.channel().closeFuture().addListener(_ -> reportClosed());
   }
 
   @Override
@@ -97,8 +97,8 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     } else if (message instanceof QuicStreamChannel stream && handler.isPresent()) {
       stream.pipeline().addLast(new StreamDriver(connection, stream, handler.get()::streamOpened));
     }
-    // A new stream must reach the tail of the pipeline, where Netty registers it with the event
-    // loop.
+    // Pass the message on. In particular, a new stream must reach the tail of the pipeline, where
+    // Netty registers it with the event loop.
     context.fireChannelRead(message);
   }
 
@@ -177,10 +177,10 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   /// Reports that a client's handshake failed.
   void failed(Throwable cause) {
     failure = Optional.of(cause);
-    closed();
+    reportClosed();
   }
 
-  private void closed() {
+  private void reportClosed() {
     if (closed) {
       return;
     }

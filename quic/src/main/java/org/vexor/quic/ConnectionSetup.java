@@ -14,7 +14,8 @@ final class ConnectionSetup {
       case Application.Callbacks callbacks ->
           add(connection, callbacks.handlers().apply(connection), lifecycle);
       case Application.Messages messages -> {
-        // The MessageDriver reads the streams directly from quiche, so Netty must not read them.
+        // The MessageDriver reads the streams directly from quiche, the QUIC library, so Netty must
+        // not read them.
         connection.channel().config().setAutoRead(false);
         var handler =
             new MessageDriver(

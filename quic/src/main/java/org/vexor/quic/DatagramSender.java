@@ -17,9 +17,9 @@ import org.vexor.quic.quiche.Scratch;
 /// Sends the datagrams (RFC 9221) of one connection. It calls quiche, the QUIC library, directly,
 /// because Netty reports discarded datagrams as sent.
 ///
-/// A datagram offered on the event loop goes straight into quiche's send queue, and is dropped if
-/// that queue is full. A datagram offered on another thread first waits in this class's own bounded
-/// queue. The `offer` methods return false if they drop the datagram.
+/// A datagram offered on another thread than the event loop first waits in this class's own bounded
+/// queue. If nothing waits there, a datagram offered on the event loop goes straight into quiche's
+/// send queue, and is dropped if that is full. The `offer` methods return false if they drop it.
 final class DatagramSender {
   /// The result of a write to a connection that quiche has freed; not one of quiche's error codes.
   private static final int FREED = Integer.MIN_VALUE;
@@ -89,7 +89,7 @@ final class DatagramSender {
     drain();
   }
 
-  /// Returns the current maximum payload, or 0 while the peer has not enabled datagrams.
+  /// Returns the maximum datagram size in bytes, or 0 while the peer has not enabled datagrams.
   int maxBytes() {
     return limit.maxBytes();
   }
@@ -140,6 +140,7 @@ final class DatagramSender {
     return enqueue(channel.alloc().directBuffer(length).writeBytes(prefix).writeBytes(payload));
   }
 
+  /// Consumes the readable bytes of `payload`, and always returns false.
   private static boolean skip(ByteBuf payload) {
     payload.skipBytes(payload.readableBytes());
     return false;
@@ -187,6 +188,7 @@ final class DatagramSender {
         && limit.mayFitSoon(length);
   }
 
+  /// Keeps an oversized datagram until the path MTU is known, and always returns true.
   private boolean hold(ByteBuf payload) {
     held.add(payload);
     if (held.size() == 1) {
@@ -218,6 +220,7 @@ final class DatagramSender {
     }
   }
 
+  /// Takes ownership of a datagram and holds, writes or queues it. Returns false if it is dropped.
   private boolean enqueue(ByteBuf payload) {
     if (payload.readableBytes() > limit.maxBytes() && channel.eventLoop().inEventLoop()) {
       return hold(payload);

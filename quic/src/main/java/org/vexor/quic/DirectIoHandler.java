@@ -20,10 +20,11 @@ import org.vexor.quic.silence.SilenceWatch;
 /// The handler in front of a datagram channel's QUIC codec. It implements direct packet I/O:
 /// packets of established connections bypass the codec and go straight to quiche, the QUIC library.
 ///
-/// At the end of each read batch, this handler calls the [TurnListener] of each connection that
-/// received packets, and writes the connection's outgoing packets to the UDP port. It then resumes
-/// the blocked datagram senders, because the batch may have contained acknowledgements that open a
-/// congestion window, and Netty has no event for that. Event loop only.
+/// A read batch is a group of packets that the event loop reads together. At the end of each batch,
+/// this handler calls the [TurnListener] of each connection that received packets, and writes the
+/// connection's outgoing packets to the UDP port. It then resumes the blocked datagram senders,
+/// because the batch may have contained acknowledgements that open a congestion window, and Netty
+/// has no event for that. Event loop only.
 final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blockedSenders = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
@@ -55,7 +56,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     if (context.channel() instanceof PacketDatagramChannel packetChannel) {
-      // Peers send runs of equal packets, which are cheaper to receive as one buffer.
+      // Enable generic receive offload (GRO). Peers often send a series of packets of equal size,
+      // which the kernel can then deliver more cheaply in one buffer.
       boolean _ = packetChannel.config().enableGro();
     }
     context.fireChannelActive();
@@ -72,16 +74,18 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     blockedSenders.add(sender);
   }
 
-  /// Sends a connection's pending packets. Packets that do not fit into the port's send buffer are
-  /// sent through Netty; during a read batch, Netty defers them to the end of the batch.
+  /// Sends a connection's pending packets through [#outlet], if it is present. All packets that are
+  /// left, for example because the port's send buffer is full, are sent through Netty. During a
+  /// read batch, Netty defers them to the end of the batch.
   void flush(DirectConnection connection) {
     outlet.ifPresent(direct -> direct.send(connection));
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
   }
 
-  /// Like [#flush], but the packets leave before Netty updates the connection's timers and before
-  /// the event loop's other tasks run.
+  /// Like [#flush], but also flushes the UDP port, to reduce latency. The packets written to
+  /// [#outlet] therefore leave before Netty updates the connection's timers and before the event
+  /// loop's other tasks run.
   void flushNow(DirectConnection connection) {
     if (outlet.isPresent()) {
       outlet.get().sendNow(connection);
@@ -95,7 +99,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     return movedPeers;
   }
 
-  /// Removes a closed connection from the connection ID table.
+  /// Removes a closed connection from the connection ID cache of [PacketIntake].
   void removeConnection(DirectConnection connection) {
     intake.forget(connection);
   }
@@ -104,7 +108,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof DatagramPacket packet) {
       movedPeers.heard(packet.sender());
-      // The codec is the last handler of a datagram channel.
+      // `last()` is the QUIC codec, which is always the last handler of a datagram channel.
       if (directIo && intake.take(packet, context.pipeline().last())) {
         return;
       }

@@ -63,7 +63,8 @@ public record EndpointOptions(
   /// tpu-client-next. A burst of that size is sent without waiting for an acknowledgement.
   private static final int TPU_WINDOW_PACKETS = 132;
 
-  /// The defaults, with flow control windows for 1 Gbit/s at a round-trip time of 64 ms.
+  /// The default options. The connection's flow control window of 8 MiB allows 1 Gbit/s at a
+  /// round-trip time of 64 ms.
   public static final EndpointOptions DEFAULT =
       new EndpointOptions(
           Duration.ofSeconds(30),

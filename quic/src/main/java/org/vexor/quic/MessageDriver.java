@@ -20,10 +20,11 @@ final class MessageDriver implements ConnectionHandler, TurnListener {
 
   @Override
   public void opened(QuicConnection connection) {
-    var opened = new MessageReceiver(connection.channel(), maxBytes, timeout.toNanos(), handler);
-    receiver = Optional.of(opened);
+    var newReceiver =
+        new MessageReceiver(connection.channel(), maxBytes, timeout.toNanos(), handler);
+    receiver = Optional.of(newReceiver);
     connection.onTurn(this);
-    handler.opened(connection, opened);
+    handler.opened(connection, newReceiver);
   }
 
   @Override

@@ -44,8 +44,8 @@ final class NettyCompatibility {
   ///   on success
   /// @throws IllegalStateException if the check fails in both modes
   static boolean select(Function<Boolean, Optional<String>> check) {
-    Optional<String> direct = check.apply(true);
-    if (direct.isEmpty()) {
+    Optional<String> directFailure = check.apply(true);
+    if (directFailure.isEmpty()) {
       return true;
     }
     Optional<String> fallbackFailure = check.apply(false);
@@ -56,7 +56,7 @@ final class NettyCompatibility {
         System.Logger.Level.WARNING,
         "direct QUIC packet I/O does not work with Netty {0} ({1}); falling back to the slower Netty pipeline. Use Netty {2}.",
         NettyInternals.version(),
-        direct.get(),
+        directFailure.get(),
         NettyInternals.TESTED_VERSION);
     return false;
   }

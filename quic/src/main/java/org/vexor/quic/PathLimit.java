@@ -48,7 +48,10 @@ final class PathLimit {
   private Optional<Future<?>> nextPoll = Optional.empty();
   private boolean closed;
 
-  /// @param largestPacketBytes the upper bound of MTU probes, or 0 without discovery
+  /// Creates a tracker whose limit is 0 until [#enable] is called.
+  ///
+  /// @param largestPacketBytes the largest packet size that path MTU discovery tries, or 0 if
+  ///   discovery is disabled
   /// @param onChange called when the limit changes
   PathLimit(QuicChannel channel, int largestPacketBytes, Runnable onChange) {
     this.channel = channel;
@@ -72,7 +75,8 @@ final class PathLimit {
     schedulePoll(FIRST_POLL_NS);
   }
 
-  /// Polls the MTU at growing intervals, also while nothing is sent.
+  /// Schedules the next poll of the path MTU. Polls repeat at growing intervals until [#close],
+  /// even while nothing is sent.
   private void schedulePoll(long delayNs) {
     nextPoll =
         Optional.of(
@@ -89,7 +93,8 @@ final class PathLimit {
                     TimeUnit.NANOSECONDS));
   }
 
-  /// Returns the current maximum payload, or 0 while datagrams are disabled. Thread-safe.
+  /// Returns the current maximum datagram size in bytes, or 0 while datagrams are disabled.
+  /// Thread-safe.
   int maxBytes() {
     return maxBytes;
   }
@@ -107,7 +112,8 @@ final class PathLimit {
     lastRefreshNs = System.nanoTime() - CHECK_INTERVAL_NS;
   }
 
-  /// Returns whether a datagram of this size fits now, or may fit once discovery ends.
+  /// Returns whether a datagram of this size fits now, or may fit once discovery ends. Always
+  /// returns false if datagrams are disabled, or if the limit does not depend on the MTU.
   boolean mayFitSoon(int bytes) {
     if (maxBytes == 0 || overheadBytes.isEmpty()) {
       return false;

@@ -126,7 +126,7 @@ public final class QuicConnection {
   /// would keep the channel of a reset or stopped stream until the connection closes. Event loop
   /// only.
   ///
-  /// @return whether the stream had been freed
+  /// @return true if the stream was freed or the whole connection has ended
   public boolean closeForgotten(QuicStreamChannel stream) {
     return streams.closeIfFreed(stream);
   }
@@ -156,7 +156,8 @@ public final class QuicConnection {
     sink = Optional.of(newSink);
   }
 
-  /// Delivers a datagram from Netty's pipeline to the sink, without releasing it. Event loop only.
+  /// Counts a datagram from Netty's pipeline, and passes it to the sink without releasing it. Event
+  /// loop only.
   ///
   /// @return false if no sink is set
   boolean deliver(ByteBuf payload) {
@@ -201,12 +202,12 @@ public final class QuicConnection {
   ///
   /// @param probe sends an ack-eliciting packet; called on the event loop
   public void watchSilence(SilenceTimes times, Runnable probe) {
-    SilentPeer peer =
+    SilentPeer silentPeer =
         directIoHandler
             .silenceWatch()
             .add(channel.eventLoop(), new WatchedConnection(this, channel, probe), times);
-    onTurn(peer::heard);
-    channel.closeFuture().addListener(_ -> directIoHandler.silenceWatch().remove(peer));
+    onTurn(silentPeer::heard);
+    channel.closeFuture().addListener(_ -> directIoHandler.silenceWatch().remove(silentPeer));
   }
 
   /// Starts MTU black hole detection. If large packets stop reaching the peer, the connection
@@ -242,8 +243,8 @@ public final class QuicConnection {
 
   /// Returns the negotiated idle timeout (RFC 9000 §10.1).
   public Duration idleTimeout() {
-    QuicTransportParameters peer = channel.peerTransportParameters();
-    long peerMs = peer == null ? 0 : peer.maxIdleTimeout();
+    QuicTransportParameters parameters = channel.peerTransportParameters();
+    long peerMs = parameters == null ? 0 : parameters.maxIdleTimeout();
     return peerMs == 0 || peerMs > localIdleTimeout.toMillis()
         ? localIdleTimeout
         : Duration.ofMillis(peerMs);
@@ -322,7 +323,7 @@ public final class QuicConnection {
     closeAs(false, 0, new CloseReason(CloseReason.Kind.PEER_GONE, 0, reasonPhrase));
   }
 
-  /// Sends an application or transport CONNECTION_CLOSE, and records `reason` unless one is set.
+  /// Sends an application or transport CONNECTION_CLOSE. The first `reason` is kept for reporting.
   void closeAs(boolean byApplication, int code, CloseReason reason) {
     if (localReason.isEmpty()) {
       localReason = Optional.of(reason);
@@ -345,6 +346,7 @@ public final class QuicConnection {
     return channel;
   }
 
+  /// Returns the future that completes when the connection is established.
   CompletableFuture<QuicConnection> opened() {
     return opened;
   }
@@ -366,6 +368,7 @@ public final class QuicConnection {
     return localReason;
   }
 
+  /// Records the authenticated peer when the handshake is complete, and starts sending datagrams.
   void established(PeerIdentity identity) {
     peer = identity;
     datagrams.open(DirectConnection.establish(channel, sink.map(this::counted)));

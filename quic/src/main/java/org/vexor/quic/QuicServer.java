@@ -64,7 +64,7 @@ public final class QuicServer extends QuicEndpoint {
 
   /// Binds the port and starts accepting connections.
   ///
-  /// @param channelCount the number of event loops to distribute connections over
+  /// @param channelCount the number of channels that share the port, normally one per event loop
   /// @param application the protocol to run on each connection; it is called from all event loops
   /// @throws IllegalStateException if the address cannot be bound
   public static QuicServer bind(
@@ -89,8 +89,9 @@ public final class QuicServer extends QuicEndpoint {
   /// Adds the direct I/O handler and the QUIC codec to a datagram channel's pipeline.
   ///
   /// @param ids the connection ID generator, which must return a different ID each time. Netty's
-  ///   default generator derives every further ID from the first one, and so returns duplicates.
-  ///   Netty then never has enough IDs, and computes a dozen hashes for each received packet
+  ///   default generator does not: it derives every further ID of a connection from the first one,
+  ///   and so returns duplicates. Netty would then try again to issue IDs after each received
+  ///   packet, at the cost of a dozen hash computations each time
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
     AdmissionGate gate = gateFactory.gate(PacketIntake.ID_BYTES);
     var directIoHandler = new DirectIoHandler(directIo);

@@ -31,9 +31,9 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   private static final byte[] PAYLOAD = {1, 2, 3, 4};
 
   private final CompletableFuture<QuicConnection> accepted = new CompletableFuture<>();
-  private final CompletableFuture<Boolean> message = new CompletableFuture<>();
-  private final CompletableFuture<Boolean> datagram = new CompletableFuture<>();
-  private final CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> messageReceived = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> datagramReceived = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> messageAcknowledged = new CompletableFuture<>();
 
   private SelfTest() {}
 
@@ -46,7 +46,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
     var network = new MemoryNetwork(0);
     InetSocketAddress loopbackAddress = Endpoint.loopback(0).toSocketAddress();
     TlsOptions tls = TlsOptions.solana(TlsIdentity.solanaEphemeral(new SecureRandom()));
-    var receiver = new Application.Messages(_ -> test, PAYLOAD.length, TIMEOUT);
+    var serverApplication = new Application.Messages(_ -> test, PAYLOAD.length, TIMEOUT);
     try (PortLoops loops = PortLoops.start("quic-self-test", 2, () -> network.engine(ENGINE));
         var server =
             new QuicServer(
@@ -56,7 +56,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                 tls,
                 EndpointOptions.DEFAULT,
                 ConnectionLimits.DEFAULT.withHandshakeTimeout(TIMEOUT),
-                receiver,
+                serverApplication,
                 directIo);
         var client =
             new QuicClient(
@@ -70,15 +70,15 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                           new Application.Handlers(
                               (opened, _) -> opened.onDatagrams(test::onDatagram)))
                       .withTimeout(TIMEOUT)));
-      // A datagram is never retransmitted, so it is sent only after the message has shown that the
-      // connection works. It then reveals a faulty direct send, which for stream data would be
-      // hidden by a retransmission through Netty's pipeline.
+      // The datagram tests the send path. A lost datagram is never retransmitted, whereas Netty
+      // would retransmit lost stream data through its pipeline and so hide a fault in direct packet
+      // I/O. The datagram is sent only after the message has shown that the connection works.
       boolean passed =
           connection.execute(() -> test.send(connection))
-              && await(test.message)
-              && await(test.acknowledged)
+              && await(test.messageReceived)
+              && await(test.messageAcknowledged)
               && await(test.accepted).sendDatagram(ByteBuffer.wrap(PAYLOAD))
-              && await(test.datagram);
+              && await(test.datagramReceived);
       return passed ? Optional.empty() : Optional.of("self-test data was not delivered intact");
     } catch (RuntimeException | LinkageError e) {
       return Optional.of("self-test failed: " + e);
@@ -90,7 +90,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   }
 
   private void onDatagram(ByteBuf bytes) {
-    datagram.complete(Arrays.equals(PAYLOAD, ByteBufUtil.getBytes(bytes)));
+    datagramReceived.complete(Arrays.equals(PAYLOAD, ByteBufUtil.getBytes(bytes)));
   }
 
   private void send(QuicConnection connection) {
@@ -112,26 +112,26 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
 
   @Override
   public void message(ByteBuffer bytes) {
-    message.complete(bytes.equals(ByteBuffer.wrap(PAYLOAD)));
+    messageReceived.complete(bytes.equals(ByteBuffer.wrap(PAYLOAD)));
   }
 
   @Override
   public void refused(MessageSink.Refusal refusal) {
-    message.complete(false);
+    messageReceived.complete(false);
   }
 
   @Override
   public void closed(QuicConnection connection, CloseReason reason) {
-    message.complete(false);
+    messageReceived.complete(false);
   }
 
   @Override
   public void acknowledged(byte[] sent, long offeredNs) {
-    acknowledged.complete(true);
+    messageAcknowledged.complete(true);
   }
 
   @Override
   public void stopped(byte[] sent, long offeredNs) {
-    acknowledged.complete(false);
+    messageAcknowledged.complete(false);
   }
 }

@@ -74,7 +74,7 @@ final class AdmissionTest {
 
   /// Receives the next Retry packet, whose first byte has the top four bits set. Other packets are
   /// skipped.
-  private static InitialForge.Retry retry(DatagramSocket socket) throws IOException {
+  private static InitialForge.Retry receiveRetry(DatagramSocket socket) throws IOException {
     var packet = new DatagramPacket(new byte[2048], 2048);
     do {
       socket.receive(packet);
@@ -84,11 +84,11 @@ final class AdmissionTest {
 
   private InitialForge.Retry requestRetry(QuicServer server) throws Exception {
     send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
-    return retry(rawSocket);
+    return receiveRetry(rawSocket);
   }
 
   private static void awaitCount(QuicServer server, AdmissionOutcome outcome, long count) {
-    Lab.await(outcome + " " + count, () -> server.admission().count(outcome) == count);
+    Lab.await(outcome + " count of " + count, () -> server.admission().count(outcome) == count);
   }
 
   @Test
@@ -103,7 +103,7 @@ final class AdmissionTest {
     awaitCount(server, AdmissionOutcome.ESTABLISHED, 1);
     assertEquals(1, server.admission().count(AdmissionOutcome.RETRY_SENT));
     connection.close(0, "");
-    Lab.await("connection slot released", () -> server.admission().connections() == 0);
+    Lab.await("the connection count to drop to 0", () -> server.admission().connections() == 0);
   }
 
   @Test
@@ -161,7 +161,7 @@ final class AdmissionTest {
   void aForeignTokenGetsARetryWhenAddressValidationIsRequired() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
     send(rawSocket, server, forge.initial(new byte[8], new byte[30]));
-    InitialForge.Retry retry = retry(rawSocket);
+    InitialForge.Retry retry = receiveRetry(rawSocket);
     send(rawSocket, server, forge.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
   }
@@ -173,7 +173,9 @@ final class AdmissionTest {
     send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
     awaitCount(server, AdmissionOutcome.HANDSHAKE_TIMED_OUT, 1);
     assertEquals(0, server.admission().handshakes());
-    Lab.await("ended", () -> server.counters().ended(CloseReason.Kind.HANDSHAKE_TIMEOUT) == 1);
+    Lab.await(
+        "the handshake timeout to be counted",
+        () -> server.counters().ended(CloseReason.Kind.HANDSHAKE_TIMEOUT) == 1);
     assertEquals(0, server.counters().open());
   }
 
@@ -188,7 +190,7 @@ final class AdmissionTest {
     long allowedBytes = capacity * ConnectionLimits.HANDSHAKE_BYTES;
     assertTrue(
         growthBytes < allowedBytes,
-        () -> growthBytes + " bytes more for " + allowedBytes + " that are allowed");
+        () -> "memory grew by " + growthBytes + " bytes; the limit is " + allowedBytes);
   }
 
   private long measureMemoryGrowth(int capacity) throws Throwable {
@@ -217,7 +219,7 @@ final class AdmissionTest {
           send(socket, server, forge.initial(connectionId(), NO_TOKEN));
         }
         for (int each = 0; each < CLIENTS_PER_SOCKET; each++) {
-          InitialForge.Retry retry = retry(socket);
+          InitialForge.Retry retry = receiveRetry(socket);
           send(socket, server, forge.initial(retry.connectionId(), retry.token()));
         }
       }

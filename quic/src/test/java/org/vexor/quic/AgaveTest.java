@@ -55,10 +55,10 @@ final class AgaveTest {
     return new Server(
         peer,
         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-        key(AgavePeer.field(listening, "identity")));
+        parseKey(AgavePeer.field(listening, "identity")));
   }
 
-  private static Ed25519Key key(String base58) {
+  private static Ed25519Key parseKey(String base58) {
     BigInteger number = BigInteger.ZERO;
     for (int i = 0; i < base58.length(); i++) {
       number =
@@ -152,7 +152,8 @@ final class AgaveTest {
   }
 
   /// Agave 4.2.2 requires a client certificate. The client's handshake succeeds, and the server
-  /// then closes the connection with 0x174, the TLS alert certificate_required.
+  /// then closes the connection with the code 0x174, which is CRYPTO_ERROR (0x100) plus the TLS
+  /// alert certificate_required (116).
   @Test
   void agaveRefusesAClientWithoutACertificate() throws Exception {
     Server server = startAgaveServer();
@@ -195,7 +196,7 @@ final class AgaveTest {
       long before = Lab.await(connection.statistics()).packetsReceived();
       KeepAlive.abandonedStream().send(connection);
       Lab.await(
-          "acknowledgement",
+          "the acknowledgement of the keep-alive",
           () -> {
             try {
               return Lab.await(connection.statistics()).packetsReceived() > before;
@@ -228,7 +229,7 @@ final class AgaveTest {
             "3")) {
       QuicConnection accepted = Lab.await(serverSide.opened);
       assertEquals(1, accepted.peer().certificates().size());
-      Lab.await("100 transactions", () -> serverSide.streams.size() > 100);
+      Lab.await("more than 100 transactions", () -> serverSide.streams.size() > 100);
     }
   }
 }

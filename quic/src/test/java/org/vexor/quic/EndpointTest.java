@@ -120,7 +120,7 @@ final class EndpointTest {
     stream.write(ByteBuffer.wrap(sent, 0, 100_000));
     stream.write(ByteBuffer.wrap(sent, 100_000, 200_000));
     stream.finish();
-    Lab.await("echo", () -> !clientSide.streams.isEmpty());
+    Lab.await("the echoed stream", () -> !clientSide.streams.isEmpty());
     assertArrayEquals(sent, clientSide.streams.peek());
   }
 
@@ -145,12 +145,12 @@ final class EndpointTest {
     stream.write(ByteBuffer.wrap(new byte[10]));
     stream.flush();
     stream.reset(77);
-    Lab.await("reset", () -> !serverSide.resets.isEmpty());
+    Lab.await("the stream reset", () -> !serverSide.resets.isEmpty());
     assertEquals(77, serverSide.resets.peek());
   }
 
-  /// Netty's own API would report all 1,000 writes as successful, although it sends only 27 of
-  /// them.
+  /// For comparison, Netty's own API would report all 1,000 writes of this test as successful,
+  /// although it sends only 27 of them.
   @Test
   void countsEveryDatagramOfABurstThatOverflowsTheQueue() throws Exception {
     EndpointOptions smallQueueOptions = OPTIONS.withDatagramQueue(16);
@@ -163,14 +163,14 @@ final class EndpointTest {
       }
     }
     long queued = accepted;
-    Lab.await("queue empty", () -> connection.datagramCounters().queued() == 0);
+    Lab.await("the send queue to drain", () -> connection.datagramCounters().queued() == 0);
     DatagramCounters counters = connection.datagramCounters();
     assertEquals(1_000, counters.offered());
     assertEquals(queued, counters.sent());
     assertEquals(1_000 - queued, counters.queueFull());
     assertEquals(0, counters.tooLarge());
     // The peer's receive queue may drop part of a burst.
-    Lab.await("arrival", () -> !serverSide.datagrams.isEmpty());
+    Lab.await("the datagram to arrive", () -> !serverSide.datagrams.isEmpty());
     assertTrue(serverSide.datagrams.size() <= queued);
   }
 
@@ -192,10 +192,11 @@ final class EndpointTest {
                 connection.channel().eventLoop()));
     assertEquals(1_000, counters.offered());
     assertEquals(0, counters.queued());
-    assertTrue(counters.sent() > 16, () -> "no datagram was sent during the burst: " + counters);
+    assertTrue(
+        counters.sent() > 16, () -> "more datagrams must be sent than the queue holds: " + counters);
     assertTrue(counters.queueFull() > 0, () -> "the burst must overflow the queue: " + counters);
     Lab.await(
-        "room again",
+        "space in the send queue",
         () ->
             CompletableFuture.supplyAsync(
                     () -> connection.sendDatagram(ByteBuffer.allocate(1)),
@@ -209,13 +210,15 @@ final class EndpointTest {
     QuicConnection connection = connect(OPTIONS);
     assertTrue(connection.maxDatagramBytes() >= 1_200 - 34);
     Lab.await(
-        "path MTU found",
+        "path MTU discovery",
         () -> {
           connection.sendDatagram(ByteBuffer.allocate(1));
           return connection.maxDatagramBytes() == 1_452 - 34;
         });
     assertTrue(connection.sendDatagram(ByteBuffer.allocate(1_452 - 34)));
-    Lab.await("arrival", () -> serverSide.datagrams.stream().anyMatch(d -> d.length == 1_452 - 34));
+    Lab.await(
+        "the datagram to arrive",
+        () -> serverSide.datagrams.stream().anyMatch(d -> d.length == 1_452 - 34));
     assertEquals(0, connection.datagramCounters().tooLarge());
     connection.sendDatagram(ByteBuffer.allocate(1_452 - 33));
     assertEquals(1, connection.datagramCounters().tooLarge());
@@ -282,7 +285,7 @@ final class EndpointTest {
     stream.flush();
     connection.sendDatagram(ByteBuffer.allocate(300));
     Lab.await(
-        "bytes",
+        "the stream and the datagram to arrive",
         () -> byteCounter.streamBytes.get() == 700 && byteCounter.datagramBytes.get() == 300);
     assertTrue(byteCounter.active);
   }

@@ -51,7 +51,7 @@ final class HandshakeTest {
       for (int i = 0; i < 5; i++) {
         var _ = Lab.await(client.connect(request).thenCompose(HandshakeTest::stallAndClose));
       }
-      Lab.await("all connections closed", () -> client.counters().open() == 0);
+      Lab.await("all connections to close", () -> client.counters().open() == 0);
     }
   }
 

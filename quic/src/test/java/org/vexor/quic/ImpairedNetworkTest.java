@@ -62,7 +62,8 @@ final class ImpairedNetworkTest {
         .withTimeout(Duration.ofSeconds(20));
   }
 
-  /// Returns the test data byte at `offset` of the stream with this number.
+  /// Returns the byte of test data that a stream carries at `offset`. Each stream has different
+  /// data.
   private static byte expected(int number, long offset) {
     return (byte) (number * 31L + offset * 7 + (offset >>> 12));
   }
@@ -121,7 +122,7 @@ final class ImpairedNetworkTest {
 
     @Override
     public void data(QuicStream stream, ByteBuffer chunk) {
-      throw new AssertionError("nothing is sent back");
+      throw new AssertionError("unexpected data on a send-only stream");
     }
 
     @Override
@@ -165,7 +166,7 @@ final class ImpairedNetworkTest {
       assertEquals(bytesPerConnection + " " + checksum(i, bytesPerConnection).getValue(), result);
     }
     System.out.printf(
-        "%d bytes in %.1f s, %d datagrams doubled%n",
+        "%d bytes in %.1f s, %d datagrams duplicated%n",
         bytesPerConnection * CONNECTIONS,
         (System.nanoTime() - startNs) / 1e9,
         network.duplicates());
@@ -185,7 +186,8 @@ final class ImpairedNetworkTest {
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(connection.closed()).kind());
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(serverSide.closed).kind());
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-    assertTrue(elapsedMs < 5 * idleTimeout.toMillis(), () -> "detected after " + elapsedMs + " ms");
+    assertTrue(
+        elapsedMs < 5 * idleTimeout.toMillis(), () -> "the idle timeout took " + elapsedMs + " ms");
   }
 
   /// On a lossless network, every datagram that counts as sent arrives.
@@ -201,8 +203,8 @@ final class ImpairedNetworkTest {
         Thread.onSpinWait();
       }
     }
-    Lab.await("queue empty", () -> connection.datagramCounters().queued() == 0);
+    Lab.await("the send queue to drain", () -> connection.datagramCounters().queued() == 0);
     assertEquals(1_000, connection.datagramCounters().sent());
-    Lab.await("arrival", () -> serverSide.datagrams.size() == 1_000);
+    Lab.await("all 1,000 datagrams", () -> serverSide.datagrams.size() == 1_000);
   }
 }

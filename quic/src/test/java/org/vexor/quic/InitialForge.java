@@ -114,7 +114,7 @@ final class InitialForge {
     /// @throws IllegalArgumentException if the packet is not a Retry
     static Retry parse(byte[] packet, int length) {
       if ((packet[0] & 0xf0) != 0xf0) {
-        throw new IllegalArgumentException("no Retry: first byte " + (packet[0] & 0xff));
+        throw new IllegalArgumentException("not a Retry packet: first byte " + (packet[0] & 0xff));
       }
       ByteBuffer in = ByteBuffer.wrap(packet, 0, length);
       in.position(5);

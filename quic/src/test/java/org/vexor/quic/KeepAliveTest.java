@@ -32,8 +32,8 @@ final class KeepAliveTest {
     }
   }
 
-  /// The keep-alive is a stream reset, which is not blocked because flow control limits only stream
-  /// data (RFC 9000 §4.1).
+  /// The keep-alive is a stream reset. It must get through although the flow control window is
+  /// full, because flow control limits only stream data (RFC 9000 §4.1).
   @Test
   void reachesAPeerWhoseFlowControlWindowIsFull() throws Exception {
     var serverHandler = new NonReadingHandler();
@@ -48,14 +48,14 @@ final class KeepAliveTest {
                 .connect(
                     ConnectRequest.pinned(
                         server.localAddress(), Lab.serverKey(), Application.sendOnly())));
-    Lab.await("credit", () -> connection.streamCredit(StreamKind.BIDIRECTIONAL) > 0);
+    Lab.await("stream credit", () -> connection.streamCredit(StreamKind.BIDIRECTIONAL) > 0);
     QuicStream stream =
         Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, StreamReceiver.NOTHING));
     var _ =
         Lab.await(
             Lab.runOnEventLoop(
                 connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
-    assertFalse(stream.isWritable(), "the flow control window is exhausted");
+    assertFalse(stream.isWritable(), "the flow control window must be exhausted");
     for (int probe = 1; probe <= 3; probe++) {
       int expected = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));

@@ -45,7 +45,7 @@ final class MessagesTest {
   private static final class Sink implements MessageHandler {
     final List<byte[]> messages = new CopyOnWriteArrayList<>();
     final Map<Refusal, Integer> refusals = new ConcurrentHashMap<>();
-    final AtomicInteger count = new AtomicInteger();
+    final AtomicInteger streamCount = new AtomicInteger();
     final CompletableFuture<MessageReceiver> receiver = new CompletableFuture<>();
     volatile int allowance = Integer.MAX_VALUE;
 
@@ -64,13 +64,13 @@ final class MessagesTest {
       byte[] copy = new byte[bytes.remaining()];
       bytes.get(copy);
       messages.add(copy);
-      count.incrementAndGet();
+      streamCount.incrementAndGet();
     }
 
     @Override
     public void refused(Refusal reason) {
       refusals.merge(reason, 1, Integer::sum);
-      count.incrementAndGet();
+      streamCount.incrementAndGet();
     }
 
     @Override
@@ -162,7 +162,7 @@ final class MessagesTest {
   void everyMessageArrivesOnceAndIsAcknowledged() throws Exception {
     List<byte[]> messages = messages(5_000);
     SendingClient sendingClient = sendingClient(messages);
-    Lab.await("acknowledgements", () -> sendingClient.acknowledged.size() == messages.size());
+    Lab.await("all acknowledgements", () -> sendingClient.acknowledged.size() == messages.size());
     assertEquals(messages.size(), sink.messages.size());
     assertEquals(List.of(), List.copyOf(sendingClient.stopped));
     sink.messages.sort(Arrays::compare);
@@ -181,7 +181,7 @@ final class MessagesTest {
     SendingClient sendingClient = sendingClient(messages(1_000));
     QuicConnection connection = Lab.await(sendingClient.opened);
     Lab.await(
-        "streams used up",
+        "the stream credit to run out",
         () -> {
           try {
             return Lab.await(
@@ -192,7 +192,7 @@ final class MessagesTest {
             throw new AssertionError(e);
           }
         });
-    assertEquals(0, sink.count.get());
+    assertEquals(0, sink.streamCount.get());
     sink.allowance = Integer.MAX_VALUE;
     MessageReceiver receiver = Lab.await(sink.receiver);
     connection.execute(
@@ -200,7 +200,7 @@ final class MessagesTest {
           boolean _ = receiver.read(System.nanoTime());
           receiver.flush();
         });
-    Lab.await("all 1,000 messages", () -> sink.count.get() == 1_000);
+    Lab.await("all 1,000 messages", () -> sink.streamCount.get() == 1_000);
     assertEquals(1_000, sink.messages.size());
   }
 
@@ -218,14 +218,15 @@ final class MessagesTest {
     aborted.flush();
     aborted.reset(7);
     // The reset stream is not checked, because whether the sink sees it depends on timing.
-    Lab.await("the message", () -> sink.messages.size() == 1);
+    Lab.await("the one valid message", () -> sink.messages.size() == 1);
     Lab.await(
         "two TOO_LARGE refusals",
         () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
     Lab.await(
         "the EMPTY refusal", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
     Lab.await(
-        "outcomes", () -> sendingClient.acknowledged.size() + sendingClient.stopped.size() == 3);
+        "the outcomes of all three messages",
+        () -> sendingClient.acknowledged.size() + sendingClient.stopped.size() == 3);
     assertTrue(sendingClient.acknowledged.contains(1));
   }
 
@@ -238,9 +239,9 @@ final class MessagesTest {
     boolean _ = slow.write(ByteBuffer.allocate(10));
     slow.flush();
     MessageReceiver receiver = Lab.await(sink.receiver);
-    Lab.await("first bytes", () -> receiver.unfinished() == 1);
+    Lab.await("the first bytes of the stream", () -> receiver.unfinished() == 1);
     connection.execute(() -> receiver.expire(System.nanoTime() + Duration.ofSeconds(3).toNanos()));
-    Lab.await("the stream timeout", () -> sink.count.get() == 1);
+    Lab.await("the stream timeout", () -> sink.streamCount.get() == 1);
     assertEquals(1, sink.refusals.get(MessageSink.Refusal.TOO_SLOW));
     assertEquals(0, receiver.unfinished());
   }

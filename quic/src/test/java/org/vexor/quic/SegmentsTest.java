@@ -44,7 +44,7 @@ final class SegmentsTest {
           Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
       stream.finish(ByteBuffer.wrap(sent));
       stream.flush();
-      Lab.await("stream", () -> !recorder.streams.isEmpty());
+      Lab.await("the stream to arrive", () -> !recorder.streams.isEmpty());
       assertArrayEquals(sent, recorder.streams.peek());
       assertTrue(gsoMessages.get() > 0, "some packets must be sent with GSO");
     }

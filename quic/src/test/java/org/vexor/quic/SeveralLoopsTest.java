@@ -155,7 +155,7 @@ final class SeveralLoopsTest {
         Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, recorder.new Collector(false)));
     stream.finish(ByteBuffer.wrap(new byte[5_000]));
     stream.flush();
-    Lab.await("echo", () -> !recorder.streams.isEmpty());
+    Lab.await("the echoed stream", () -> !recorder.streams.isEmpty());
     assertEquals(5_000, recorder.streams.element().length);
   }
 }

@@ -167,7 +167,7 @@ final class TlsTest {
         Lab.await(first.openStream(StreamKind.BIDIRECTIONAL, clientSide.new Collector(false)));
     stream.finish(ByteBuffer.wrap(new byte[] {1}));
     stream.flush();
-    Lab.await("echo", () -> !clientSide.streams.isEmpty());
+    Lab.await("the echoed stream", () -> !clientSide.streams.isEmpty());
     first.close(0, "");
     Lab.await(first.closed());
 
@@ -177,9 +177,9 @@ final class TlsTest {
             client.connect(
                 request(server, Lab.serverKey())
                     .withApplication(new Application.Callbacks(_ -> earlySender))));
-    assertTrue(earlySender.earlyDataOffered, "0-RTT was offered");
+    assertTrue(earlySender.earlyDataOffered, "the resumed session must allow 0-RTT data");
     assertEquals(Optional.of(Lab.serverKey()), resumed.peer().ed25519());
-    Lab.await("early stream", () -> serverSide.streams.size() == 2);
+    Lab.await("the 0-RTT stream", () -> serverSide.streams.size() == 2);
   }
 
   /// A cached session must not let a client that pins a different key connect to the server.

@@ -119,7 +119,7 @@ final class XdpTest {
         Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, recorder.new Collector(false)));
     stream.finish(ByteBuffer.wrap(sent));
     stream.flush();
-    Lab.await("echo", () -> !recorder.streams.isEmpty());
+    Lab.await("the echoed stream", () -> !recorder.streams.isEmpty());
     assertArrayEquals(sent, recorder.streams.element());
   }
 }

@@ -18,7 +18,9 @@ public final class AdmissionControl {
 
   private final ArrivalRates rates;
 
-  /// @param clockNs a monotonic clock, for the rate limits
+  /// Creates an admission control with no handshakes or connections.
+  ///
+  /// @param clockNs a monotonic clock in nanoseconds, for the rate limits
   public AdmissionControl(ConnectionLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.rates = new ArrivalRates(limits, clockNs);
@@ -43,15 +45,16 @@ public final class AdmissionControl {
 
   /// Returns how often an outcome has occurred.
   public long count(AdmissionOutcome outcome) {
-    return outcome(outcome).sum();
+    return counter(outcome).sum();
   }
 
+  /// Counts one occurrence of an outcome.
   void add(AdmissionOutcome outcome) {
-    outcome(outcome).increment();
+    counter(outcome).increment();
   }
 
   @SuppressWarnings("NullAway") // The constructor creates a counter for every outcome.
-  private LongAdder outcome(AdmissionOutcome outcome) {
+  private LongAdder counter(AdmissionOutcome outcome) {
     return outcomes.get(outcome);
   }
 
@@ -117,8 +120,8 @@ public final class AdmissionControl {
 
     /// Counts the ticket as an established connection instead of a handshake.
     ///
-    /// @return false if a connection limit was reached during the handshake, or the ticket was
-    ///   released; the caller must then close the connection
+    /// @return false if a connection limit was reached or the ticket was released during the
+    ///   handshake; the caller must then close the connection
     public boolean establish() {
       synchronized (AdmissionControl.this) {
         if (established || released) {

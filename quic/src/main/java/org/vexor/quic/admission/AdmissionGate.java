@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 /// connection's admission ticket until [#claim] is called. If creating the connection fails, the
 /// unclaimed ticket is released when the next Initial packet arrives.
 public final class AdmissionGate implements QuicTokenHandler {
-  /// A limit above the length of any token that fits into a minimum-size Initial packet, including
-  /// tokens that other servers issued.
+  /// The maximum token length that Netty passes to this handler. It equals the minimum size of an
+  /// Initial packet, so that tokens issued by other servers are not too long either.
   private static final int MAX_TOKEN_BYTES = 1_200;
 
   private final AdmissionControl control;
@@ -152,8 +152,8 @@ public final class AdmissionGate implements QuicTokenHandler {
     };
   }
 
-  /// Rejects every token. Netty does not call this overload, but [#validateToken(ByteBuf,
-  /// InetSocketAddress, ByteBuf)].
+  /// Rejects every token. Netty never calls this overload; it calls [#validateToken(ByteBuf,
+  /// InetSocketAddress, ByteBuf)] instead.
   @Override
   public int validateToken(ByteBuf token, InetSocketAddress address) {
     return -1;

@@ -22,7 +22,8 @@ final class ArrivalRates {
   private final Map<ClientNetwork, FixedWindow> windowsByAddress = new HashMap<>();
   private final FixedWindow totalWindow;
 
-  /// Permits one scan of the full table per second, so that a flood cannot cause one per packet.
+  /// Limits [#evictExpired] to one scan of the address table per second, so that a flood cannot
+  /// cause a scan for every packet.
   private final FixedWindow scans;
 
   ArrivalRates(ConnectionLimits limits, LongSupplier clockNs) {
@@ -62,6 +63,7 @@ final class ArrivalRates {
     return limits.newPerMinutePerAddress() < Integer.MAX_VALUE;
   }
 
+  /// Removes the addresses whose window has expired, and returns whether any were removed.
   private boolean evictExpired(long nowNs) {
     return scans.tryAdd(1, 1, nowNs)
         && windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);

@@ -35,8 +35,10 @@ final class RetryTokens {
   private final long lifetimeMs;
   private final LongSupplier clockMs;
 
+  /// Creates an issuer and validator of tokens.
+  ///
   /// @param key 32 secret random bytes
-  /// @param clockMs a wall clock that all users of the key share
+  /// @param clockMs a wall clock in milliseconds, which all users of the key share
   RetryTokens(byte[] key, long lifetimeMs, LongSupplier clockMs) {
     try {
       mac = Mac.getInstance(ALGORITHM);

@@ -11,7 +11,8 @@ public enum CacheEvent {
   CONNECTED,
   CONNECT_FAILED,
 
-  /// An open connection was closed by the peer or failed.
+  /// An open connection ended without the cache having closed it, for example because the peer
+  /// closed it or it timed out.
   LOST,
 
   /// An open connection was replaced by a connection over a preferred route, such as the direct

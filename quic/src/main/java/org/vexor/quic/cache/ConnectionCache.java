@@ -73,7 +73,7 @@ public final class ConnectionCache implements AutoCloseable {
     timer.after(options.keepAliveInterval(), this::maintain);
   }
 
-  /// Looks up a target and marks it as used. Starts connecting if it has no entry.
+  /// Looks up a target and marks it as used. Starts connecting if the target has no entry yet.
   public Lookup find(Target target) {
     Entry entry;
     List<QuicConnection> evicted;
@@ -99,6 +99,7 @@ public final class ConnectionCache implements AutoCloseable {
     }
   }
 
+  /// Removes the entries that exceed the capacity, and returns their connections for closing.
   private List<QuicConnection> evict() {
     var evicted = new ArrayList<QuicConnection>();
     Iterator<Entry> oldest = entries.values().iterator();
@@ -183,7 +184,8 @@ public final class ConnectionCache implements AutoCloseable {
     private boolean removed;
     private CompletableFuture<QuicConnection> pendingConnection = new CompletableFuture<>();
 
-    /// The open connection, or an empty list. `decision` likewise holds that connection's route.
+    /// The open connection as a list of one element, or an empty list. The list `decision` holds
+    /// the route decision of that connection in the same way.
     private List<QuicConnection> open = List.of();
 
     private List<RouteDecision> decision = List.of();
@@ -306,10 +308,10 @@ public final class ConnectionCache implements AutoCloseable {
       }
     }
 
-    private void closeLater(List<QuicConnection> connection, Duration delay) {
+    private void closeLater(List<QuicConnection> connections, Duration delay) {
       timer.after(
           delay,
-          () -> connection.forEach(each -> each.close(CLOSE_CODE, "a better route is in use")));
+          () -> connections.forEach(each -> each.close(CLOSE_CODE, "a better route is in use")));
     }
 
     private void connected(RoutedConnection routed) {
@@ -335,8 +337,9 @@ public final class ConnectionCache implements AutoCloseable {
       var _ = routed.connection().closed().thenAccept(cause -> lost(routed.connection(), cause));
     }
 
-    /// Handles a closed connection. The backoff is reset only if the connection was long-lived,
-    /// because a peer that closes connections early may be refusing this client.
+    /// Handles a closed connection. The backoff is reset only if the connection lasted at least as
+    /// long as the maximum backoff, because a peer that closes connections early may be refusing
+    /// this client.
     private void lost(QuicConnection connection, CloseReason reason) {
       synchronized (ConnectionCache.this) {
         if (!open.contains(connection)) {

@@ -38,8 +38,9 @@ public final class DirectConnection {
   /// Whether data was passed to quiche since packets were last generated.
   private boolean unsent;
 
-  /// Bytes 0 to 7 of the `sockaddr` to which quiche addressed the last packet. This and the next
-  /// three fields let [PacketOutlet] detect a new destination without decoding the address.
+  /// The native `sockaddr` to which quiche addressed the last packet, split into four words: this
+  /// field holds bytes 0 to 7, and the next three hold the rest of an IPv6 address structure.
+  /// [PacketOutlet] compares the words to detect a new destination without decoding the address.
   long sockaddrWord0;
 
   long sockaddrWord1;

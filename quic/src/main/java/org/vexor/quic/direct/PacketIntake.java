@@ -29,7 +29,7 @@ public final class PacketIntake {
   /// bit is 0 in a short header (RFC 9000 §17.3.1).
   private static final int ID_OFFSET = 1;
 
-  /// An upper bound for the size of a datagram.
+  /// An upper bound for the size of a QUIC datagram (RFC 9221).
   private static final int MAX_DATAGRAM_BYTES = 64 * 1024;
 
   /// A cache of connections, keyed by the last eight bytes of the connection ID, which are random.
@@ -55,20 +55,20 @@ public final class PacketIntake {
   public boolean take(DatagramPacket packet, ChannelHandler codec) {
     ByteBuf bytes = packet.content();
     int length = bytes.readableBytes();
-    int from = bytes.readerIndex();
+    int start = bytes.readerIndex();
     if (length <= ID_OFFSET + ID_BYTES
         || !bytes.isDirect()
         || bytes.nioBufferCount() != 1
         || bytes.isReadOnly()
-        || bytes.getByte(from) < 0) {
+        || bytes.getByte(start) < 0) {
       return false;
     }
-    DirectConnection match = find(bytes, from + ID_OFFSET, codec);
-    if (match == null || match.address() == -1) {
+    DirectConnection connection = find(bytes, start + ID_OFFSET, codec);
+    if (connection == null || connection.address() == -1) {
       return false;
     }
     try {
-      receive(match, codec, address(bytes), length, packet);
+      receive(connection, codec, address(bytes), length, packet);
     } finally {
       boolean _ = packet.release();
     }
@@ -76,23 +76,23 @@ public final class PacketIntake {
   }
 
   private static long address(ByteBuf bytes) {
-    int from = bytes.readerIndex();
+    int start = bytes.readerIndex();
     return bytes.hasMemoryAddress()
-        ? bytes.memoryAddress() + from
-        : ChannelCalls.address(bytes.internalNioBuffer(from, bytes.readableBytes()));
+        ? bytes.memoryAddress() + start
+        : ChannelCalls.address(bytes.internalNioBuffer(start, bytes.readableBytes()));
   }
 
   private @Nullable DirectConnection find(ByteBuf bytes, int idOffset, ChannelHandler codec) {
     short prefix = bytes.getShort(idOffset);
     long key = bytes.getLong(idOffset + Short.BYTES);
-    CacheEntry match = idCache.get(key);
-    if (match != null && match.prefix() == prefix) {
-      return match.connection();
+    CacheEntry cached = idCache.get(key);
+    if (cached != null && cached.prefix() == prefix) {
+      return cached.connection();
     }
     QuicChannel channel = ChannelCalls.byId(codec, bytes.nioBuffer(idOffset, ID_BYTES));
     DirectConnection connection = channel == null ? null : channel.attr(DirectConnection.KEY).get();
     // Cache only open connections, because the entry of a closed one would never be removed.
-    if (match == null && connection != null && connection.channel().isOpen()) {
+    if (cached == null && connection != null && connection.channel().isOpen()) {
       idCache.put(key, new CacheEntry(prefix, connection));
       connection.idKeys.add(key);
     }
@@ -134,22 +134,23 @@ public final class PacketIntake {
   /// Passes the datagrams in quiche's receive queue to the sink. This runs after each packet,
   /// because one packet can hold hundreds of datagrams, and quiche drops datagrams when the queue
   /// is full.
-  private void deliver(DirectConnection from, DatagramSink sink) {
+  private void deliver(DirectConnection connection, DatagramSink sink) {
     // The sink may close the connection, so the address is read again after each datagram.
-    long address = from.address();
+    long address = connection.address();
     while (address != -1) {
       int length = QuicheCalls.receiveDatagram(address, memory.address(), MAX_DATAGRAM_BYTES);
       if (length < 0) {
         return;
       }
-      from.receivedDatagrams = true;
+      connection.receivedDatagrams = true;
       sink.datagram(datagram.setIndex(0, length));
-      address = from.address();
+      address = connection.address();
     }
   }
 
-  /// Ends a read batch: lets Netty process the events and streams of each connection that received
-  /// packets.
+  /// Ends a read batch, which is a group of packets that the event loop reads together. For each
+  /// connection that received packets, it lets Netty process the events and streams, updates the
+  /// connection IDs, and notifies the datagram sink if datagrams arrived.
   public void turnOver(ChannelHandler codec) {
     for (int i = 0; i < batchConnections.size(); i++) {
       DirectConnection current = batchConnections.get(i);
@@ -166,7 +167,10 @@ public final class PacketIntake {
     }
   }
 
-  /// Sends the pending packets of each connection that received packets in this batch.
+  /// Sends the pending packets of each connection that received packets in this batch, and resets
+  /// the batch.
+  ///
+  /// @param outlet writes the packets to the UDP port; if it is empty, Netty sends them
   public void send(Optional<PacketOutlet> outlet) {
     for (int i = 0; i < batchConnections.size(); i++) {
       DirectConnection current = batchConnections.get(i);

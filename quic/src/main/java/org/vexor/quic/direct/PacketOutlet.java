@@ -17,8 +17,9 @@ public final class PacketOutlet {
   /// its event loop.
   private static final int MAX_PACKETS = 4_096;
 
-  /// The offsets of the second to fourth words of a `sockaddr_in6`. A packet's destination is
-  /// compared with the previous destination word by word.
+  /// The byte offsets of the second to fourth words of a `sockaddr_in6`, whose 28 bytes are read as
+  /// three 8-byte words and one 4-byte word. A packet's destination is compared with the previous
+  /// destination word by word.
   private static final int WORD_1_OFFSET = 8;
 
   private static final int WORD_2_OFFSET = 16;
@@ -57,7 +58,8 @@ public final class PacketOutlet {
     port.end();
   }
 
-  /// Like [#send], but passes the packets to the kernel before it returns.
+  /// Like [#send], but also flushes the port, so that the packets are sent before this method
+  /// returns.
   public void sendNow(DirectConnection connection) {
     send(connection);
     port.flush();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Reads one message per unidirectional stream from an established connection. The channel's
-/// auto-read must be off. Event loop only.
+/// Reads one message per unidirectional stream from an established connection, by calling quiche,
+/// the QUIC library, directly. The channel's auto-read must be off. Event loop only.
 public final class MessageReceiver {
   /// The error code that is sent in STOP_SENDING frames. Solana clients ignore its value.
   private static final int STOP_SENDING_CODE = 0;
@@ -22,8 +22,8 @@ public final class MessageReceiver {
   private final MessageSink sink;
   private final LongObjectHashMap<PartialMessage> partialMessages = new LongObjectHashMap<>(4);
 
-  /// A delivered message whose buffer can be reused. A client that packs its packets splits most
-  /// messages across two of them.
+  /// A buffer from an already delivered message, kept for reuse, or null. Such buffers are needed
+  /// often: a client that fills each packet completely splits most messages across two packets.
   private @Nullable PartialMessage spare;
 
   /// Creates a receiver. Must be called on the channel's event loop.

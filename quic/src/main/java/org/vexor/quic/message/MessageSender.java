@@ -51,7 +51,11 @@ public final class MessageSender<T> {
   private long[] streams = new long[INITIAL_SLOTS];
   private long[] offeredNs = new long[INITIAL_SLOTS];
   private int mask = INITIAL_SLOTS - 1;
+
+  /// The sequence number of the oldest message in flight; `tail` is that of the next message to be
+  /// accepted. A sequence number ANDed with `mask` is an index into the ring.
   private long head;
+
   private long tail;
 
   /// The bytes of the last accepted message. Those from `remainderOffset` on have not been written

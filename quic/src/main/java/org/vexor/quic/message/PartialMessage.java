@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.vexor.quic.quiche.Scratch;
 
-/// The bytes received so far on an incomplete stream.
+/// A reusable buffer for the bytes received so far on an incomplete stream.
 final class PartialMessage {
   private static final int MIN_CAPACITY = 64;
 
@@ -13,7 +13,7 @@ final class PartialMessage {
   private ByteBuffer view = ByteBuffer.wrap(bytes);
   private int length;
 
-  /// Discards the content, for a message whose first bytes arrived at `nowNs`.
+  /// Empties the buffer, so that it can collect a new message whose first bytes arrived at `nowNs`.
   void restart(long nowNs) {
     firstArrivalNs = nowNs;
     length = 0;
@@ -38,7 +38,7 @@ final class PartialMessage {
     length += count;
   }
 
-  /// Returns the content, which is valid until the next [#restart].
+  /// Returns a view of the content, which is valid until the next call of [#add] or [#restart].
   ByteBuffer toBuffer() {
     return view.clear().limit(length);
   }

@@ -16,7 +16,8 @@ import org.vexor.quic.path.RouteDecision.Reason;
 /// Thread-safe.
 public final class PathSelector {
   /// After this many consecutive peers were reachable only through the tunnel, direct traffic is
-  /// assumed to be blocked, and new peers skip the direct attempt.
+  /// assumed to be blocked. Under [RoutePolicy#TUNNEL_IF_DIRECT_FAILS], new connections then skip
+  /// the direct attempt until a direct connection succeeds again.
   private static final int BLOCKED_AFTER_PEERS = 3;
 
   private final Route direct;
@@ -27,7 +28,8 @@ public final class PathSelector {
   private final Consumer<RouteDecision> observer;
   private final ExpiringAddressSet recentlyFailed;
 
-  /// The peers for which the direct route failed or was retried within the retry interval.
+  /// The peers for which the direct route failed or was retried within the last
+  /// [PathOptions#returnInterval].
   private final ExpiringAddressSet recentlyTried;
 
   private final AtomicInteger consecutiveTunnelOnlyPeers = new AtomicInteger();
@@ -91,7 +93,8 @@ public final class PathSelector {
   }
 
   /// Retries the direct route while a tunnelled connection is open, if the policy prefers the
-  /// direct route and the retry interval has passed. Only a success is reported to the observer.
+  /// direct route and [PathOptions#returnInterval] has passed since it was last tried. Only a
+  /// success is reported to the observer.
   ///
   /// @param current the route decision of the open connection
   /// @return the stage of the new connection, or empty if no attempt is due

@@ -73,7 +73,8 @@ final class RouteSelection {
     attempt(route, request, Reason.DIRECT_PREFERRED, () -> fail(Reason.NO_TUNNEL));
   }
 
-  /// Tries the tunnel without trying the direct route, and reports `reason` as the reason.
+  /// Tries the tunnel without trying the direct route. If the tunnel connects, the decision records
+  /// `reason` as the explanation.
   void skipDirect(Route tunnel, Reason reason) {
     attempt(tunnel, request, reason, this::failIfExhausted);
   }
@@ -88,7 +89,7 @@ final class RouteSelection {
         () -> fail(Reason.NOTHING_CAME_THROUGH, decision -> {}));
   }
 
-  /// Tries `first` for at most `firstTimeout`, and `second` if that attempt fails.
+  /// Tries the direct route for at most `directTimeout`, and the tunnel if that attempt fails.
   void withFallback(Route first, Route second, Duration firstTimeout) {
     Duration timeout =
         request.timeout().compareTo(firstTimeout) < 0 ? request.timeout() : firstTimeout;
@@ -99,18 +100,20 @@ final class RouteSelection {
         () -> attempt(second, request, Reason.DIRECT_FAILED, this::failIfExhausted));
   }
 
-  /// Tries `first`, and starts `second` after `headStart` or as soon as `first` fails.
+  /// Tries the direct route, and also starts trying the tunnel after `headStart` or as soon as the
+  /// direct attempt fails.
   void race(Route first, Route second, Duration headStart) {
-    var other = new Once(() -> attempt(second, request, Reason.WON_RACE, this::failIfExhausted));
+    var startTunnel =
+        new Once(() -> attempt(second, request, Reason.WON_RACE, this::failIfExhausted));
     attempt(
         first,
         request,
         Reason.WON_RACE,
         () -> {
-          other.run();
+          startTunnel.run();
           failIfExhausted();
         });
-    timer.after(headStart, other);
+    timer.after(headStart, startTunnel);
   }
 
   /// Runs a task at most once, and only while the selection is undecided. A race uses it to start

@@ -208,7 +208,10 @@ public final class ChannelCalls {
     return previous != current;
   }
 
-  /// Returns the `quiche_recv_info` of a connection, which is the same for its lifetime.
+  /// Returns the native `quiche_recv_info` structure of a connection, which holds the addresses of
+  /// a received packet. The buffer is the same for the connection's lifetime.
+  ///
+  /// @param connection the object that [QuicheCalls#connection] returns
   public static ByteBuffer receiveInfo(Object connection) {
     try {
       return (ByteBuffer) RECEIVE_INFO.invokeExact(connection);

@@ -154,7 +154,8 @@ public final class QuicheCalls {
         Bindings.type("Quiche"), name, MethodType.methodType(result, arguments));
   }
 
-  /// Returns Netty's connection object, which does not change once the connection is established.
+  /// Returns Netty's package-private wrapper of the channel's quiche connection. It does not change
+  /// once the connection is established.
   public static Object connection(QuicChannel channel) {
     try {
       return (Object) CONNECTION.invokeExact(channel);
@@ -218,7 +219,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// Returns the current maximum UDP payload.
+  /// Returns the size in bytes of the largest UDP payload that the connection can currently send.
   public static int maxPacketBytes(long connection) {
     try {
       return (int) MAX_PACKET.invokeExact(connection);

@@ -15,7 +15,8 @@ final class QuotedIds {
   /// The maximum length of a connection ID (RFC 9000 §17.2).
   private static final int MAX_ID_BYTES = 20;
 
-  /// The header form bit, which is set only during the handshake (RFC 9000 §17.2).
+  /// The header form bit of the first byte. It is set in long headers, which are used only during
+  /// the handshake (RFC 9000 §17.2).
   private static final int LONG_HEADER = 0x80;
 
   private QuotedIds() {}

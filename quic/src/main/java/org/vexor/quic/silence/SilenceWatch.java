@@ -26,7 +26,7 @@ public final class SilenceWatch {
   /// time.
   private final List<SilentPeer> peers = new ArrayList<>();
 
-  /// The peers with an outstanding probe, by the peer's connection ID. The address would not do as
+  /// The peers with an outstanding probe, by the peer's connection ID. The address is unsuitable as
   /// a key, because thousands of connections may share an address, and an ICMP error concerns only
   /// one of them.
   private final Map<QuicConnectionAddress, SilentPeer> probedPeers = new HashMap<>();
@@ -109,6 +109,7 @@ public final class SilenceWatch {
         return;
       }
     }
+    // Otherwise, check the probed peers whose connection ID is not in the table.
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
       if (peer.isProbing()

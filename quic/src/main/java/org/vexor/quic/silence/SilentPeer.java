@@ -12,7 +12,8 @@ public final class SilentPeer {
   /// The number of consecutive probes that must cause an ICMP port unreachable error before the
   /// peer is considered dead. These probes span 2 s. If the cause is only a NAT rebinding, a packet
   /// from the peer's new port arrives within that time, because Vexor's clients send every 500 ms.
-  /// The limit is a count and not a duration, so that a pause of this process cannot exhaust it.
+  /// The limit is a count and not a duration, so that a peer is not declared dead merely because
+  /// this process was paused.
   private static final int MAX_UNREACHABLE_ERRORS = 9;
 
   private static final long UNREACHABLE_RETRY_NS = 250_000_000;

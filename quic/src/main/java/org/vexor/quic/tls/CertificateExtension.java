@@ -41,7 +41,7 @@ final class CertificateExtension {
     return new byte[][] {
       critical(BASIC_CONSTRAINTS, value(Der.SEQUENCE, TRUE)),
       critical(KEY_USAGE, value(Der.BIT_STRING, CA_KEY_USAGE)),
-      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, identifier(subjectKey)))
+      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, keyIdentifier(subjectKey)))
     };
   }
 
@@ -59,15 +59,15 @@ final class CertificateExtension {
       critical(KEY_USAGE, value(Der.BIT_STRING, SERVER_KEY_USAGE)),
       nonCritical(EXTENDED_KEY_USAGE, value(Der.SEQUENCE, SERVER_AUTH)),
       nonCritical(ALTERNATIVE_NAMES, value(Der.SEQUENCE, alternativeNames.toArray(byte[][]::new))),
-      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, identifier(subjectKey))),
+      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, keyIdentifier(subjectKey))),
       nonCritical(
           AUTHORITY_KEY_IDENTIFIER,
-          value(Der.SEQUENCE, value(Der.CONTEXT_0_PRIMITIVE, identifier(authorityKey))))
+          value(Der.SEQUENCE, value(Der.CONTEXT_0_PRIMITIVE, keyIdentifier(authorityKey))))
     };
   }
 
   /// Derives a key identifier as the SHA-1 hash of the public key (RFC 5280 §4.2.1.2, method 1).
-  private static byte[] identifier(PublicKey key) {
+  private static byte[] keyIdentifier(PublicKey key) {
     byte[] encoded = key.getEncoded();
     try {
       MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
@@ -78,11 +78,11 @@ final class CertificateExtension {
     }
   }
 
-  private static byte[] critical(byte[] identifier, byte[] content) {
-    return value(Der.SEQUENCE, identifier, TRUE, value(Der.OCTET_STRING, content));
+  private static byte[] critical(byte[] oid, byte[] content) {
+    return value(Der.SEQUENCE, oid, TRUE, value(Der.OCTET_STRING, content));
   }
 
-  private static byte[] nonCritical(byte[] identifier, byte[] content) {
-    return value(Der.SEQUENCE, identifier, value(Der.OCTET_STRING, content));
+  private static byte[] nonCritical(byte[] oid, byte[] content) {
+    return value(Der.SEQUENCE, oid, value(Der.OCTET_STRING, content));
   }
 }

@@ -18,7 +18,8 @@ final class Der {
   static final int GENERALIZED_TIME = 0x18;
   static final int SEQUENCE = 0x30;
   static final int SET = 0x31;
-  // Context-specific tags, written [0], [2] and so on in ASN.1. The last two are constructed.
+  // Context-specific tags, which ASN.1 writes as [0], [2] and so on. The tags without the suffix
+  // _PRIMITIVE mark constructed values, which contain other values.
   static final int CONTEXT_0_PRIMITIVE = 0x80;
   static final int CONTEXT_2_PRIMITIVE = 0x82;
   static final int CONTEXT_7_PRIMITIVE = 0x87;
@@ -77,9 +78,9 @@ final class Der {
       int actualTag = source.get() & 0xff;
       int length = source.get() & 0xff;
       if (length > MAX_SHORT_FORM_LENGTH) {
-        int bytes = length & MAX_SHORT_FORM_LENGTH;
+        int lengthBytes = length & MAX_SHORT_FORM_LENGTH;
         length = 0;
-        for (int i = 0; i < bytes; i++) {
+        for (int i = 0; i < lengthBytes; i++) {
           length = Math.addExact(Math.multiplyExact(length, 1 << Byte.SIZE), source.get() & 0xff);
         }
       }

@@ -39,8 +39,9 @@ public final class LocalAuthority {
   /// server may run for months without a restart.
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(90);
 
-  /// A renewal keeps old DNS names only up to this total, and likewise old IP addresses. Every
-  /// handshake carries them, and temporary IPv6 addresses would otherwise accumulate.
+  /// The limit up to which a renewed certificate is filled with DNS names from the old certificate.
+  /// The same limit applies separately to IP addresses. Every handshake carries the names and
+  /// addresses, and temporary IPv6 addresses would otherwise accumulate.
   private static final int MAX_NAMES = 16;
 
   private static final int PEM_LINE_LENGTH = 64;
@@ -209,8 +210,8 @@ public final class LocalAuthority {
     }
   }
 
-  /// Writes the certificates `ca.pem` and `cert.pem`, and their private keys `ca-key.pem` and
-  /// `key.pem`. Only the owner can read the key files.
+  /// Writes the certificates `ca.pem` and `cert.pem`, the server's private key `key.pem`, and the
+  /// CA's private key `ca-key.pem` if it is available. Only the owner can read the key files.
   public void save(Path directory) throws IOException {
     try {
       DurableFile.createDirectories(directory);

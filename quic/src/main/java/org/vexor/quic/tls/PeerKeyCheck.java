@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A trust manager that authenticates peers by their Ed25519 public key instead of by a CA. A
 /// connection may pin the one key that it accepts; the pin is kept until the connection's
-/// `SSLEngine` is garbage collected. Without a pin, any Ed25519 key is accepted.
+/// `SSLEngine` is garbage collected. Without a pin, any Ed25519 key is accepted. A server can be
+/// configured to accept CA-issued client certificates as well.
 ///
 /// [#getAcceptedIssuers] returns no issuers, because a client would otherwise send its certificate
 /// only if one of them had issued it.
@@ -28,7 +29,7 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   private final Map<SSLEngine, Ed25519Key> pins = Collections.synchronizedMap(new WeakHashMap<>());
 
   /// Validates client certificates against CAs. It is present only on a server that accepts both
-  /// CA-issued certificates and bare keys.
+  /// CA-issued certificates and any certificate with an Ed25519 key.
   private final Optional<X509TrustManager> issuers;
 
   PeerKeyCheck(PeerTrust trust) {

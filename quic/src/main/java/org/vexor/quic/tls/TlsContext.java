@@ -14,9 +14,9 @@ import javax.net.ssl.TrustManagerFactory;
 /// cache. Thread-safe. It needs no closing: its native memory is freed once it and its connections
 /// have been garbage collected.
 public final class TlsContext {
-  /// The supported signature algorithms. They are listed explicitly because BoringSSL's defaults
-  /// omit Ed25519 and P-521. The others are those that public CAs use. TLS 1.3 allows RSA PKCS#1
-  /// only for signatures in certificates (RFC 8446 §4.2.3).
+  /// The supported signature algorithms: Ed25519, and those that public CAs use. They are listed
+  /// explicitly because BoringSSL's defaults omit Ed25519 and P-521. TLS 1.3 allows RSA PKCS#1 only
+  /// for signatures in certificates (RFC 8446 §4.2.3).
   private static final String[] SIGNATURE_ALGORITHMS = {
     "ed25519",
     "ecdsa_secp256r1_sha256",

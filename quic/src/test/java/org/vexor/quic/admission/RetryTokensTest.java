@@ -18,7 +18,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 /// Tests the validation of Retry tokens, and the table of used tokens that prevents replays. A
-/// token with a connection ID of 20 bytes is 61 bytes long.
+/// token with a connection ID of 20 bytes is 61 bytes long, so the tests use byte indexes up to 60.
 final class RetryTokensTest {
   private static final long LIFETIME_MS = 5_000;
   private static final byte[] KEY = new byte[RetryTokens.KEY_LENGTH_BYTES];

@@ -159,7 +159,7 @@ final class ConnectionCacheTest {
     }
     reachable = true;
     timer.advance(Duration.ofSeconds(10));
-    Lab.await("open", () -> cache.find(target) instanceof Lookup.Open);
+    Lab.await("the connection to open", () -> cache.find(target) instanceof Lookup.Open);
     assertEquals(6, cache.count(CacheEvent.CONNECT_FAILED));
   }
 
@@ -174,7 +174,7 @@ final class ConnectionCacheTest {
     Lab.await("connection loss", () -> cache.count(CacheEvent.LOST) == 1);
     assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
     Lab.await(
-        "open again",
+        "the connection to reopen",
         () -> {
           timer.advance(OPTIONS.firstPause()); // The backoff may not have started yet.
           return cache.find(target) instanceof Lookup.Open;
@@ -188,7 +188,7 @@ final class ConnectionCacheTest {
     QuicConnection first = open(target);
     betterRouteAvailable = true;
     timer.advance(OPTIONS.keepAliveInterval());
-    Lab.await("replaced", () -> cache.count(CacheEvent.REPLACED) == 1);
+    Lab.await("the connection to be replaced", () -> cache.count(CacheEvent.REPLACED) == 1);
     betterRouteAvailable = false;
     QuicConnection second = open(target);
     assertNotSame(first, second);

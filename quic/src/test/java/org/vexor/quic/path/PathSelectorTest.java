@@ -206,7 +206,7 @@ final class PathSelectorTest {
     var failedRetry = selector.better(tunnelDecision, request).orElseThrow();
     direct.fail();
     expectNoRoute(failedRetry);
-    assertEquals(List.of(tunnelDecision), decisions, "no new route decision is reported");
+    assertEquals(List.of(tunnelDecision), decisions, "a failed retry must not be reported");
     assertEquals(Optional.empty(), selector.better(tunnelDecision, request));
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
@@ -219,7 +219,7 @@ final class PathSelectorTest {
     assertEquals(
         Optional.empty(),
         selector.better(directDecision, request),
-        "no route is preferred to the direct one");
+        "a direct connection must not be replaced");
     assertEquals(1, tunnel.attempts.size());
   }
 
