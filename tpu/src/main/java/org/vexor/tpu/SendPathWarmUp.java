@@ -31,17 +31,20 @@ import org.vexor.tpu.server.TpuServer;
 /// Makes the JIT compiler compile the send path before the first real transaction. A sender with
 /// little traffic would otherwise run interpreted code for hours.
 ///
-/// It sends dummy transactions with a throwaway identity to a temporary server on loopback. An
-/// in-memory network would leave out the system calls, which are the slowest part to interpret.
+/// The warm-up sends dummy transactions with a throwaway identity to a temporary server on
+/// loopback. It uses real sockets and not an in-memory network, because the code that makes the
+/// system calls is the slowest part while it is interpreted.
 public final class SendPathWarmUp {
-  /// The number of dummy transactions in each round. Every round has its own sender and server. The
-  /// optimizing JIT compiler (C2) compiles a method after 5,000 to 15,000 calls. It leaves out
-  /// branches that have never run, and discards the compiled code when one is taken. The short
-  /// rounds therefore come first, to show it how connections open and close.
+  /// The number of dummy transactions in each round. Every round has its own sender and server.
+  ///
+  /// The optimizing JIT compiler (C2) compiles a method after 5,000 to 15,000 calls. It leaves out
+  /// branches that have never run, and discards the compiled code when such a branch is taken
+  /// later. The short rounds therefore come first, so that the branches for opening and closing
+  /// connections have already run when C2 compiles the methods.
   private static final int[] ROUNDS = {400, 400, 400, 400, 400, 400, 3_000, 6_000, 6_000, 6_000};
 
-  /// The number of transactions that start a round without a pause. They exceed the server's
-  /// [#STREAM_LIMIT], so that the code that waits for more streams runs too.
+  /// The number of transactions that are submitted without a pause at the start of each round. It
+  /// exceeds the server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
   private static final int BURST = 64;
 
   private static final int STREAM_LIMIT = 16;
@@ -50,14 +53,15 @@ public final class SendPathWarmUp {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int UNLIMITED_RATE = 10_000_000;
 
-  /// The pause after each submission. It lets the event loop go idle, so that the next submission
+  /// The minimum pause after each submission that follows the initial burst. The pause is repeated
+  /// until the transaction has arrived. It lets the event loop go idle, so that the next submission
   /// also exercises the wake-up path.
   private static final long PAUSE_NS = 50_000;
 
   private SendPathWarmUp() {}
 
-  /// Runs the warm-up, which blocks for a few seconds and for at most 30. Call it once per process,
-  /// on any thread.
+  /// Runs the warm-up, which normally blocks for a few seconds, and stops sending after 30 s. Call
+  /// it once per process, on any thread.
   ///
   /// @param cancelled returns true to end the warm-up early
   /// @return the number of transactions that were delivered
@@ -93,7 +97,8 @@ public final class SendPathWarmUp {
         LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
       List<TpuTarget> leaders = List.of(new TpuTarget(identity.publicKey(), server.localAddress()));
       TransactionHistory history = history(round);
-      // Vary the options and the requests, so that both sides of their branches run.
+      // Vary the options and the requests, so that both outcomes of the sender's conditionals on
+      // them occur.
       boolean resends = round % 2 == 0;
       try (QuicSender sender =
           QuicSender.start(
@@ -129,8 +134,10 @@ public final class SendPathWarmUp {
     return delivered.sum();
   }
 
-  /// Returns a history whose callbacks have one of three classes. With fewer, C2 would inline them,
-  /// and discard the compiled code when it meets the application's own callbacks.
+  /// Returns a history for this round. The three cases look identical on purpose: each lambda
+  /// expression has its own class, so the history's call sites see three different classes. With
+  /// only one or two, C2 would inline the callbacks, and would discard the compiled code when the
+  /// application later passes its own.
   private static TransactionHistory history(int round) {
     return switch (round % 3) {
       case 0 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});

@@ -23,7 +23,7 @@ public record SilenceTimes(Duration first, Duration longest, Duration lost) {
     }
     if (lost.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "the peer timeout " + lost + " must be longer than the first probe interval " + first);
+          "the peer timeout " + lost + " must be at least the first probe interval " + first);
     }
   }
 

@@ -23,7 +23,8 @@ import org.vexor.tpu.send.TpuTarget;
 /// call [#accepted] before each submission, and report inclusions with [#seen]. Thread-safe, with
 /// striped locks.
 public final class TransactionHistory implements SendListener {
-  /// The default capacity: about 40 MB, and eight minutes at 128 transactions/s.
+  /// The default capacity in transactions. It needs about 40 MB, and covers eight minutes at 128
+  /// transactions/s.
   public static final int DEFAULT_STORIES = 1 << 16;
 
   /// The maximum number of leaders with statistics. It equals the default capacity of a sender's
@@ -81,7 +82,8 @@ public final class TransactionHistory implements SendListener {
     stripe(signature).removeIfOutcomeUnknown(signature);
   }
 
-  /// Records that a transaction was not accepted.
+  /// Records that a transaction was refused before it was submitted, instead of being passed to
+  /// [#accepted].
   ///
   /// @return false if it already has an entry, which is kept
   public boolean refused(Signature signature, String why) {
@@ -141,14 +143,14 @@ public final class TransactionHistory implements SendListener {
   public void queued(Signature signature, TpuTarget target) {
     long nowNs = clockNs.getAsLong();
     long slot = currentSlot.getAsLong();
-    step(signature, Step.QUEUED, target, entry -> entry.recordQueued(target, slot, nowNs));
+    recordStep(signature, Step.QUEUED, target, entry -> entry.recordQueued(target, slot, nowNs));
   }
 
   @Override
   public void sent(Signature signature, TpuTarget target, long waitedNs) {
     long nowNs = clockNs.getAsLong();
     leaders.onSent(target.identity());
-    step(signature, Step.SENT, target, entry -> entry.recordSent(target, nowNs));
+    recordStep(signature, Step.SENT, target, entry -> entry.recordSent(target, nowNs));
   }
 
   @Override
@@ -164,15 +166,15 @@ public final class TransactionHistory implements SendListener {
 
   @Override
   public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
-    String why = detail.isEmpty() ? reason.name() : reason + ": " + detail;
+    String description = detail.isEmpty() ? reason.name() : reason + ": " + detail;
     stripe(signature)
         .withEntry(
             signature,
             entry -> {
-              entry.recordLost(target, why);
+              entry.recordLost(target, description);
               return true;
             });
-    emit(signature, Step.LOST, target + ": " + why);
+    emit(signature, Step.LOST, target + ": " + description);
   }
 
   @Override
@@ -192,7 +194,7 @@ public final class TransactionHistory implements SendListener {
     }
   }
 
-  /// Records the commitment of the block that holds a transaction.
+  /// Records the commitment level that the transaction's block has reached.
   ///
   /// @param commitment `processed`, `confirmed` or `finalized`
   public void reached(Signature signature, String commitment) {
@@ -222,7 +224,7 @@ public final class TransactionHistory implements SendListener {
     end(signature, Stage.ENDED, Step.ENDED, why);
   }
 
-  private void step(
+  private void recordStep(
       Signature signature, Step step, TpuTarget target, Consumer<HistoryEntry> update) {
     stripe(signature)
         .withEntry(
@@ -239,12 +241,12 @@ public final class TransactionHistory implements SendListener {
     listener.step(signature, step, detail);
   }
 
-  /// The history of a transaction; empty if it is unknown or was evicted.
+  /// Returns the history of a transaction, or empty if it is unknown or was evicted.
   public Optional<TransactionStory> find(Signature signature) {
     return stripe(signature).withEntry(signature, HistoryEntry::snapshot);
   }
 
-  /// The most recently submitted transactions, newest first.
+  /// Returns up to `limit` of the most recently recorded transactions, newest first.
   public List<TransactionStory> latest(int limit) {
     return Stream.of(stripes)
         .flatMap(stripe -> stripe.latest(limit).stream())
@@ -253,12 +255,12 @@ public final class TransactionHistory implements SendListener {
         .toList();
   }
 
-  /// The statistics of the most recently used leaders.
+  /// Returns the statistics of the most recently used leaders.
   public List<LeaderStatistics> leaders() {
     return leaders.statistics();
   }
 
-  /// A snapshot of the counters.
+  /// Returns a snapshot of the counters.
   public HistoryCounts counts() {
     Map<Step, Long> steps = new EnumMap<>(Step.class);
     for (Step step : Step.values()) {

@@ -16,15 +16,17 @@ import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
 
 /// One QUIC connection to a target leader. It sends the attempts in the target's queue as far as
-/// stream limits and congestion control allow. Confined to its event loop, except where noted.
+/// stream limits, congestion control and pacing allow. An attempt is one delivery of one
+/// transaction to this leader. Confined to the connection's event loop, except where noted.
 final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt> {
   /// An attempt is abandoned once this many connections have closed while it was in flight, because
   /// its transaction may be the reason why the leader closes them.
   private static final int MAX_CONNECTIONS_PER_ATTEMPT = 4;
 
-  /// How long after a connection's first acknowledgement all acknowledgements remain provisional. A
-  /// leader rejects a client right after the handshake, but its QUIC stack may have acknowledged
-  /// the first streams by then.
+  /// The probation period, which starts at a connection's first acknowledgement. Until it ends,
+  /// acknowledgements are provisional and are not reported. A leader that rejects a client closes
+  /// the connection right after the handshake, but its QUIC stack may have acknowledged the first
+  /// streams by then.
   private static final Duration PROBATION = Duration.ofMillis(50);
 
   private final TargetQueue queue;
@@ -38,8 +40,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// An attempt that was dequeued, but that the connection has not accepted yet.
   private @Nullable Attempt heldAttempt;
 
-  /// The attempts that the connection accepted at [#offeredNs], and that are not reported yet. The
-  /// listener is called after the flush, so that it does not delay the packets.
+  /// The attempts that the connection accepted at the time [#offeredNs], and that have not yet been
+  /// reported as sent. Reporting is deferred to [#reportSent], so that the sender's listener
+  /// does not delay the packets.
   private final List<Attempt> unreported = new ArrayList<>();
 
   private long offeredNs;
@@ -48,7 +51,11 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private Optional<Pacer> pacer = Optional.empty();
   private boolean isPacingTimerSet;
   private boolean onProbation = true;
+
+  /// The start of the acknowledgement timeout: when a packet last arrived, or when the session
+  /// began to wait for an acknowledgement, whichever is later.
   private volatile long lastReceivedNs;
+
   private volatile boolean awaitsAck;
 
   private record ProvisionalAck(Attempt attempt, long elapsedNs) {}
@@ -59,11 +66,11 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   }
 
   @Override
-  public void opened(QuicConnection opened) {
-    connection = Optional.of(opened);
-    sender = Optional.of(opened.messages(queue.options().underWay(), this));
+  public void opened(QuicConnection newConnection) {
+    connection = Optional.of(newConnection);
+    sender = Optional.of(newConnection.messages(queue.options().underWay(), this));
     lastReceivedNs = System.nanoTime();
-    opened.onTurn(this::onPackets);
+    newConnection.onTurn(this::onPackets);
     updatePacer();
     queue.opened(this);
     pumpNow();
@@ -75,6 +82,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     reportSent();
   }
 
+  /// Reports the attempts in [#unreported] as sent.
   private void reportSent() {
     for (int i = 0; i < unreported.size(); i++) {
       table.onSent(unreported.get(i), offeredNs);
@@ -82,6 +90,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     unreported.clear();
   }
 
+  /// Ends the probation period, and reports the provisional acknowledgements as final.
   private void endProbation() {
     onProbation = false;
     provisionalAcks.forEach(ack -> table.onAcknowledged(ack.attempt(), ack.elapsedNs()));
@@ -112,8 +121,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     reportSent();
   }
 
-  /// Processes acknowledgements and stopped streams, which frees capacity, and then sends queued
-  /// attempts.
+  /// Processes acknowledgements and stopped streams, which frees capacity, and then passes queued
+  /// attempts to the connection. It does not flush the connection.
   private void pump() {
     if (sender.isEmpty()) {
       return;
@@ -134,7 +143,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
     if (!isPacingTimerSet) {
       isPacingTimerSet = true;
-      // Reading the statistics allocates, so it is done only when the old rate causes a delay.
+      // Reading the statistics allocates memory, so the pacing rate is refreshed only when it would
+      // delay a transaction.
       updatePacer();
       connection.orElseThrow().schedule(pacingTask, Duration.ofNanos(pacer.get().delayNs(nowNs)));
     }
@@ -230,6 +240,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     CloseCode code = CloseCode.of(reason);
     long nowNs = System.nanoTime();
     requeueHeld();
+    // Without a TPU close code the leader did not reject this client, so the provisional
+    // acknowledgements are valid.
     if (code == CloseCode.OTHER) {
       endProbation();
     }

@@ -8,7 +8,8 @@ import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Lookup;
 import org.vexor.quic.cache.Target;
 
-/// The queue of send attempts for one target leader, and its connection if it has one.
+/// The queue of send attempts for one target leader, and the leader's connection (a [Session]) if
+/// one is open. An attempt is one delivery of one transaction to this leader.
 ///
 /// Any thread may enqueue. The connection's event loop dequeues. While there is no connection, the
 /// sender's timer calls [#expire] to drop the attempts that have waited too long.
@@ -21,7 +22,8 @@ final class TargetQueue {
   private final SenderOptions options;
   private final AttemptQueue waiting;
 
-  /// The open connections, the active one last. There are two during a route change.
+  /// The open connections; the last one is the active one, which sends the queued attempts. There
+  /// are two while the connection is moving to a better route.
   private final List<Session> sessions = new ArrayList<>();
 
   private volatile @Nullable Session active;
@@ -44,6 +46,7 @@ final class TargetQueue {
     return options;
   }
 
+  /// Returns the attempts that are waiting to be sent.
   AttemptQueue waiting() {
     return waiting;
   }
@@ -59,7 +62,8 @@ final class TargetQueue {
     wake();
   }
 
-  /// Marks the connection as used, and starts connecting if no connection exists.
+  /// Marks the connection as used in the cache, which starts connecting if it has no entry for the
+  /// target. Does nothing if that was last done less than [#TOUCH_INTERVAL_NS] ago.
   void touch(ConnectionCache cache, long nowNs) {
     if (nowNs - touchedNs < TOUCH_INTERVAL_NS) {
       return;
@@ -82,11 +86,11 @@ final class TargetQueue {
   }
 
   /// Makes a new connection the active one.
-  void opened(Session opened) {
+  void opened(Session session) {
     synchronized (sessions) {
       lastFailure = "";
-      sessions.add(opened);
-      active = opened;
+      sessions.add(session);
+      active = session;
     }
   }
 
@@ -94,7 +98,7 @@ final class TargetQueue {
     return active != null;
   }
 
-  /// Whether a session is the active one. A session on a better route may have replaced it.
+  /// Returns whether a session is the active one. A session on a better route may have replaced it.
   boolean isActive(Session session) {
     return active == session;
   }

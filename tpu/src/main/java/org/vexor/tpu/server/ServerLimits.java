@@ -16,7 +16,8 @@ import org.vexor.quic.admission.RetryPolicy;
 /// @param newPerMinutePerAddress the maximum number of handshakes per minute from one IP address
 /// @param newPerSecond the maximum number of handshakes per second in total
 /// @param perSecond the maximum number of transactions per second in total, of which a fifth is
-///   reserved for unstaked clients. When staked clients saturate the rest, it is divided by stake.
+///   reserved for unstaked clients. When staked clients demand more than the other four fifths,
+///   each of them gets a share in proportion to its stake.
 /// @param unstakedPerSecond the maximum number of transactions per second of each unstaked
 ///   connection
 /// @param streams the maximum number of concurrent streams per connection. The QUIC library
