@@ -21,10 +21,10 @@ import org.vexor.packet.socket.SocketPorts;
 /// An engine that uses recvmmsg and sendmmsg, which move a whole batch of datagrams in one system
 /// call.
 ///
-/// It does not copy or allocate per datagram: the kernel receives directly into the buffers that
-/// handlers read, and sends from the memory that the application wrote. With
-/// [PortOptions#withReusePort], several engines can bind the same port and divide its flows among
-/// them.
+/// It does not allocate per datagram. The kernel receives directly into the buffers that handlers
+/// read, and sends from the memory that the application wrote. Only a port with generic receive
+/// offload (GRO) needs one extra copy of each received datagram. With [PortOptions#withReusePort],
+/// several engines can bind the same port and divide its flows among them.
 public final class BatchEngine implements SocketEngine {
   private final Instant openedAt;
   private final Receiver receiver;
@@ -89,7 +89,7 @@ public final class BatchEngine implements SocketEngine {
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
     }
-    // Poll the registered devices, then send what the ports have queued.
+    // Poll the companions (other devices that share this thread), then send the queued datagrams.
     work += ports.serve() + ports.flush();
     if (work == 0) {
       // Use the idle cycle to check the kernel's drop counters.

@@ -16,24 +16,29 @@ import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
-/// ports' handlers. The receive buffers are called frames, and a [FrameLedger] tracks which of them
-/// are free. For a port with UDP_GRO, the kernel writes into larger buffers, from which each
-/// datagram is copied into a frame.
+/// ports' handlers.
+///
+/// The buffers that handlers read are called frames, and a [FrameLedger] tracks which of them are
+/// free. A slot is one entry of the recvmmsg array. It normally receives one message, which is one
+/// datagram, directly into a frame. On a port with generic receive offload (UDP_GRO), a message can
+/// hold several datagrams. Such messages are received into separate, larger buffers, from which
+/// each datagram is copied into a frame.
 final class Receiver {
   /// The maximum number of messages per recvmmsg call. At this size, the overhead of the system
   /// call is small compared with the cost of the kernel's UDP stack.
   private static final int BATCH_SIZE = 64;
 
-  /// The number of datagrams after which a port's turn ends in a duty cycle, for fairness.
+  /// Once a port has received this many datagrams in one duty cycle, no further batch is read from
+  /// it, so that it cannot starve the other ports.
   private static final int MAX_PER_CYCLE = 256;
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /// The number of messages per recvmmsg call with UDP_GRO.
+  /// The maximum number of messages per recvmmsg call on a port with UDP_GRO.
   private static final int GRO_BATCH_SIZE = 32;
 
-  /// The size of a buffer with UDP_GRO. The extra cache line keeps the buffers from starting in the
-  /// same cache set.
+  /// The size of the buffer for one UDP_GRO message, which holds up to 64 KiB. The extra cache line
+  /// keeps the buffers from all starting in the same CPU cache set.
   private static final int GRO_BUFFER_BYTES = 64 * 1024 + CACHE_LINE_BYTES;
 
   private final FrameLedger ledger;
@@ -44,14 +49,14 @@ final class Receiver {
   private final int frameBytes;
   private final int maxPayloadBytes;
 
-  /// The batch for ports with UDP_GRO, created when the first of them receives.
+  /// The batch that all ports with UDP_GRO share. It is created on first use.
   private Optional<ReceiveBatch> groBatch = Optional.empty();
 
   /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
   private final int[] slotFrames;
 
   /// The number of leading slots that were given a frame. A slot whose datagram has been delivered
-  /// holds [FrameLedger#NONE] until it is refilled.
+  /// holds [FrameLedger#NONE] until [#refillSlots] runs.
   private int filledSlots;
 
   /// Whether any of the first [#filledSlots] slots has been emptied by a delivery.
@@ -60,7 +65,7 @@ final class Receiver {
   /// The port on which the current batch was received.
   private Optional<SocketPort> batchPort = Optional.empty();
 
-  /// The position in the current batch.
+  /// Iterates over the datagrams of the current batch, which is the one that was received last.
   private final SegmentCursor cursor;
 
   private long receivedNs;
@@ -175,7 +180,8 @@ final class Receiver {
             messages.sourceHigh(message),
             messages.sourceLow(message),
             messages.sourcePort(message));
-        // Set the datagram's destination address, from IP_PKTINFO if the port needs that.
+        // Set the datagram's destination address. If the port cannot determine that address itself,
+        // it is read from the PKTINFO control message.
         boolean hasTarget =
             receivingPort.asksForTarget() && messages.readTarget(message, packetInfo);
         receivingPort.tellTarget(datagram, packetInfo, hasTarget);
@@ -195,8 +201,9 @@ final class Receiver {
     return frame;
   }
 
-  /// Copies the current datagram into the frame of the last slot, and removes and returns that
-  /// frame. There always is one, because handlers cannot retain the ledger's reserve.
+  /// Copies the current datagram from its UDP_GRO buffer into a frame, and returns that frame. The
+  /// frame is taken from the last filled slot. A filled slot always exists, because the ledger
+  /// reserves some frames that handlers cannot retain.
   private int copyToFrame() {
     filledSlots = refillSlots() - 1;
     int frame = slotFrames[filledSlots];

@@ -2,25 +2,27 @@ package org.vexor.packet.batch;
 
 import org.vexor.linux.socket.ReceiveBatch;
 
-/// Iterates over the datagrams of a [ReceiveBatch]. With UDP_GRO, one message of the batch holds
-/// several datagrams of equal length, of which the last may be shorter.
+/// Iterates over the datagrams of a [ReceiveBatch], which holds the messages of one recvmmsg call.
+/// A message is normally one datagram. With generic receive offload (UDP_GRO), a message can hold
+/// several datagrams, called segments. They have equal length, except that the last may be shorter.
 final class SegmentCursor {
   private ReceiveBatch batch;
   private boolean isCoalesced;
   private int messageCount;
 
-  /// The message of the current datagram, or -1 before the first call of [#next].
+  /// The index of the message that holds the current datagram, or -1 before the first call of
+  /// [#next].
   private int message = -1;
 
   private int messageBytes;
   private int segmentBytes;
 
-  /// The start of the current datagram within its message.
+  /// The offset of the current datagram within its message.
   private int start;
 
   private int length;
 
-  /// Creates a cursor without datagrams.
+  /// Creates a cursor that has no datagrams until [#reset] is called.
   SegmentCursor(ReceiveBatch batch) {
     this.batch = batch;
   }
@@ -70,21 +72,22 @@ final class SegmentCursor {
     return batch;
   }
 
+  /// Returns whether the batch came from a socket with UDP_GRO.
   boolean isCoalesced() {
     return isCoalesced;
   }
 
-  /// The index of the message that holds the current datagram.
+  /// Returns the index of the message that holds the current datagram.
   int message() {
     return message;
   }
 
-  /// The offset of the current datagram in the batch's payload.
+  /// Returns the offset of the current datagram in the batch's payload memory.
   long offset() {
     return batch.offset(message) + start;
   }
 
-  /// The length of the current datagram.
+  /// Returns the length of the current datagram in bytes.
   int length() {
     return length;
   }
