@@ -193,7 +193,7 @@ final class EndpointTest {
     assertEquals(1_000, counters.offered());
     assertEquals(0, counters.queued());
     assertTrue(
-        counters.sent() > 16, () -> "more datagrams must be sent than the queue holds: " + counters);
+        counters.sent() > 16, () -> "the sent count must exceed the queue length: " + counters);
     assertTrue(counters.queueFull() > 0, () -> "the burst must overflow the queue: " + counters);
     Lab.await(
         "space in the send queue",
