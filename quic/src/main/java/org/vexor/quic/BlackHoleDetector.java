@@ -41,7 +41,7 @@ final class BlackHoleDetector {
   private final Object quicheConnection;
   private final byte[] probeStreamType;
   private final Runnable onBlackHole;
-  private long sentBytes;
+  private long lastSentBytes;
 
   /// Whether more than a minimum-size packet's worth of bytes was sent in any one poll interval
   /// since the last probe. An idle connection is not probed.
@@ -53,7 +53,7 @@ final class BlackHoleDetector {
   /// The number of poll intervals since the last probe in which packets arrived from the peer.
   private int activePolls;
 
-  private long receivedPackets;
+  private long lastReceivedPackets;
 
   /// Creates a detector, which starts with the first call of [#schedulePoll].
   ///
@@ -84,15 +84,15 @@ final class BlackHoleDetector {
       return;
     }
     QuicConnectionPathStats pathStats = statsFuture.getNow();
-    activePolls += pathStats.recv() > receivedPackets ? 1 : 0;
-    receivedPackets = pathStats.recv();
+    activePolls += pathStats.recv() > lastReceivedPackets ? 1 : 0;
+    lastReceivedPackets = pathStats.recv();
     if (probeStream != NO_STREAM && QuicheCalls.capacity(address, probeStream) < 0) {
       // A negative capacity is an error code: quiche has freed the probe's stream, normally because
       // it was fully acknowledged.
       probeStream = NO_STREAM;
     }
-    probeDue |= pathStats.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
-    sentBytes = pathStats.sentBytes();
+    probeDue |= pathStats.sentBytes() - lastSentBytes > EndpointOptions.SMALLEST_MTU;
+    lastSentBytes = pathStats.sentBytes();
     if (probeStream != NO_STREAM && probeTimedOut(pathStats)) {
       onBlackHole.run();
       return;

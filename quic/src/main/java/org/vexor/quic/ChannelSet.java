@@ -44,15 +44,16 @@ final class ChannelSet {
     if (reusePort) {
       // Bind once without SO_REUSEPORT, which fails if another process is using the port. With
       // SO_REUSEPORT, the two processes would silently share the port.
-      ChannelSet exclusive = bind(transport, address, 1, false, ChannelInboundHandlerAdapter::new);
-      bindAddress = exclusive.addresses().getFirst();
-      exclusive.close();
+      ChannelSet exclusiveBinding =
+          bind(transport, address, 1, false, ChannelInboundHandlerAdapter::new);
+      bindAddress = exclusiveBinding.addresses().getFirst();
+      exclusiveBinding.close();
     }
-    DatagramTransport shared =
+    DatagramTransport channelTransport =
         reusePort ? transport.withOption(UnixChannelOption.SO_REUSEPORT, true) : transport;
     for (int i = 0; i < count; i++) {
       ChannelFuture future =
-          bootstrap(shared, handler.get()).bind(bindAddress).awaitUninterruptibly();
+          bootstrap(channelTransport, handler.get()).bind(bindAddress).awaitUninterruptibly();
       if (!future.isSuccess()) {
         new ChannelSet(bound).close();
         throw new IllegalStateException(

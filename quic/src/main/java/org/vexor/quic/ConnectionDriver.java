@@ -78,7 +78,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     }
     established = true;
     connection.established(peer.get());
-    handler.ifPresent(application -> application.opened(connection));
+    handler.ifPresent(connectionHandler -> connectionHandler.opened(connection));
     connection.opened().complete(connection);
     context.fireChannelActive();
   }
@@ -111,15 +111,15 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     switch (event) {
-      case QuicDatagramExtensionEvent datagrams ->
-          connection.datagrams().enable(datagrams.maxLength());
-      case QuicConnectionCloseEvent close -> peerReason = Optional.of(reason(close));
+      case QuicDatagramExtensionEvent datagramEvent ->
+          connection.datagrams().enable(datagramEvent.maxLength());
+      case QuicConnectionCloseEvent closeEvent -> peerReason = Optional.of(reason(closeEvent));
       case SslHandshakeCompletionEvent handshake when !handshake.isSuccess() ->
           failure = Optional.of(handshake.cause());
       case SslEarlyDataReadyEvent _ ->
-          handler.ifPresent(application -> application.earlyDataReady(connection));
+          handler.ifPresent(connectionHandler -> connectionHandler.earlyDataReady(connection));
       case QuicStreamLimitChangedEvent _ ->
-          handler.ifPresent(application -> application.streamCreditChanged(connection));
+          handler.ifPresent(connectionHandler -> connectionHandler.streamCreditChanged(connection));
       case QuicConnection.PathChanged _ -> pathChanged();
       case QuicPathEvent.PeerMigrated _ -> {
         QuicChannel channel = connection.channel();
@@ -142,24 +142,26 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   }
 
   private void pathChanged() {
-    handler.ifPresent(application -> application.pathChanged(connection));
+    handler.ifPresent(connectionHandler -> connectionHandler.pathChanged(connection));
   }
 
-  private static CloseReason reason(QuicConnectionCloseEvent close) {
-    int code = close.error();
-    boolean tls = !close.isApplicationClose() && code >= FIRST_TLS_CODE && code <= LAST_TLS_CODE;
-    CloseReason.Kind transport = tls ? CloseReason.Kind.PEER_TLS : CloseReason.Kind.PEER_TRANSPORT;
+  private static CloseReason reason(QuicConnectionCloseEvent closeEvent) {
+    int code = closeEvent.error();
+    boolean isTlsAlert =
+        !closeEvent.isApplicationClose() && code >= FIRST_TLS_CODE && code <= LAST_TLS_CODE;
+    CloseReason.Kind transportKind =
+        isTlsAlert ? CloseReason.Kind.PEER_TLS : CloseReason.Kind.PEER_TRANSPORT;
     return new CloseReason(
-        close.isApplicationClose() ? CloseReason.Kind.PEER_APPLICATION : transport,
+        closeEvent.isApplicationClose() ? CloseReason.Kind.PEER_APPLICATION : transportKind,
         code,
-        text(close));
+        text(closeEvent));
   }
 
   /// Returns the peer's reason phrase, or an empty string if it sent none. Netty 4.2.18 throws a
   /// NullPointerException in that case, although it documents an empty result.
-  private static String text(QuicConnectionCloseEvent close) {
+  private static String text(QuicConnectionCloseEvent closeEvent) {
     try {
-      return new String(close.reason(), StandardCharsets.UTF_8);
+      return new String(closeEvent.reason(), StandardCharsets.UTF_8);
     } catch (NullPointerException _) {
       return "";
     }
@@ -188,7 +190,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     CloseReason reason = closeReason();
     lifecycle.closed(reason);
     connection.onClosed(reason);
-    handler.ifPresent(application -> application.closed(connection, reason));
+    handler.ifPresent(connectionHandler -> connectionHandler.closed(connection, reason));
   }
 
   private CloseReason closeReason() {

@@ -25,19 +25,21 @@ public record ConnectionStatistics(
     long deliveryRateBytes,
     DatagramCounters datagrams) {
   static ConnectionStatistics of(
-      QuicConnectionStats total, QuicConnectionPathStats path, DatagramCounters datagrams) {
+      QuicConnectionStats connectionStats,
+      QuicConnectionPathStats pathStats,
+      DatagramCounters datagrams) {
     return new ConnectionStatistics(
-        total.sent(),
-        total.recv(),
-        total.lost(),
-        total.retrans(),
-        total.sentBytes(),
-        total.recvBytes(),
-        total.lostBytes(),
-        path.rtt(),
-        path.cwnd(),
-        path.pmtu(),
-        path.deliveryRate(),
+        connectionStats.sent(),
+        connectionStats.recv(),
+        connectionStats.lost(),
+        connectionStats.retrans(),
+        connectionStats.sentBytes(),
+        connectionStats.recvBytes(),
+        connectionStats.lostBytes(),
+        pathStats.rtt(),
+        pathStats.cwnd(),
+        pathStats.pmtu(),
+        pathStats.deliveryRate(),
         datagrams);
   }
 }

@@ -32,7 +32,7 @@ final class DatagramSender {
 
   private final QuicChannel channel;
   private final DirectIoHandler directIoHandler;
-  private final PathLimit limit;
+  private final PathLimit sizeLimit;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final Runnable drainTask = this::runScheduledDrain;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -72,7 +72,7 @@ final class DatagramSender {
       Runnable pathChanged) {
     this.channel = channel;
     this.directIoHandler = directIoHandler;
-    this.limit =
+    this.sizeLimit =
         new PathLimit(
             channel, options.discoverPathMtu() ? options.maxUdpPayloadBytes() : 0, pathChanged);
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
@@ -80,18 +80,18 @@ final class DatagramSender {
 
   /// Called on the event loop when the peer has enabled datagrams of up to `maximum` bytes.
   void enable(int maximum) {
-    limit.enable(maximum);
+    sizeLimit.enable(maximum);
   }
 
   /// Called on the event loop when the handshake is complete.
-  void open(DirectConnection established) {
-    connection = Optional.of(established);
+  void open(DirectConnection directConnection) {
+    connection = Optional.of(directConnection);
     drain();
   }
 
   /// Returns the maximum datagram size in bytes, or 0 while the peer has not enabled datagrams.
   int maxBytes() {
-    return limit.maxBytes();
+    return sizeLimit.maxBytes();
   }
 
   /// Copies and sends `payload`. Thread-safe.
@@ -125,7 +125,7 @@ final class DatagramSender {
     if (!admit(length)) {
       return skip(payload);
     }
-    if (canWriteNow() && length <= limit.maxBytes()) {
+    if (canWriteNow() && length <= sizeLimit.maxBytes()) {
       if (blocked) {
         boolean _ = handleResult(WriteResult.QUEUE_FULL);
         return skip(payload);
@@ -152,7 +152,7 @@ final class DatagramSender {
       throw new IllegalArgumentException("empty QUIC datagrams are not supported");
     }
     offered.incrementAndGet();
-    int maximum = limit.maxBytes();
+    int maximum = sizeLimit.maxBytes();
     if (closed) {
       closedDrops.incrementAndGet();
       return false;
@@ -185,7 +185,7 @@ final class DatagramSender {
     return channel.eventLoop().inEventLoop()
         && !closed
         && held.size() < MAX_HELD
-        && limit.mayFitSoon(length);
+        && sizeLimit.mayFitSoon(length);
   }
 
   /// Keeps an oversized datagram until the path MTU is known, and always returns true.
@@ -205,8 +205,8 @@ final class DatagramSender {
     for (int remaining = held.size(); remaining > 0; remaining--) {
       ByteBuf next = held.remove();
       int length = next.readableBytes();
-      boolean mayFit = limit.mayFitSoon(length);
-      if (length <= limit.maxBytes()) {
+      boolean mayFit = sizeLimit.mayFitSoon(length);
+      if (length <= sizeLimit.maxBytes()) {
         boolean _ = enqueue(next);
       } else if (mayFit) {
         held.add(next);
@@ -222,7 +222,7 @@ final class DatagramSender {
 
   /// Takes ownership of a datagram and holds, writes or queues it. Returns false if it is dropped.
   private boolean enqueue(ByteBuf payload) {
-    if (payload.readableBytes() > limit.maxBytes() && channel.eventLoop().inEventLoop()) {
+    if (payload.readableBytes() > sizeLimit.maxBytes() && channel.eventLoop().inEventLoop()) {
       return hold(payload);
     }
     if (canWriteNow()) {
@@ -275,35 +275,35 @@ final class DatagramSender {
     return write(scratch.address(), length);
   }
 
-  private WriteResult write(long memory, int length) {
-    DirectConnection target = connection.orElseThrow();
-    int result = write(target, memory, length);
+  private WriteResult write(long payloadAddress, int length) {
+    DirectConnection directConnection = connection.orElseThrow();
+    int result = write(directConnection, payloadAddress, length);
     if (result == QuicheCalls.DONE) {
       // Sending packets frees queue space, unless the congestion window is full.
-      directIoHandler.flush(target);
-      result = write(target, memory, length);
+      directIoHandler.flush(directConnection);
+      result = write(directConnection, payloadAddress, length);
     }
     if (result == QuicheCalls.DONE) {
       return WriteResult.QUEUE_FULL;
     }
     if (result >= 0) {
       sent.incrementAndGet();
-      target.given();
+      directConnection.given();
       scheduleDrain();
       return WriteResult.ACCEPTED;
     }
     if (result == QuicheCalls.BUFFER_TOO_SHORT) {
       tooLarge.incrementAndGet();
-      limit.markStale();
+      sizeLimit.markStale();
     } else {
       closedDrops.incrementAndGet();
     }
     return WriteResult.DROPPED;
   }
 
-  private static int write(DirectConnection target, long memory, int length) {
-    long address = target.address();
-    return address == -1 ? FREED : QuicheCalls.sendDatagram(address, memory, length);
+  private static int write(DirectConnection directConnection, long payloadAddress, int length) {
+    long address = directConnection.address();
+    return address == -1 ? FREED : QuicheCalls.sendDatagram(address, payloadAddress, length);
   }
 
   private void runScheduledDrain() {
@@ -322,7 +322,7 @@ final class DatagramSender {
     if (connection.isEmpty() || blocked || closed) {
       return;
     }
-    limit.check(System.nanoTime());
+    sizeLimit.check(System.nanoTime());
     while (peek().isPresent()) {
       ByteBuf next = head.orElseThrow();
       if (write(next) == WriteResult.QUEUE_FULL) {
@@ -353,7 +353,7 @@ final class DatagramSender {
   /// Drops all queued datagrams, and refuses further ones. Event loop only.
   void close() {
     closed = true;
-    limit.close();
+    sizeLimit.close();
     held.forEach(ByteBuf::release);
     closedDrops.addAndGet(held.size());
     held.clear();

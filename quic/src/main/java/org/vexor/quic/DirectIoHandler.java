@@ -78,7 +78,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   /// left, for example because the port's send buffer is full, are sent through Netty. During a
   /// read batch, Netty defers them to the end of the batch.
   void flush(DirectConnection connection) {
-    outlet.ifPresent(direct -> direct.send(connection));
+    outlet.ifPresent(packetOutlet -> packetOutlet.send(connection));
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
   }
@@ -132,8 +132,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-    if (event instanceof UndeliveredDatagram(var to, var quoted)) {
-      silenceWatch.undelivered(to, quoted);
+    if (event instanceof UndeliveredDatagram(var destination, var quotedPacket)) {
+      silenceWatch.undelivered(destination, quotedPacket);
     } else {
       super.userEventTriggered(context, event);
     }

@@ -220,7 +220,7 @@ public record EndpointOptions(
   private EndpointOptions with(Consumer<Builder> change) {
     var builder = new Builder(this);
     change.accept(builder);
-    return builder.options();
+    return builder.build();
   }
 
   /// A mutable copy of the options.
@@ -240,24 +240,24 @@ public record EndpointOptions(
     private Optional<Path> qlogFolder;
     private int initialWindowPackets;
 
-    private Builder(EndpointOptions from) {
-      idleTimeout = from.idleTimeout;
-      maxUdpPayloadBytes = from.maxUdpPayloadBytes;
-      discoverPathMtu = from.discoverPathMtu;
-      maxReceivedUdpPayloadBytes = from.maxReceivedUdpPayloadBytes;
-      connectionWindowBytes = from.connectionWindowBytes;
-      streamWindowBytes = from.streamWindowBytes;
-      bidirectionalStreams = from.bidirectionalStreams;
-      unidirectionalStreams = from.unidirectionalStreams;
-      datagramQueue = from.datagramQueue;
-      congestionControl = from.congestionControl;
-      hystart = from.hystart;
-      migration = from.migration;
-      qlogFolder = from.qlogFolder;
-      initialWindowPackets = from.initialWindowPackets;
+    private Builder(EndpointOptions original) {
+      idleTimeout = original.idleTimeout;
+      maxUdpPayloadBytes = original.maxUdpPayloadBytes;
+      discoverPathMtu = original.discoverPathMtu;
+      maxReceivedUdpPayloadBytes = original.maxReceivedUdpPayloadBytes;
+      connectionWindowBytes = original.connectionWindowBytes;
+      streamWindowBytes = original.streamWindowBytes;
+      bidirectionalStreams = original.bidirectionalStreams;
+      unidirectionalStreams = original.unidirectionalStreams;
+      datagramQueue = original.datagramQueue;
+      congestionControl = original.congestionControl;
+      hystart = original.hystart;
+      migration = original.migration;
+      qlogFolder = original.qlogFolder;
+      initialWindowPackets = original.initialWindowPackets;
     }
 
-    private EndpointOptions options() {
+    private EndpointOptions build() {
       return new EndpointOptions(
           idleTimeout,
           maxUdpPayloadBytes,

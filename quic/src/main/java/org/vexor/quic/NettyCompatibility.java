@@ -20,8 +20,8 @@ final class NettyCompatibility {
   /// @throws IllegalStateException if QUIC does not work with this Netty version at all
   static synchronized boolean directIo() {
     if (directIo == null) {
-      boolean tested = NettyInternals.version().equals(NettyInternals.TESTED_VERSION);
-      if (!tested) {
+      boolean isTestedVersion = NettyInternals.version().equals(NettyInternals.TESTED_VERSION);
+      if (!isTestedVersion) {
         LOG.log(
             System.Logger.Level.WARNING,
             "Netty {0} is untested with Vexor (tested: {1}); running a QUIC self-test. Versions before 4.2.22 can hang when a connection closes.",
@@ -33,7 +33,7 @@ final class NettyCompatibility {
               direct ->
                   NettyInternals.linkRequired()
                       .or(() -> direct ? NettyInternals.linkDirectIo() : Optional.empty())
-                      .or(() -> tested ? Optional.empty() : SelfTest.run(direct)));
+                      .or(() -> isTestedVersion ? Optional.empty() : SelfTest.run(direct)));
     }
     return directIo;
   }

@@ -297,17 +297,17 @@ public final class QuicConnection {
     channel
         .collectStats()
         .addListener(
-            (Future<QuicConnectionStats> total) ->
+            (Future<QuicConnectionStats> stats) ->
                 channel
                     .collectPathStats(0)
                     .addListener(
-                        (Future<QuicConnectionPathStats> path) -> {
-                          if (total.isSuccess() && path.isSuccess()) {
+                        (Future<QuicConnectionPathStats> pathStats) -> {
+                          if (stats.isSuccess() && pathStats.isSuccess()) {
                             result.complete(
                                 ConnectionStatistics.of(
-                                    total.getNow(), path.getNow(), datagrams.counters()));
+                                    stats.getNow(), pathStats.getNow(), datagrams.counters()));
                           } else {
-                            Throwable cause = total.isSuccess() ? path.cause() : total.cause();
+                            Throwable cause = stats.isSuccess() ? pathStats.cause() : stats.cause();
                             result.completeExceptionally(cause);
                           }
                         }));

@@ -27,7 +27,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// its acknowledgement, and sends a datagram back.
 final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 128);
+  private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 256, 128);
   private static final byte[] PAYLOAD = {1, 2, 3, 4};
 
   private final CompletableFuture<QuicConnection> accepted = new CompletableFuture<>();
@@ -47,7 +47,8 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
     InetSocketAddress loopbackAddress = Endpoint.loopback(0).toSocketAddress();
     TlsOptions tls = TlsOptions.solana(TlsIdentity.solanaEphemeral(new SecureRandom()));
     var serverApplication = new Application.Messages(_ -> test, PAYLOAD.length, TIMEOUT);
-    try (PortLoops loops = PortLoops.start("quic-self-test", 2, () -> network.engine(ENGINE));
+    try (PortLoops loops =
+            PortLoops.start("quic-self-test", 2, () -> network.engine(ENGINE_OPTIONS));
         var server =
             new QuicServer(
                 loops.transport(),

@@ -19,9 +19,10 @@ final class StreamDriver extends ChannelInboundHandlerAdapter {
   /// Whether the receiver has been notified of a FIN or a reset.
   private boolean ended;
 
-  StreamDriver(QuicConnection connection, QuicStreamChannel channel, ReceiverFactory receivers) {
+  StreamDriver(
+      QuicConnection connection, QuicStreamChannel channel, ReceiverFactory receiverFactory) {
     this.stream = new QuicStream(connection, channel);
-    this.receiver = receivers.of(stream);
+    this.receiver = receiverFactory.of(stream);
   }
 
   /// Creates the receiver of a stream.

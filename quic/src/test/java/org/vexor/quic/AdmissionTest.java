@@ -31,7 +31,7 @@ final class AdmissionTest {
   private final Lab lab = Lab.nio();
   private final Random random = new Random(7);
   private DatagramSocket rawSocket;
-  private InitialForge forge;
+  private InitialPacketBuilder packetBuilder;
 
   @BeforeEach
   void captureAClientHello() throws Exception {
@@ -45,7 +45,7 @@ final class AdmissionTest {
                     "",
                     Application.sendOnly())
                 .withTimeout(Duration.ofMillis(1)));
-    forge = InitialForge.capture(rawSocket);
+    packetBuilder = InitialPacketBuilder.capture(rawSocket);
   }
 
   @AfterEach
@@ -74,16 +74,16 @@ final class AdmissionTest {
 
   /// Receives the next Retry packet, whose first byte has the top four bits set. Other packets are
   /// skipped.
-  private static InitialForge.Retry receiveRetry(DatagramSocket socket) throws IOException {
+  private static InitialPacketBuilder.Retry receiveRetry(DatagramSocket socket) throws IOException {
     var packet = new DatagramPacket(new byte[2048], 2048);
     do {
       socket.receive(packet);
     } while ((packet.getData()[0] & 0xf0) != 0xf0);
-    return InitialForge.Retry.parse(packet.getData(), packet.getLength());
+    return InitialPacketBuilder.Retry.parse(packet.getData(), packet.getLength());
   }
 
-  private InitialForge.Retry requestRetry(QuicServer server) throws Exception {
-    send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
+  private InitialPacketBuilder.Retry requestRetry(QuicServer server) throws Exception {
+    send(rawSocket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
     return receiveRetry(rawSocket);
   }
 
@@ -109,10 +109,10 @@ final class AdmissionTest {
   @Test
   void rejectsAReplayedToken() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = requestRetry(server);
-    send(rawSocket, server, forge.initial(retry.connectionId(), retry.token()));
+    InitialPacketBuilder.Retry retry = requestRetry(server);
+    send(rawSocket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(rawSocket, server, forge.initial(connectionId(), retry.token()));
+    send(rawSocket, server, packetBuilder.initial(connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_REPLAYED, 1);
     assertEquals(1, server.admission().count(AdmissionOutcome.ADMITTED));
   }
@@ -120,13 +120,13 @@ final class AdmissionTest {
   @Test
   void aTokenFromAnotherAddressIsRefused() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = requestRetry(server);
+    InitialPacketBuilder.Retry retry = requestRetry(server);
     try (var otherAddressSocket = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
-      send(otherAddressSocket, server, forge.initial(retry.connectionId(), retry.token()));
+      send(otherAddressSocket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
       awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 1);
     }
     try (var otherPortSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      send(otherPortSocket, server, forge.initial(retry.connectionId(), retry.token()));
+      send(otherPortSocket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
       awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 2);
     }
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
@@ -135,14 +135,14 @@ final class AdmissionTest {
   @Test
   void aForgedTokenIsRefused() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = requestRetry(server);
+    InitialPacketBuilder.Retry retry = requestRetry(server);
     byte[] tamperedToken = retry.token().clone();
     tamperedToken[20] ^= 1;
-    send(rawSocket, server, forge.initial(retry.connectionId(), tamperedToken));
+    send(rawSocket, server, packetBuilder.initial(retry.connectionId(), tamperedToken));
     awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 1);
-    send(rawSocket, server, forge.initial(retry.connectionId(), new byte[30]));
+    send(rawSocket, server, packetBuilder.initial(retry.connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 1);
-    send(rawSocket, server, forge.initial(new byte[8], retry.token()));
+    send(rawSocket, server, packetBuilder.initial(new byte[8], retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 2);
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
   }
@@ -151,18 +151,18 @@ final class AdmissionTest {
   @Test
   void ignoresATokenOfAnotherServer() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
-    send(rawSocket, server, forge.initial(connectionId(), new byte[30]));
+    send(rawSocket, server, packetBuilder.initial(connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(rawSocket, server, forge.initial(connectionId(), new byte[70]));
+    send(rawSocket, server, packetBuilder.initial(connectionId(), new byte[70]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 2);
   }
 
   @Test
   void aForeignTokenGetsARetryWhenAddressValidationIsRequired() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    send(rawSocket, server, forge.initial(new byte[8], new byte[30]));
-    InitialForge.Retry retry = receiveRetry(rawSocket);
-    send(rawSocket, server, forge.initial(retry.connectionId(), retry.token()));
+    send(rawSocket, server, packetBuilder.initial(new byte[8], new byte[30]));
+    InitialPacketBuilder.Retry retry = receiveRetry(rawSocket);
+    send(rawSocket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
   }
 
@@ -170,7 +170,7 @@ final class AdmissionTest {
   void incompleteHandshakesTimeOut() throws Exception {
     QuicServer server =
         server(ConnectionLimits.DEFAULT.withHandshakeTimeout(Duration.ofMillis(200)));
-    send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
+    send(rawSocket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
     awaitCount(server, AdmissionOutcome.HANDSHAKE_TIMED_OUT, 1);
     assertEquals(0, server.admission().handshakes());
     Lab.await(
@@ -194,9 +194,9 @@ final class AdmissionTest {
   }
 
   private long measureMemoryGrowth(int capacity) throws Throwable {
-    long before = Allocated.bytes();
+    long before = AllocatedMemory.bytes();
     QuicServer server = serverWithHalfOpenHandshakes(capacity, 10_000);
-    long growthBytes = Allocated.bytes() - before;
+    long growthBytes = AllocatedMemory.bytes() - before;
     assertEquals(capacity, server.admission().handshakes());
     return growthBytes;
   }
@@ -215,12 +215,12 @@ final class AdmissionTest {
       // receive buffer, and Retry packets would be lost.
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
-        for (int each = 0; each < CLIENTS_PER_SOCKET; each++) {
-          send(socket, server, forge.initial(connectionId(), NO_TOKEN));
+        for (int clientIndex = 0; clientIndex < CLIENTS_PER_SOCKET; clientIndex++) {
+          send(socket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
         }
-        for (int each = 0; each < CLIENTS_PER_SOCKET; each++) {
-          InitialForge.Retry retry = receiveRetry(socket);
-          send(socket, server, forge.initial(retry.connectionId(), retry.token()));
+        for (int clientIndex = 0; clientIndex < CLIENTS_PER_SOCKET; clientIndex++) {
+          InitialPacketBuilder.Retry retry = receiveRetry(socket);
+          send(socket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
         }
       }
     }

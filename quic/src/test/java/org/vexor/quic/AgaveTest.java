@@ -67,9 +67,9 @@ final class AgaveTest {
               .add(BigInteger.valueOf(BASE58_ALPHABET.indexOf(base58.charAt(i))));
     }
     byte[] bytes = new byte[32];
-    byte[] signed = number.toByteArray();
-    int length = Math.min(signed.length, 32);
-    System.arraycopy(signed, signed.length - length, bytes, 32 - length, length);
+    byte[] magnitudeBytes = number.toByteArray();
+    int length = Math.min(magnitudeBytes.length, 32);
+    System.arraycopy(magnitudeBytes, magnitudeBytes.length - length, bytes, 32 - length, length);
     return Ed25519Key.of(bytes);
   }
 
@@ -77,9 +77,9 @@ final class AgaveTest {
     var digits = new StringBuilder();
     BigInteger number = new BigInteger(1, key.bytes());
     while (number.signum() > 0) {
-      BigInteger[] parts = number.divideAndRemainder(BigInteger.valueOf(58));
-      digits.append(BASE58_ALPHABET.charAt(parts[1].intValue()));
-      number = parts[0];
+      BigInteger[] quotientAndRemainder = number.divideAndRemainder(BigInteger.valueOf(58));
+      digits.append(BASE58_ALPHABET.charAt(quotientAndRemainder[1].intValue()));
+      number = quotientAndRemainder[0];
     }
     return digits.reverse().toString();
   }
@@ -193,13 +193,13 @@ final class AgaveTest {
     Server server = startAgaveServer();
     try (var peer = server.peer()) {
       QuicConnection connection = connect(CLIENT_TLS, server);
-      long before = Lab.await(connection.statistics()).packetsReceived();
+      long packetsBefore = Lab.await(connection.statistics()).packetsReceived();
       KeepAlive.abandonedStream().send(connection);
       Lab.await(
           "the acknowledgement of the keep-alive",
           () -> {
             try {
-              return Lab.await(connection.statistics()).packetsReceived() > before;
+              return Lab.await(connection.statistics()).packetsReceived() > packetsBefore;
             } catch (Exception e) {
               throw new AssertionError(e);
             }

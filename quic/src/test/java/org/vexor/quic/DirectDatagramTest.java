@@ -55,7 +55,7 @@ final class DirectDatagramTest {
     final Queue<byte[]> echoed = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private final List<byte[]> datagrams;
-    private int next;
+    private int nextIndex;
 
     EchoClient(List<byte[]> datagrams) {
       this.datagrams = datagrams;
@@ -70,13 +70,13 @@ final class DirectDatagramTest {
     }
 
     private void send(QuicConnection connection) {
-      if (next < datagrams.size()) {
-        byte[] datagramBytes = datagrams.get(next++);
-        ByteBuf rest =
+      if (nextIndex < datagrams.size()) {
+        byte[] datagramBytes = datagrams.get(nextIndex++);
+        ByteBuf bytesAfterFirst =
             Unpooled.directBuffer(datagramBytes.length)
                 .writeBytes(datagramBytes, 1, datagramBytes.length - 1);
-        boolean _ = connection.sendDatagram(new byte[] {datagramBytes[0]}, rest);
-        rest.release();
+        boolean _ = connection.sendDatagram(new byte[] {datagramBytes[0]}, bytesAfterFirst);
+        bytesAfterFirst.release();
       }
     }
 

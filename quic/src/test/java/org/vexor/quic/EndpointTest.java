@@ -162,16 +162,16 @@ final class EndpointTest {
         accepted++;
       }
     }
-    long queued = accepted;
+    long expectedSent = accepted;
     Lab.await("the send queue to drain", () -> connection.datagramCounters().queued() == 0);
     DatagramCounters counters = connection.datagramCounters();
     assertEquals(1_000, counters.offered());
-    assertEquals(queued, counters.sent());
-    assertEquals(1_000 - queued, counters.queueFull());
+    assertEquals(expectedSent, counters.sent());
+    assertEquals(1_000 - expectedSent, counters.queueFull());
     assertEquals(0, counters.tooLarge());
     // The peer's receive queue may drop part of a burst.
     Lab.await("the datagram to arrive", () -> !serverSide.datagrams.isEmpty());
-    assertTrue(serverSide.datagrams.size() <= queued);
+    assertTrue(serverSide.datagrams.size() <= expectedSent);
   }
 
   /// Queueing datagrams that are sent from the event loop would only add delay, because that same
@@ -318,9 +318,9 @@ final class EndpointTest {
       }
     }
 
-    private static void count(AtomicInteger sum, Object message) {
+    private static void count(AtomicInteger byteCount, Object message) {
       var bytes = (ByteBuf) message;
-      sum.addAndGet(bytes.readableBytes());
+      byteCount.addAndGet(bytes.readableBytes());
       bytes.release();
     }
   }

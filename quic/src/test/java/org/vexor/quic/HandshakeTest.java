@@ -28,7 +28,7 @@ final class HandshakeTest {
       var _ =
           lab.client(tls, EndpointOptions.DEFAULT)
               .connect(ConnectRequest.pinned(address, Lab.serverKey(), Application.sendOnly()));
-      assertTrue(InitialForge.capture(listener).hasWholeClientHello());
+      assertTrue(InitialPacketBuilder.capture(listener).hasWholeClientHello());
     }
   }
 

@@ -64,14 +64,14 @@ final class ImpairedNetworkTest {
 
   /// Returns the byte of test data that a stream carries at `offset`. Each stream has different
   /// data.
-  private static byte expected(int number, long offset) {
-    return (byte) (number * 31L + offset * 7 + (offset >>> 12));
+  private static byte testByte(int streamNumber, long offset) {
+    return (byte) (streamNumber * 31L + offset * 7 + (offset >>> 12));
   }
 
-  private static CRC32C checksum(int number, long length) {
+  private static CRC32C checksum(int streamNumber, long length) {
     var checksum = new CRC32C();
     for (long offset = 0; offset < length; offset++) {
-      checksum.update(expected(number, offset));
+      checksum.update(testByte(streamNumber, offset));
     }
     return checksum;
   }
@@ -82,7 +82,7 @@ final class ImpairedNetworkTest {
     private final List<CompletableFuture<String>> results;
     private final CRC32C checksum = new CRC32C();
     private long length;
-    private int number = -1;
+    private int streamNumber = -1;
 
     private Checksummer(List<CompletableFuture<String>> results) {
       this.results = results;
@@ -90,8 +90,8 @@ final class ImpairedNetworkTest {
 
     @Override
     public void data(QuicStream stream, ByteBuffer chunk) {
-      if (number < 0) {
-        number = chunk.get();
+      if (streamNumber < 0) {
+        streamNumber = chunk.get();
       }
       length += chunk.remaining();
       checksum.update(chunk);
@@ -99,24 +99,24 @@ final class ImpairedNetworkTest {
 
     @Override
     public void finished(QuicStream stream) {
-      results.get(number).complete(length + " " + checksum.getValue());
+      results.get(streamNumber).complete(length + " " + checksum.getValue());
     }
   }
 
   /// Writes a stream's number and then `length` bytes of test data, as fast as the stream accepts
   /// them.
   private static final class Writer implements StreamReceiver {
-    private final int number;
+    private final int streamNumber;
     private final long length;
     private long written;
 
-    private Writer(int number, long length) {
-      this.number = number;
+    private Writer(int streamNumber, long length) {
+      this.streamNumber = streamNumber;
       this.length = length;
     }
 
     private void start(QuicStream stream) {
-      stream.write(ByteBuffer.wrap(new byte[] {(byte) number}));
+      stream.write(ByteBuffer.wrap(new byte[] {(byte) streamNumber}));
       writable(stream);
     }
 
@@ -130,7 +130,7 @@ final class ImpairedNetworkTest {
       while (written < length && stream.isWritable()) {
         var chunk = new byte[(int) Math.min(CHUNK_BYTES, length - written)];
         for (int i = 0; i < chunk.length; i++) {
-          chunk[i] = expected(number, written + i);
+          chunk[i] = testByte(streamNumber, written + i);
         }
         written += chunk.length;
         if (written == length) {

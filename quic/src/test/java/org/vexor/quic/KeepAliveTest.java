@@ -57,10 +57,11 @@ final class KeepAliveTest {
                 connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
     assertFalse(stream.isWritable(), "the flow control window must be exhausted");
     for (int probe = 1; probe <= 3; probe++) {
-      int expected = probe;
+      int expectedResets = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
       Lab.await(
-          "keep-alive probe " + probe, () -> serverHandler.recorder.resets.size() == expected);
+          "keep-alive probe " + probe,
+          () -> serverHandler.recorder.resets.size() == expectedResets);
     }
   }
 }

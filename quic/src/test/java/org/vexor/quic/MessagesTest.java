@@ -50,8 +50,8 @@ final class MessagesTest {
     volatile int allowance = Integer.MAX_VALUE;
 
     @Override
-    public void opened(QuicConnection connection, MessageReceiver reader) {
-      receiver.complete(reader);
+    public void opened(QuicConnection connection, MessageReceiver messageReceiver) {
+      receiver.complete(messageReceiver);
     }
 
     @Override
@@ -84,7 +84,7 @@ final class MessagesTest {
     final ConcurrentLinkedQueue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
     final ConcurrentLinkedQueue<Integer> stopped = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
-    private int next;
+    private int nextIndex;
     private Optional<MessageSender<Integer>> sender = Optional.empty();
 
     SendingClient(List<byte[]> messages) {
@@ -93,22 +93,23 @@ final class MessagesTest {
 
     @Override
     public void opened(QuicConnection connection) {
-      MessageSender<Integer> created = connection.messages(1_024, this);
-      sender = Optional.of(created);
+      MessageSender<Integer> newSender = connection.messages(1_024, this);
+      sender = Optional.of(newSender);
       connection.onTurn(
           () -> {
-            created.settle();
-            offer(created);
+            newSender.settle();
+            offer(newSender);
           });
-      offer(created);
-      created.flush();
+      offer(newSender);
+      newSender.flush();
       opened.complete(connection);
     }
 
     private void offer(MessageSender<Integer> messageSender) {
-      while (next < messages.size()
-          && messageSender.offer(next, messages.get(next), 0) == MessageSender.Taken.YES) {
-        next++;
+      while (nextIndex < messages.size()
+          && messageSender.offer(nextIndex, messages.get(nextIndex), 0)
+              == MessageSender.Taken.YES) {
+        nextIndex++;
       }
     }
 

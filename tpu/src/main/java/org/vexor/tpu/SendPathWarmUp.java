@@ -41,11 +41,13 @@ public final class SendPathWarmUp {
   /// branches that have never run, and discards the compiled code when such a branch is taken
   /// later. The short rounds therefore come first, so that the branches for opening and closing
   /// connections have already run when C2 compiles the methods.
-  private static final int[] ROUNDS = {400, 400, 400, 400, 400, 400, 3_000, 6_000, 6_000, 6_000};
+  private static final int[] TRANSACTIONS_PER_ROUND = {
+    400, 400, 400, 400, 400, 400, 3_000, 6_000, 6_000, 6_000
+  };
 
   /// The number of transactions that are submitted without a pause at the start of each round. It
   /// exceeds the server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
-  private static final int BURST = 64;
+  private static final int BURST_SIZE = 64;
 
   private static final int STREAM_LIMIT = 16;
 
@@ -68,16 +70,19 @@ public final class SendPathWarmUp {
   /// @throws IllegalStateException if loopback cannot be bound
   public static long run(BooleanSupplier cancelled) {
     long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-    BooleanSupplier stop = () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
+    BooleanSupplier shouldStop =
+        () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
     long delivered = 0;
-    for (int round = 0; round < ROUNDS.length && !stop.getAsBoolean(); round++) {
-      delivered += runRound(round, stop);
+    for (int round = 0;
+        round < TRANSACTIONS_PER_ROUND.length && !shouldStop.getAsBoolean();
+        round++) {
+      delivered += runRound(round, shouldStop);
     }
     return delivered;
   }
 
   /// Starts a server and a sender, sends one round of transactions, and returns how many arrived.
-  private static long runRound(int round, BooleanSupplier stop) {
+  private static long runRound(int round, BooleanSupplier shouldStop) {
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Keypair identity = Keypair.generate();
     var delivered = new LongAdder();
@@ -99,11 +104,11 @@ public final class SendPathWarmUp {
       TransactionHistory history = history(round);
       // Vary the options and the requests, so that both outcomes of the sender's conditionals on
       // them occur.
-      boolean resends = round % 2 == 0;
+      boolean isResendEnabled = round % 2 == 0;
       try (QuicSender sender =
           QuicSender.start(
               paths,
-              resends
+              isResendEnabled
                   ? SenderOptions.DEFAULT
                   : SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
               () -> leaders,
@@ -111,7 +116,7 @@ public final class SendPathWarmUp {
               paths.timer(),
               new SplittableRandom(),
               CacheObserver.NONE)) {
-        for (int i = 0; i < ROUNDS[round] && !stop.getAsBoolean(); i++) {
+        for (int i = 0; i < TRANSACTIONS_PER_ROUND[round] && !shouldStop.getAsBoolean(); i++) {
           SendRequest request =
               SendRequest.of(
                   signature(i),
@@ -121,12 +126,12 @@ public final class SendPathWarmUp {
             boolean _ = history.accepted(request.signature());
           }
           var _ = sender.submit(i % 3 == 0 ? request.withTargets(leaders) : request);
-          if (i >= BURST) {
+          if (i >= BURST_SIZE) {
             do {
               LockSupport.parkNanos(PAUSE_NS);
-            } while (delivered.sum() <= i && !stop.getAsBoolean());
+            } while (delivered.sum() <= i && !shouldStop.getAsBoolean());
             // Report an earlier transaction as landed, so that the sender stops tracking it.
-            boolean _ = sender.landed(signature(i - BURST));
+            boolean _ = sender.landed(signature(i - BURST_SIZE));
           }
         }
       }

@@ -78,7 +78,9 @@ public final class BatchEngine implements SocketEngine {
 
   @Override
   public boolean enableGro(PacketPort port) {
-    return port instanceof SocketPort own && ports.list().contains(own) && own.enableGro();
+    return port instanceof SocketPort socketPort
+        && ports.list().contains(socketPort)
+        && socketPort.enableGro();
   }
 
   @Override

@@ -107,10 +107,10 @@ final class Receiver {
     int work = 0;
     while (socketPort.isOpen() && work < MAX_PER_CYCLE) {
       boolean gro = socketPort.usesGro();
-      ReceiveBatch messages = gro ? groBatch() : batch;
+      ReceiveBatch receiveBatch = gro ? groBatch() : batch;
       int capacity = gro ? GRO_BATCH_SIZE : refillSlots();
       int received =
-          capacity == 0 ? -Errno.EAGAIN : messages.receive(socketPort.number(), capacity);
+          capacity == 0 ? -Errno.EAGAIN : receiveBatch.receive(socketPort.number(), capacity);
       if (received <= 0) {
         handleError(-received, socketPort);
         return work;
@@ -118,10 +118,10 @@ final class Receiver {
       if (batchPort.isEmpty() || batchPort.get() != socketPort) {
         batchPort = Optional.of(socketPort);
       }
-      cursor.reset(messages, received, gro);
+      cursor.reset(receiveBatch, received, gro);
       receivedNs = System.nanoTime();
       // The drop counter is cumulative, so the last message covers the batch.
-      socketPort.countLost(messages.dropped(received - 1));
+      socketPort.countLost(receiveBatch.dropped(received - 1));
       work += deliver();
       if (received < capacity) {
         return work;
@@ -134,11 +134,11 @@ final class Receiver {
     if (groBatch.isEmpty()) {
       MemorySegment buffers =
           MappedMemory.mapOnDemand(Arena.ofAuto(), (long) GRO_BATCH_SIZE * GRO_BUFFER_BYTES);
-      var created = new ReceiveBatch(Arena.ofAuto(), GRO_BATCH_SIZE, buffers, GRO_BUFFER_BYTES);
+      var newBatch = new ReceiveBatch(Arena.ofAuto(), GRO_BATCH_SIZE, buffers, GRO_BUFFER_BYTES);
       for (int i = 0; i < GRO_BATCH_SIZE; i++) {
-        created.point(i, (long) i * GRO_BUFFER_BYTES);
+        newBatch.point(i, (long) i * GRO_BUFFER_BYTES);
       }
-      groBatch = Optional.of(created);
+      groBatch = Optional.of(newBatch);
     }
     return groBatch.get();
   }
@@ -161,15 +161,16 @@ final class Receiver {
     while (cursor.hasNext()) {
       SocketPort receivingPort = batchPort.orElseThrow();
       cursor.next();
-      ReceiveBatch messages = cursor.batch();
+      ReceiveBatch receiveBatch = cursor.batch();
       int message = cursor.message();
       int length = cursor.length();
       work++;
-      if (messages.truncated(message) || length > maxPayloadBytes) {
+      if (receiveBatch.truncated(message) || length > maxPayloadBytes) {
         receivingPort.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
         continue;
       }
-      if (!receivingPort.admits(messages.sourceHigh(message), messages.sourceLow(message))) {
+      if (!receivingPort.admits(
+          receiveBatch.sourceHigh(message), receiveBatch.sourceLow(message))) {
         continue;
       }
       int frame = cursor.isCoalesced() ? copyToFrame() : takeFrame(message);
@@ -177,14 +178,14 @@ final class Receiver {
         receivingPort.counters().received(length);
         datagram.payload(frame, (long) frame * frameBytes, length, receivedNs);
         datagram.source(
-            messages.sourceHigh(message),
-            messages.sourceLow(message),
-            messages.sourcePort(message));
+            receiveBatch.sourceHigh(message),
+            receiveBatch.sourceLow(message),
+            receiveBatch.sourcePort(message));
         // Set the datagram's destination address. If the port cannot determine that address itself,
         // it is read from the PKTINFO control message.
-        boolean hasTarget =
-            receivingPort.asksForTarget() && messages.readTarget(message, packetInfo);
-        receivingPort.tellTarget(datagram, packetInfo, hasTarget);
+        boolean hasPacketInfo =
+            receivingPort.asksForTarget() && receiveBatch.readTarget(message, packetInfo);
+        receivingPort.tellTarget(datagram, packetInfo, hasPacketInfo);
         receivingPort.handler().onDatagram(receivingPort, datagram);
       } finally {
         ledger.give(frame);
@@ -223,15 +224,15 @@ final class Receiver {
   /// @return the number of slots that have a frame
   private int refillSlots() {
     if (hasEmptySlots) {
-      int kept = 0;
+      int compactedSlots = 0;
       for (int slot = 0; slot < filledSlots; slot++) {
         int frame = slotFrames[slot];
         if (frame != FrameLedger.NONE) {
           slotFrames[slot] = FrameLedger.NONE;
-          assignFrame(kept++, frame);
+          assignFrame(compactedSlots++, frame);
         }
       }
-      filledSlots = kept;
+      filledSlots = compactedSlots;
       hasEmptySlots = false;
     }
     while (filledSlots < slotFrames.length) {

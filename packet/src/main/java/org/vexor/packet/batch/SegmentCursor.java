@@ -18,7 +18,7 @@ final class SegmentCursor {
   private int segmentBytes;
 
   /// The offset of the current datagram within its message.
-  private int start;
+  private int offsetInMessage;
 
   private int length;
 
@@ -37,25 +37,25 @@ final class SegmentCursor {
     isCoalesced = gro;
     message = -1;
     messageBytes = 0;
-    start = 0;
+    offsetInMessage = 0;
     length = 0;
   }
 
   boolean hasNext() {
-    return start + length < messageBytes || message + 1 < messageCount;
+    return offsetInMessage + length < messageBytes || message + 1 < messageCount;
   }
 
   /// Advances to the next datagram. [#hasNext] must be true.
   void next() {
-    start += length;
-    if (start == messageBytes) {
+    offsetInMessage += length;
+    if (offsetInMessage == messageBytes) {
       message++;
-      start = 0;
+      offsetInMessage = 0;
       messageBytes = batch.length(message);
-      int groBytes = isCoalesced ? batch.segmentBytes(message) : 0;
-      segmentBytes = groBytes == 0 ? messageBytes : groBytes;
+      int groSegmentBytes = isCoalesced ? batch.segmentBytes(message) : 0;
+      segmentBytes = groSegmentBytes == 0 ? messageBytes : groSegmentBytes;
     }
-    length = Math.min(segmentBytes, messageBytes - start);
+    length = Math.min(segmentBytes, messageBytes - offsetInMessage);
   }
 
   /// Skips the remaining datagrams, and returns their number.
@@ -84,7 +84,7 @@ final class SegmentCursor {
 
   /// Returns the offset of the current datagram in the batch's payload memory.
   long offset() {
-    return batch.offset(message) + start;
+    return batch.offset(message) + offsetInMessage;
   }
 
   /// Returns the length of the current datagram in bytes.

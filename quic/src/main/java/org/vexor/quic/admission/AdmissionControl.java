@@ -14,7 +14,8 @@ public final class AdmissionControl {
   private final ConnectionLimits limits;
   private final Map<ClientNetwork, Usage> usageByNetwork = new HashMap<>();
   private final Usage total = new Usage();
-  private final Map<AdmissionOutcome, LongAdder> outcomes = new EnumMap<>(AdmissionOutcome.class);
+  private final Map<AdmissionOutcome, LongAdder> outcomeCounters =
+      new EnumMap<>(AdmissionOutcome.class);
 
   private final ArrivalRates rates;
 
@@ -25,7 +26,7 @@ public final class AdmissionControl {
     this.limits = limits;
     this.rates = new ArrivalRates(limits, clockNs);
     for (AdmissionOutcome outcome : AdmissionOutcome.values()) {
-      outcomes.put(outcome, new LongAdder());
+      outcomeCounters.put(outcome, new LongAdder());
     }
   }
 
@@ -55,7 +56,7 @@ public final class AdmissionControl {
 
   @SuppressWarnings("NullAway") // The constructor creates a counter for every outcome.
   private LongAdder counter(AdmissionOutcome outcome) {
-    return outcomes.get(outcome);
+    return outcomeCounters.get(outcome);
   }
 
   /// Returns whether at least half of the handshake limit is in use. New clients must then validate

@@ -63,11 +63,11 @@ public record ConnectionLimits(
     return withHandshakes(maxHandshakes, Math.min(handshakesPerAddress, maxHandshakes));
   }
 
-  public ConnectionLimits withHandshakes(int inTotal, int perAddress) {
+  public ConnectionLimits withHandshakes(int total, int perAddress) {
     return new ConnectionLimits(
         connections,
         connectionsPerAddress,
-        inTotal,
+        total,
         perAddress,
         handshakeTimeout,
         newPerMinutePerAddress,
@@ -76,9 +76,9 @@ public record ConnectionLimits(
         tokenLifetime);
   }
 
-  public ConnectionLimits withConnections(int inTotal, int perAddress) {
+  public ConnectionLimits withConnections(int total, int perAddress) {
     return new ConnectionLimits(
-        inTotal,
+        total,
         perAddress,
         handshakes,
         handshakesPerAddress,
@@ -90,7 +90,7 @@ public record ConnectionLimits(
   }
 
   /// Returns a copy with new rate limits for new handshakes.
-  public ConnectionLimits withRates(int perMinutePerAddress, int inTotalPerSecond) {
+  public ConnectionLimits withRates(int perMinutePerAddress, int totalPerSecond) {
     return new ConnectionLimits(
         connections,
         connectionsPerAddress,
@@ -98,7 +98,7 @@ public record ConnectionLimits(
         handshakesPerAddress,
         handshakeTimeout,
         perMinutePerAddress,
-        inTotalPerSecond,
+        totalPerSecond,
         retry,
         tokenLifetime);
   }

@@ -102,10 +102,10 @@ public final class ConnectionCache implements AutoCloseable {
   /// Removes the entries that exceed the capacity, and returns their connections for closing.
   private List<QuicConnection> evict() {
     var evicted = new ArrayList<QuicConnection>();
-    Iterator<Entry> oldest = entries.values().iterator();
+    Iterator<Entry> leastRecentlyUsed = entries.values().iterator();
     while (entries.size() > options.capacity()) {
-      Entry entry = oldest.next();
-      oldest.remove();
+      Entry entry = leastRecentlyUsed.next();
+      leastRecentlyUsed.remove();
       record(CacheEvent.EVICTED, entry.target, "");
       evicted.addAll(entry.markRemoved());
     }
@@ -114,30 +114,30 @@ public final class ConnectionCache implements AutoCloseable {
 
   /// Sends keep-alives, closes unused entries and tries better routes. Reschedules itself.
   private void maintain() {
-    var alive = new ArrayList<QuicConnection>();
+    var openConnections = new ArrayList<QuicConnection>();
     var openEntries = new ArrayList<Entry>();
-    var unused = new ArrayList<QuicConnection>();
+    var idleConnections = new ArrayList<QuicConnection>();
     synchronized (this) {
       if (closed) {
         return;
       }
       long nowNs = timer.nowNs();
-      Iterator<Entry> all = entries.values().iterator();
-      while (all.hasNext()) {
-        Entry entry = all.next();
+      Iterator<Entry> iterator = entries.values().iterator();
+      while (iterator.hasNext()) {
+        Entry entry = iterator.next();
         if (nowNs - entry.lastUsedNs > options.unusedAfter().toNanos()) {
-          all.remove();
+          iterator.remove();
           record(CacheEvent.UNUSED, entry.target, "");
-          unused.addAll(entry.markRemoved());
+          idleConnections.addAll(entry.markRemoved());
         } else if (entry.isOpen()) {
           record(CacheEvent.KEPT_ALIVE, entry.target, "");
-          alive.addAll(entry.open);
+          openConnections.addAll(entry.open);
           openEntries.add(entry);
         }
       }
     }
-    unused.forEach(each -> each.close(CLOSE_CODE, "unused"));
-    alive.forEach(keepAlive::send);
+    idleConnections.forEach(each -> each.close(CLOSE_CODE, "unused"));
+    openConnections.forEach(keepAlive::send);
     openEntries.forEach(Entry::tryBetterRoute);
     timer.after(options.keepAliveInterval(), this::maintain);
   }
@@ -212,10 +212,10 @@ public final class ConnectionCache implements AutoCloseable {
     /// Marks the entry as removed, and returns its connection for the caller to close.
     private List<QuicConnection> markRemoved() {
       removed = true;
-      List<QuicConnection> previous = open;
+      List<QuicConnection> connectionToClose = open;
       open = List.of();
       decision = List.of();
-      return previous;
+      return connectionToClose;
     }
 
     private void connect() {
@@ -235,9 +235,9 @@ public final class ConnectionCache implements AutoCloseable {
               .whenComplete(
                   (routed, failure) -> {
                     if (failure == null) {
-                      connected(routed);
+                      onConnected(routed);
                     } else {
-                      failed(
+                      onFailure(
                           CacheEvent.CONNECT_FAILED,
                           String.valueOf(failure.getMessage()),
                           Duration.ZERO);
@@ -264,19 +264,20 @@ public final class ConnectionCache implements AutoCloseable {
         tryingBetterRoute = true;
         current = decision.getFirst();
       }
-      Optional<CompletionStage<RoutedConnection>> better = connector.better(current, request());
-      if (better.isEmpty()) {
+      Optional<CompletionStage<RoutedConnection>> betterAttempt =
+          connector.better(current, request());
+      if (betterAttempt.isEmpty()) {
         betterRouteAttemptEnded();
         return;
       }
       var _ =
-          better
+          betterAttempt
               .get()
               .whenComplete(
                   (routed, failure) -> {
                     betterRouteAttemptEnded();
                     if (failure == null) {
-                      replaced(routed);
+                      onBetterRouteConnected(routed);
                     }
                   });
     }
@@ -287,7 +288,7 @@ public final class ConnectionCache implements AutoCloseable {
       }
     }
 
-    private void replaced(RoutedConnection routed) {
+    private void onBetterRouteConnected(RoutedConnection routed) {
       boolean isAccepted;
       synchronized (ConnectionCache.this) {
         isAccepted = !removed && isOpen();
@@ -304,7 +305,11 @@ public final class ConnectionCache implements AutoCloseable {
         }
       }
       if (isAccepted) {
-        var _ = routed.connection().closed().thenAccept(cause -> lost(routed.connection(), cause));
+        var _ =
+            routed
+                .connection()
+                .closed()
+                .thenAccept(cause -> onConnectionClosed(routed.connection(), cause));
       }
     }
 
@@ -314,12 +319,12 @@ public final class ConnectionCache implements AutoCloseable {
           () -> connections.forEach(each -> each.close(CLOSE_CODE, "a better route is in use")));
     }
 
-    private void connected(RoutedConnection routed) {
-      CompletableFuture<QuicConnection> waiting;
+    private void onConnected(RoutedConnection routed) {
+      CompletableFuture<QuicConnection> pendingResult;
       boolean wasRemoved;
       synchronized (ConnectionCache.this) {
         wasRemoved = removed;
-        waiting = pendingConnection;
+        pendingResult = pendingConnection;
         if (!wasRemoved) {
           connecting = false;
           openedNs = timer.nowNs();
@@ -330,17 +335,22 @@ public final class ConnectionCache implements AutoCloseable {
       }
       if (wasRemoved) {
         routed.connection().close(CLOSE_CODE, "cancelled");
-        waiting.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
+        pendingResult.completeExceptionally(
+            new IllegalStateException(target.remote() + ": evicted"));
         return;
       }
-      waiting.complete(routed.connection());
-      var _ = routed.connection().closed().thenAccept(cause -> lost(routed.connection(), cause));
+      pendingResult.complete(routed.connection());
+      var _ =
+          routed
+              .connection()
+              .closed()
+              .thenAccept(cause -> onConnectionClosed(routed.connection(), cause));
     }
 
     /// Handles a closed connection. The backoff is reset only if the connection lasted at least as
     /// long as the maximum backoff, because a peer that closes connections early may be refusing
     /// this client.
-    private void lost(QuicConnection connection, CloseReason reason) {
+    private void onConnectionClosed(QuicConnection connection, CloseReason reason) {
       synchronized (ConnectionCache.this) {
         if (!open.contains(connection)) {
           return; // The connection was replaced, or the entry was removed.
@@ -349,20 +359,20 @@ public final class ConnectionCache implements AutoCloseable {
           failures = 0;
         }
       }
-      failed(CacheEvent.LOST, reason.toString(), minBackoffRule.atLeast(reason));
+      onFailure(CacheEvent.LOST, reason.toString(), minBackoffRule.atLeast(reason));
     }
 
-    private void failed(CacheEvent event, String cause, Duration minBackoff) {
-      CompletableFuture<QuicConnection> waiting;
+    private void onFailure(CacheEvent event, String cause, Duration minBackoff) {
+      CompletableFuture<QuicConnection> pendingResult;
       Duration retryDelay;
-      boolean retry;
+      boolean shouldRetry;
       synchronized (ConnectionCache.this) {
-        waiting = pendingConnection;
-        retry = !removed;
+        pendingResult = pendingConnection;
+        shouldRetry = !removed;
         open = List.of();
         decision = List.of();
         connecting = false;
-        if (retry) {
+        if (shouldRetry) {
           lastFailure = cause;
           failures++;
           record(event, target, cause);
@@ -371,8 +381,9 @@ public final class ConnectionCache implements AutoCloseable {
         retryDelay = backoffDelay.compareTo(minBackoff) > 0 ? backoffDelay : minBackoff;
         backoffUntilNs = timer.nowNs() + retryDelay.toNanos();
       }
-      waiting.completeExceptionally(new IllegalStateException(target.remote() + ": " + cause));
-      if (retry) {
+      pendingResult.completeExceptionally(
+          new IllegalStateException(target.remote() + ": " + cause));
+      if (shouldRetry) {
         timer.after(retryDelay, this::connect);
       }
     }

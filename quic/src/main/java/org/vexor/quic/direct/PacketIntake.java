@@ -39,8 +39,8 @@ public final class PacketIntake {
   /// The connections that have received packets in the current read batch.
   private final List<DirectConnection> batchConnections = new ArrayList<>();
 
-  private final MemorySegment memory = Arena.ofAuto().allocate(MAX_DATAGRAM_BYTES);
-  private final ByteBuf datagram = Unpooled.wrappedBuffer(memory.asByteBuffer());
+  private final MemorySegment datagramMemory = Arena.ofAuto().allocate(MAX_DATAGRAM_BYTES);
+  private final ByteBuf datagram = Unpooled.wrappedBuffer(datagramMemory.asByteBuffer());
 
   /// An entry of the connection ID cache.
   ///
@@ -100,31 +100,33 @@ public final class PacketIntake {
   }
 
   private void receive(
-      DirectConnection target,
+      DirectConnection connection,
       ChannelHandler codec,
       long address,
       int length,
       DatagramPacket packet) {
-    if (!target.receivedPackets) {
-      target.receivedPackets = true;
-      batchConnections.add(target);
-      ChannelCalls.touch(codec, target.channel());
+    if (!connection.receivedPackets) {
+      connection.receivedPackets = true;
+      batchConnections.add(connection);
+      ChannelCalls.touch(codec, connection.channel());
     }
-    InetSocketAddress sender = target.quicheAddress(packet.sender());
-    ChannelCalls.travelled(target.channel(), target.receiveInfo(), sender, packet.recipient());
+    InetSocketAddress sender = connection.quicheAddress(packet.sender());
+    ChannelCalls.travelled(
+        connection.channel(), connection.receiveInfo(), sender, packet.recipient());
     int result =
-        QuicheCalls.receivePacket(target.address(), address, length, target.receiveInfoAddress());
+        QuicheCalls.receivePacket(
+            connection.address(), address, length, connection.receiveInfoAddress());
     if (result < 0 && result != QuicheCalls.DONE) {
-      failed(target, result);
+      reportReceiveError(connection, result);
     }
-    if (target.sink().isPresent()) {
-      deliver(target, target.sink().get());
+    if (connection.sink().isPresent()) {
+      deliver(connection, connection.sink().get());
     }
   }
 
   /// Reports a receive error in the same way as Netty's codec. If the error calls for a
   /// CONNECTION_CLOSE, quiche has already queued it.
-  private static void failed(DirectConnection connection, int result) {
+  private static void reportReceiveError(DirectConnection connection, int result) {
     var _ = connection.channel().pipeline().fireExceptionCaught(ChannelCalls.exception(result));
     if (ChannelCalls.isFatal(result)) {
       var _ = connection.channel().close();
@@ -138,7 +140,8 @@ public final class PacketIntake {
     // The sink may close the connection, so the address is read again after each datagram.
     long address = connection.address();
     while (address != -1) {
-      int length = QuicheCalls.receiveDatagram(address, memory.address(), MAX_DATAGRAM_BYTES);
+      int length =
+          QuicheCalls.receiveDatagram(address, datagramMemory.address(), MAX_DATAGRAM_BYTES);
       if (length < 0) {
         return;
       }
@@ -153,16 +156,16 @@ public final class PacketIntake {
   /// connection IDs, and notifies the datagram sink if datagrams arrived.
   public void turnOver(ChannelHandler codec) {
     for (int i = 0; i < batchConnections.size(); i++) {
-      DirectConnection current = batchConnections.get(i);
-      if (current.address() != -1) {
-        ChannelCalls.process(current.channel(), current.connection());
+      DirectConnection connection = batchConnections.get(i);
+      if (connection.address() != -1) {
+        ChannelCalls.process(connection.channel(), connection.connection());
       }
-      if (current.address() != -1 && ChannelCalls.renewIds(codec, current.channel())) {
-        forget(current);
+      if (connection.address() != -1 && ChannelCalls.renewIds(codec, connection.channel())) {
+        forget(connection);
       }
-      if (current.receivedDatagrams && current.sink().isPresent()) {
-        current.receivedDatagrams = false;
-        current.sink().get().datagramsRead();
+      if (connection.receivedDatagrams && connection.sink().isPresent()) {
+        connection.receivedDatagrams = false;
+        connection.sink().get().datagramsRead();
       }
     }
   }
@@ -173,13 +176,13 @@ public final class PacketIntake {
   /// @param outlet writes the packets to the UDP port; if it is empty, Netty sends them
   public void send(Optional<PacketOutlet> outlet) {
     for (int i = 0; i < batchConnections.size(); i++) {
-      DirectConnection current = batchConnections.get(i);
-      current.receivedPackets = false;
+      DirectConnection connection = batchConnections.get(i);
+      connection.receivedPackets = false;
       if (outlet.isPresent()) {
-        outlet.get().send(current);
+        outlet.get().send(connection);
       }
       // Netty sends any remaining packets at the end of its read batch.
-      current.sent();
+      connection.sent();
     }
     batchConnections.clear();
   }

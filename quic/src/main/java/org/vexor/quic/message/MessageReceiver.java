@@ -24,7 +24,7 @@ public final class MessageReceiver {
 
   /// A buffer from an already delivered message, kept for reuse, or null. Such buffers are needed
   /// often: a client that fills each packet completely splits most messages across two packets.
-  private @Nullable PartialMessage spare;
+  private @Nullable PartialMessage reusablePartial;
 
   /// Creates a receiver. Must be called on the channel's event loop.
   ///
@@ -140,14 +140,14 @@ public final class MessageReceiver {
       partialMessages.remove(stream);
       partial.add(scratch, count);
       sink.message(partial.toBuffer());
-      spare = partial;
+      reusablePartial = partial;
     }
     return true;
   }
 
   private PartialMessage startPartial(long nowNs) {
-    PartialMessage partial = spare == null ? new PartialMessage() : spare;
-    spare = null;
+    PartialMessage partial = reusablePartial == null ? new PartialMessage() : reusablePartial;
+    reusablePartial = null;
     partial.restart(nowNs);
     return partial;
   }

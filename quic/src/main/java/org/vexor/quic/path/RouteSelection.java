@@ -90,23 +90,23 @@ final class RouteSelection {
   }
 
   /// Tries the direct route for at most `directTimeout`, and the tunnel if that attempt fails.
-  void withFallback(Route first, Route second, Duration firstTimeout) {
+  void withFallback(Route direct, Route tunnel, Duration directTimeout) {
     Duration timeout =
-        request.timeout().compareTo(firstTimeout) < 0 ? request.timeout() : firstTimeout;
+        request.timeout().compareTo(directTimeout) < 0 ? request.timeout() : directTimeout;
     attempt(
-        first,
+        direct,
         request.withTimeout(timeout),
         Reason.DIRECT_PREFERRED,
-        () -> attempt(second, request, Reason.DIRECT_FAILED, this::failIfExhausted));
+        () -> attempt(tunnel, request, Reason.DIRECT_FAILED, this::failIfExhausted));
   }
 
   /// Tries the direct route, and also starts trying the tunnel after `headStart` or as soon as the
   /// direct attempt fails.
-  void race(Route first, Route second, Duration headStart) {
+  void race(Route direct, Route tunnel, Duration headStart) {
     var startTunnel =
-        new Once(() -> attempt(second, request, Reason.WON_RACE, this::failIfExhausted));
+        new Once(() -> attempt(tunnel, request, Reason.WON_RACE, this::failIfExhausted));
     attempt(
-        first,
+        direct,
         request,
         Reason.WON_RACE,
         () -> {
@@ -139,10 +139,10 @@ final class RouteSelection {
   }
 
   private void attempt(
-      Route route, ConnectRequest attemptRequest, Reason ifConnected, FailureAction ifFailed) {
-    var started = new RunningAttempt(route, timer.nowNs());
+      Route route, ConnectRequest attemptRequest, Reason successReason, FailureAction onFailure) {
+    var runningAttempt = new RunningAttempt(route, timer.nowNs());
     synchronized (this) {
-      running.add(started);
+      running.add(runningAttempt);
     }
     var _ =
         route
@@ -150,9 +150,9 @@ final class RouteSelection {
             .whenComplete(
                 (connection, failure) -> {
                   if (failure == null) {
-                    connected(started, connection, ifConnected);
+                    connected(runningAttempt, connection, successReason);
                   } else {
-                    failed(started, failure, ifFailed);
+                    failed(runningAttempt, failure, onFailure);
                   }
                 });
   }

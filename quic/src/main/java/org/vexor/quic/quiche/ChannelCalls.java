@@ -39,7 +39,7 @@ public final class ChannelCalls {
   private static final MethodHandle IS_FATAL;
   private static final int IN_RECEIVE;
   private static final int SEND_INFO_BYTES;
-  private static final int SEND_INFO_TO;
+  private static final int SEND_INFO_DESTINATION_OFFSET;
 
   static {
     try {
@@ -48,68 +48,71 @@ public final class ChannelCalls {
       Class<?> codec = Bindings.type("QuicheQuicCodec");
       Class<?> quiche = Bindings.type("Quiche");
       Class<?> unsafe = Bindings.type("QuicheQuicChannel$QuicChannelUnsafe");
-      Lookup inChannel = MethodHandles.privateLookupIn(channel, MethodHandles.lookup());
-      Lookup inCodec = MethodHandles.privateLookupIn(codec, MethodHandles.lookup());
-      Lookup inUnsafe = MethodHandles.privateLookupIn(unsafe, MethodHandles.lookup());
+      Lookup channelLookup = MethodHandles.privateLookupIn(channel, MethodHandles.lookup());
+      Lookup codecLookup = MethodHandles.privateLookupIn(codec, MethodHandles.lookup());
+      Lookup unsafeLookup = MethodHandles.privateLookupIn(unsafe, MethodHandles.lookup());
       Class<?> address = InetSocketAddress.class;
-      MethodType getAddress = MethodType.methodType(address, QuicChannel.class);
-      MethodType setAddress = MethodType.methodType(void.class, QuicChannel.class, address);
+      MethodType addressGetterType = MethodType.methodType(address, QuicChannel.class);
+      MethodType addressSetterType = MethodType.methodType(void.class, QuicChannel.class, address);
 
       MARK_TOUCHED =
-          channelMethod(inChannel, channel, "markInFireChannelReadCompleteQueue", boolean.class);
+          channelMethod(
+              channelLookup, channel, "markInFireChannelReadCompleteQueue", boolean.class);
       BY_ID =
-          inCodec
+          codecLookup
               .findVirtual(codec, "getChannel", MethodType.methodType(channel, ByteBuffer.class))
               .asType(
                   MethodType.methodType(QuicChannel.class, ChannelHandler.class, ByteBuffer.class));
-      MethodType mapping = MethodType.methodType(void.class, channel, ByteBuffer.class);
-      MethodType mappingOfCodec =
+      MethodType mappingType = MethodType.methodType(void.class, channel, ByteBuffer.class);
+      MethodType adaptedMappingType =
           MethodType.methodType(
               void.class, ChannelHandler.class, QuicChannel.class, ByteBuffer.class);
-      ADD_ID = inCodec.findVirtual(codec, "addMapping", mapping).asType(mappingOfCodec);
-      REMOVE_ID = inCodec.findVirtual(codec, "removeMapping", mapping).asType(mappingOfCodec);
-      RETIRED_IDS = channelMethod(inChannel, channel, "retiredSourceConnectionId", List.class);
-      NEW_IDS = channelMethod(inChannel, channel, "newSourceConnectionIds", List.class);
+      ADD_ID = codecLookup.findVirtual(codec, "addMapping", mappingType).asType(adaptedMappingType);
+      REMOVE_ID =
+          codecLookup.findVirtual(codec, "removeMapping", mappingType).asType(adaptedMappingType);
+      RETIRED_IDS = channelMethod(channelLookup, channel, "retiredSourceConnectionId", List.class);
+      NEW_IDS = channelMethod(channelLookup, channel, "newSourceConnectionIds", List.class);
 
-      REMOTE = inChannel.findGetter(channel, "remote", address).asType(getAddress);
-      SET_REMOTE = inChannel.findSetter(channel, "remote", address).asType(setAddress);
-      LOCAL = inChannel.findGetter(channel, "local", address).asType(getAddress);
-      SET_LOCAL = inChannel.findSetter(channel, "local", address).asType(setAddress);
+      REMOTE = channelLookup.findGetter(channel, "remote", address).asType(addressGetterType);
+      SET_REMOTE = channelLookup.findSetter(channel, "remote", address).asType(addressSetterType);
+      LOCAL = channelLookup.findGetter(channel, "local", address).asType(addressGetterType);
+      SET_LOCAL = channelLookup.findSetter(channel, "local", address).asType(addressSetterType);
       REENTRANCE_GUARD =
-          inChannel
+          channelLookup
               .findGetter(channel, "reantranceGuard", int.class)
               .asType(MethodType.methodType(int.class, QuicChannel.class));
       SET_REENTRANCE_GUARD =
-          inChannel
+          channelLookup
               .findSetter(channel, "reantranceGuard", int.class)
               .asType(MethodType.methodType(void.class, QuicChannel.class, int.class));
       PROCESS =
-          inUnsafe
+          unsafeLookup
               .findVirtual(unsafe, "processReceived", MethodType.methodType(void.class, connection))
               .asType(MethodType.methodType(void.class, Channel.Unsafe.class, Object.class));
       RECEIVE_INFO =
-          inChannel
+          channelLookup
               .findVirtual(connection, "nextRecvInfo", MethodType.methodType(ByteBuffer.class))
               .asType(MethodType.methodType(ByteBuffer.class, Object.class));
       FILL_RECEIVE_INFO =
-          inChannel.findStatic(
+          channelLookup.findStatic(
               Bindings.type("QuicheRecvInfo"),
               "setRecvInfo",
               MethodType.methodType(void.class, ByteBuffer.class, address, address));
       MEMORY_ADDRESS =
-          inChannel.findStatic(
+          channelLookup.findStatic(
               quiche,
               "memoryAddressWithPosition",
               MethodType.methodType(long.class, ByteBuffer.class));
       EXCEPTION =
-          inChannel.findStatic(
+          channelLookup.findStatic(
               quiche, "convertToException", MethodType.methodType(Exception.class, int.class));
       IS_FATAL =
-          inChannel.findStatic(
+          channelLookup.findStatic(
               quiche, "shouldClose", MethodType.methodType(boolean.class, int.class));
-      IN_RECEIVE = (int) inChannel.findStaticGetter(channel, "IN_RECV", int.class).invoke();
-      SEND_INFO_BYTES = constant(inChannel, quiche, "SIZEOF_QUICHE_SEND_INFO");
-      SEND_INFO_TO = constant(inChannel, quiche, "QUICHE_SEND_INFO_OFFSETOF_TO");
+      IN_RECEIVE = (int) channelLookup.findStaticGetter(channel, "IN_RECV", int.class).invoke();
+      SEND_INFO_BYTES = constant(channelLookup, quiche, "SIZEOF_QUICHE_SEND_INFO");
+      SEND_INFO_DESTINATION_OFFSET =
+          constant(channelLookup, quiche, "QUICHE_SEND_INFO_OFFSETOF_TO");
     } catch (ReflectiveOperationException e) {
       throw Bindings.missing(e);
     } catch (Throwable e) {
@@ -273,6 +276,6 @@ public final class ChannelCalls {
 
   /// Returns the offset of the destination `sockaddr` in a `quiche_send_info`.
   public static int sendInfoDestination() {
-    return SEND_INFO_TO;
+    return SEND_INFO_DESTINATION_OFFSET;
   }
 }

@@ -58,18 +58,19 @@ public final class QuicheCalls {
     try {
       Class<?> channel = Bindings.type("QuicheQuicChannel");
       Class<?> connection = Bindings.type("QuicheQuicConnection");
-      Class<?> ids = Bindings.type("QuicStreamIdGenerator");
+      Class<?> idGeneratorClass = Bindings.type("QuicStreamIdGenerator");
       Lookup lookup = MethodHandles.privateLookupIn(channel, MethodHandles.lookup());
-      MethodType ofChannel = MethodType.methodType(Object.class, QuicChannel.class);
-      CONNECTION = lookup.findGetter(channel, "connection", connection).asType(ofChannel);
-      ID_GENERATOR = lookup.findGetter(channel, "idGenerator", ids).asType(ofChannel);
+      MethodType channelGetterType = MethodType.methodType(Object.class, QuicChannel.class);
+      CONNECTION = lookup.findGetter(channel, "connection", connection).asType(channelGetterType);
+      ID_GENERATOR =
+          lookup.findGetter(channel, "idGenerator", idGeneratorClass).asType(channelGetterType);
       SEND_AND_FLUSH =
           lookup
               .findVirtual(channel, "connectionSendAndFlush", MethodType.methodType(void.class))
               .asType(MethodType.methodType(void.class, QuicChannel.class));
       ADDRESS = method(lookup, connection, "address", long.class);
       IS_FREED = method(lookup, connection, "isFreed", boolean.class);
-      NEXT_ID = method(lookup, ids, "nextStreamId", long.class, boolean.class);
+      NEXT_ID = method(lookup, idGeneratorClass, "nextStreamId", long.class, boolean.class);
       Class<?> longType = long.class;
       Class<?> intType = int.class;
       PACKET_RECEIVE =

@@ -24,7 +24,7 @@ final class CertificateChain {
   ///   appended to the result
   static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
     Optional<X509Certificate> leaf =
-        certificates.stream().filter(each -> matches(key, each)).findFirst();
+        certificates.stream().filter(certificate -> matches(key, certificate)).findFirst();
     if (leaf.isEmpty()) {
       return Optional.empty();
     }
@@ -42,7 +42,7 @@ final class CertificateChain {
       List<X509Certificate> chain, List<X509Certificate> remaining) {
     var issuerName = chain.getLast().getIssuerX500Principal();
     return remaining.stream()
-        .filter(each -> each.getSubjectX500Principal().equals(issuerName))
+        .filter(certificate -> certificate.getSubjectX500Principal().equals(issuerName))
         .findFirst();
   }
 
@@ -58,10 +58,10 @@ final class CertificateChain {
       Signature signature = Signature.getInstance(algorithm);
       signature.initSign(key);
       signature.update(TEST_MESSAGE);
-      byte[] signed = signature.sign();
+      byte[] signatureBytes = signature.sign();
       signature.initVerify(certificate.getPublicKey());
       signature.update(TEST_MESSAGE);
-      return signature.verify(signed);
+      return signature.verify(signatureBytes);
     } catch (GeneralSecurityException _) {
       return false; // The certificate has another type of key.
     }

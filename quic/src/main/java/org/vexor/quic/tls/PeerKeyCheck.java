@@ -30,10 +30,10 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
 
   /// Validates client certificates against CAs. It is present only on a server that accepts both
   /// CA-issued certificates and any certificate with an Ed25519 key.
-  private final Optional<X509TrustManager> issuers;
+  private final Optional<X509TrustManager> caTrustManager;
 
   PeerKeyCheck(PeerTrust trust) {
-    issuers =
+    caTrustManager =
         trust instanceof PeerTrust.Authorities authorities
             ? Optional.of(pkixTrustManager(authorities.roots()))
             : Optional.empty();
@@ -57,11 +57,11 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   }
 
   private boolean hasTrustedIssuer(X509Certificate[] chain) {
-    if (issuers.isEmpty() || chain.length == 0) {
+    if (caTrustManager.isEmpty() || chain.length == 0) {
       return false;
     }
     try {
-      issuers.get().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      caTrustManager.get().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       return true;
     } catch (CertificateException _) {
       return false;
@@ -85,7 +85,7 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   /// The key is checked again here, because a resumed session skips the trust manager.
   static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keyCheck, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
-    if (keyCheck.isPresent() && keyCheck.get().issuers.isPresent()) {
+    if (keyCheck.isPresent() && keyCheck.get().caTrustManager.isPresent()) {
       boolean trusted =
           keyCheck.get().hasTrustedIssuer(peer.certificates().toArray(X509Certificate[]::new));
       return Optional.of(new PeerIdentity(peer.certificates(), !trusted));

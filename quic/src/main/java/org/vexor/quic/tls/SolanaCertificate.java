@@ -44,7 +44,7 @@ final class SolanaCertificate {
             Der.SEQUENCE,
             text(Der.UTC_TIME, "700101000000Z"),
             text(Der.GENERALIZED_TIME, "40960101000000Z"));
-    byte[] localhost =
+    byte[] subjectAlternativeName =
         criticalExtension(
             SUBJECT_ALTERNATIVE_NAME_OID,
             value(Der.SEQUENCE, text(Der.CONTEXT_2_PRIMITIVE, "localhost")));
@@ -59,7 +59,7 @@ final class SolanaCertificate {
             validity,
             value(Der.SEQUENCE),
             value(Der.SEQUENCE, algorithm, bits(publicKey)),
-            value(Der.CONTEXT_3, value(Der.SEQUENCE, localhost, notCaConstraint)));
+            value(Der.CONTEXT_3, value(Der.SEQUENCE, subjectAlternativeName, notCaConstraint)));
     return value(Der.SEQUENCE, toBeSigned, algorithm, bits(filled(64, 0xff)));
   }
 

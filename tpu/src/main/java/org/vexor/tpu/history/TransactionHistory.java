@@ -74,7 +74,7 @@ public final class TransactionHistory implements SendListener {
   ///
   /// @return false if it already has an entry, which is kept
   public boolean accepted(Signature signature) {
-    return begin(signature, Stage.ACCEPTED, Step.ACCEPTED, "");
+    return addEntry(signature, Stage.ACCEPTED, Step.ACCEPTED, "");
   }
 
   /// Removes the entry of a transaction in [Stage#ENDED], so that a new submission starts afresh.
@@ -86,22 +86,22 @@ public final class TransactionHistory implements SendListener {
   /// [#accepted].
   ///
   /// @return false if it already has an entry, which is kept
-  public boolean refused(Signature signature, String why) {
-    return begin(signature, Stage.REFUSED, Step.REFUSED, why);
+  public boolean refused(Signature signature, String reason) {
+    return addEntry(signature, Stage.REFUSED, Step.REFUSED, reason);
   }
 
-  private boolean begin(Signature signature, Stage stage, Step step, String why) {
-    HistoryEntry entry = new HistoryEntry(signature, stage, why, clockNs.getAsLong());
+  private boolean addEntry(Signature signature, Stage stage, Step step, String reason) {
+    HistoryEntry entry = new HistoryEntry(signature, stage, reason, clockNs.getAsLong());
     boolean isNew = stripe(signature).add(signature, entry);
     if (isNew) {
-      emit(signature, step, why);
+      emit(signature, step, reason);
     }
     return isNew;
   }
 
   /// Records that the sender refused a transaction after [#accepted].
-  public void rejected(Signature signature, String why) {
-    end(signature, Stage.REFUSED, Step.REFUSED, why);
+  public void rejected(Signature signature, String reason) {
+    end(signature, Stage.REFUSED, Step.REFUSED, reason);
   }
 
   /// Records the inclusion of a transaction in a block.
@@ -154,7 +154,7 @@ public final class TransactionHistory implements SendListener {
   }
 
   @Override
-  public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
+  public void acknowledged(Signature signature, TpuTarget target, long elapsedNs) {
     long nowNs = clockNs.getAsLong();
     ToLongFunction<HistoryEntry> acknowledge = entry -> entry.recordAcknowledged(target, nowNs);
     stripe(signature)
@@ -188,9 +188,9 @@ public final class TransactionHistory implements SendListener {
   }
 
   /// Ends a transaction and emits the event, unless it has already ended or was evicted.
-  private void end(Signature signature, Stage stage, Step step, String why) {
-    if (stripe(signature).withEntry(signature, entry -> entry.end(stage, why)).orElse(false)) {
-      emit(signature, step, why);
+  private void end(Signature signature, Stage stage, Step step, String reason) {
+    if (stripe(signature).withEntry(signature, entry -> entry.end(stage, reason)).orElse(false)) {
+      emit(signature, step, reason);
     }
   }
 
@@ -208,20 +208,20 @@ public final class TransactionHistory implements SendListener {
   }
 
   /// Records that the transaction's block was on a dead fork.
-  public void dropped(Signature signature, String why) {
+  public void dropped(Signature signature, String reason) {
     if (stripe(signature).withEntry(signature, HistoryEntry::recordForkDropped).orElse(false)) {
-      emit(signature, Step.DROPPED, why);
+      emit(signature, Step.DROPPED, reason);
     }
   }
 
   /// Records that a transaction has not landed and no longer can.
-  public void expired(Signature signature, String why) {
-    end(signature, Stage.EXPIRED, Step.EXPIRED, why);
+  public void expired(Signature signature, String reason) {
+    end(signature, Stage.EXPIRED, Step.EXPIRED, reason);
   }
 
   /// Records that a transaction is abandoned with an unknown outcome.
-  public void givenUp(Signature signature, String why) {
-    end(signature, Stage.ENDED, Step.ENDED, why);
+  public void givenUp(Signature signature, String reason) {
+    end(signature, Stage.ENDED, Step.ENDED, reason);
   }
 
   private void recordStep(
@@ -266,17 +266,17 @@ public final class TransactionHistory implements SendListener {
     for (Step step : Step.values()) {
       steps.put(step, counts[step.ordinal()].sum());
     }
-    long open = 0;
-    long kept = 0;
-    long forgotten = 0;
-    long forgottenOpen = 0;
+    long pending = 0;
+    long size = 0;
+    long evicted = 0;
+    long evictedPending = 0;
     for (HistoryStripe stripe : stripes) {
-      open += stripe.pendingCount();
-      kept += stripe.size();
-      forgotten += stripe.evictedCount();
-      forgottenOpen += stripe.evictedPendingCount();
+      pending += stripe.pendingCount();
+      size += stripe.size();
+      evicted += stripe.evictedCount();
+      evictedPending += stripe.evictedPendingCount();
     }
-    return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
+    return new HistoryCounts(steps, pending, size, evicted, evictedPending);
   }
 
   /// Returns the lock stripe for a signature. Signatures are uniformly distributed, so the first

@@ -30,9 +30,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private static final Duration PROBATION = Duration.ofMillis(50);
 
   private final TargetQueue queue;
-  private final PendingTable table;
+  private final PendingTable pendingTable;
   private final AtomicBoolean isWakeupPending = new AtomicBoolean();
-  private final Runnable pumpTask = this::pumpNow;
+  private final Runnable pumpTask = this::pumpAndFlush;
   private final Runnable pacingTask = this::onPacingTimer;
   private Optional<QuicConnection> connection = Optional.empty();
   private Optional<MessageSender<Attempt>> sender = Optional.empty();
@@ -41,8 +41,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private @Nullable Attempt heldAttempt;
 
   /// The attempts that the connection accepted at the time [#offeredNs], and that have not yet been
-  /// reported as sent. Reporting is deferred to [#reportSent], so that the sender's listener
-  /// does not delay the packets.
+  /// reported as sent. Reporting is deferred to [#reportSent], so that the sender's listener does
+  /// not delay the packets.
   private final List<Attempt> unreported = new ArrayList<>();
 
   private long offeredNs;
@@ -62,7 +62,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   Session(TargetQueue queue) {
     this.queue = queue;
-    this.table = queue.table();
+    this.pendingTable = queue.table();
   }
 
   @Override
@@ -73,7 +73,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     newConnection.onTurn(this::onPackets);
     updatePacer();
     queue.opened(this);
-    pumpNow();
+    pumpAndFlush();
   }
 
   private void onPackets() {
@@ -85,7 +85,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Reports the attempts in [#unreported] as sent.
   private void reportSent() {
     for (int i = 0; i < unreported.size(); i++) {
-      table.onSent(unreported.get(i), offeredNs);
+      pendingTable.onSent(unreported.get(i), offeredNs);
     }
     unreported.clear();
   }
@@ -93,7 +93,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Ends the probation period, and reports the provisional acknowledgements as final.
   private void endProbation() {
     onProbation = false;
-    provisionalAcks.forEach(ack -> table.onAcknowledged(ack.attempt(), ack.elapsedNs()));
+    provisionalAcks.forEach(ack -> pendingTable.onAcknowledged(ack.attempt(), ack.elapsedNs()));
     provisionalAcks.clear();
   }
 
@@ -114,7 +114,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
-  private void pumpNow() {
+  private void pumpAndFlush() {
     isWakeupPending.set(false);
     pump();
     sender.ifPresent(MessageSender::flush);
@@ -127,13 +127,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (sender.isEmpty()) {
       return;
     }
-    MessageSender<Attempt> messages = sender.get();
-    messages.settle();
-    offer(messages);
-    if (messages.underWay() > 0 && !awaitsAck) {
+    MessageSender<Attempt> messageSender = sender.get();
+    messageSender.settle();
+    offerQueuedAttempts(messageSender);
+    if (messageSender.underWay() > 0 && !awaitsAck) {
       lastReceivedNs = System.nanoTime();
     }
-    awaitsAck = messages.underWay() > 0;
+    awaitsAck = messageSender.underWay() > 0;
   }
 
   /// Returns whether the pacer allows another transaction now. If not, sending resumes on a timer.
@@ -153,7 +153,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private void onPacingTimer() {
     isPacingTimerSet = false;
-    pumpNow();
+    pumpAndFlush();
   }
 
   /// Passes the connection's statistics to the pacer. On the event loop they are available at once,
@@ -162,15 +162,17 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     var _ = connection.orElseThrow().statistics().thenAccept(this::updatePacer);
   }
 
-  private void updatePacer(ConnectionStatistics path) {
+  private void updatePacer(ConnectionStatistics statistics) {
     if (pacer.isPresent()) {
-      pacer.get().update(path.congestionWindowBytes(), path.rttNs());
+      pacer.get().update(statistics.congestionWindowBytes(), statistics.rttNs());
     } else {
-      pacer = Optional.of(new Pacer(path.congestionWindowBytes(), path.rttNs(), System.nanoTime()));
+      pacer =
+          Optional.of(
+              new Pacer(statistics.congestionWindowBytes(), statistics.rttNs(), System.nanoTime()));
     }
   }
 
-  private void offer(MessageSender<Attempt> messages) {
+  private void offerQueuedAttempts(MessageSender<Attempt> messageSender) {
     if (!queue.isActive(this)) {
       requeueHeld();
       return;
@@ -185,7 +187,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       }
       if (checkSendable(next)) {
         byte[] bytes = next.pending().bytes();
-        if (!pacerAllows(nowNs) || messages.offer(next, bytes, nowNs) != Taken.YES) {
+        if (!pacerAllows(nowNs) || messageSender.offer(next, bytes, nowNs) != Taken.YES) {
           return;
         }
         if (pacer.isPresent()) {
@@ -200,32 +202,32 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Returns whether the attempt should still be sent. If not, reports it as lost.
   private boolean checkSendable(Attempt attempt) {
     if (attempt.pending().isEndedOrPaused()) {
-      table.onLost(attempt, LossReason.NO_LONGER_WANTED, "");
+      pendingTable.onLost(attempt, LossReason.NO_LONGER_WANTED, "");
       return false;
     }
-    if (table.isStale(attempt.pending().request())) {
-      table.onLost(attempt, LossReason.STALE, "");
+    if (pendingTable.isStale(attempt.pending().request())) {
+      pendingTable.onLost(attempt, LossReason.STALE, "");
       return false;
     }
     return true;
   }
 
   @Override
-  public void acknowledged(Attempt attempt, long takenNs) {
-    long elapsedNs = System.nanoTime() - takenNs;
+  public void acknowledged(Attempt attempt, long acceptedNs) {
+    long elapsedNs = System.nanoTime() - acceptedNs;
     if (onProbation) {
       if (provisionalAcks.isEmpty()) {
         connection.orElseThrow().schedule(this::endProbation, PROBATION);
       }
       provisionalAcks.add(new ProvisionalAck(attempt, elapsedNs));
     } else {
-      table.onAcknowledged(attempt, elapsedNs);
+      pendingTable.onAcknowledged(attempt, elapsedNs);
     }
   }
 
   @Override
-  public void stopped(Attempt attempt, long takenNs) {
-    table.onLost(attempt, LossReason.STOPPED, "");
+  public void stopped(Attempt attempt, long acceptedNs) {
+    pendingTable.onLost(attempt, LossReason.STOPPED, "");
   }
 
   @Override
@@ -267,12 +269,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private void requeueOrFail(Attempt attempt, CloseReason reason, CloseCode code, long nowNs) {
     if (!code.isRetryable()) {
-      table.onLost(attempt, LossReason.INVALID, reason.toString());
+      pendingTable.onLost(attempt, LossReason.INVALID, reason.toString());
     } else if (attempt.closedConnections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
         || attempt.pending().hasEnded()) {
-      table.onLost(attempt, LossReason.CONNECTION_LOST, reason.toString());
+      pendingTable.onLost(attempt, LossReason.CONNECTION_LOST, reason.toString());
     } else {
-      table.onRequeued(attempt, reason.toString());
+      pendingTable.onRequeued(attempt, reason.toString());
       requeue(attempt.retry(nowNs));
     }
   }
@@ -281,7 +283,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (queue.waiting().offer(attempt)) {
       queue.wake();
     } else {
-      table.onLost(attempt, LossReason.QUEUE_FULL, "");
+      pendingTable.onLost(attempt, LossReason.QUEUE_FULL, "");
     }
   }
 }

@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /// Builds QUIC Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) with any destination connection ID
 /// and token. The packets carry a ClientHello that was captured from a real client.
-final class InitialForge {
+final class InitialPacketBuilder {
   private static final byte[] INITIAL_SALT =
       HexFormat.of().parseHex("38762cf7f55934b34d179ae6a4c80cadccbb7f0a");
   private static final int VERSION_1 = 1;
@@ -27,13 +27,13 @@ final class InitialForge {
   private final byte[] sourceId;
   private final byte[] frames;
 
-  private InitialForge(byte[] sourceId, byte[] frames) {
+  private InitialPacketBuilder(byte[] sourceId, byte[] frames) {
     this.sourceId = sourceId;
     this.frames = frames;
   }
 
   /// Receives and decrypts the first Initial packet that a client sends to `listener`.
-  static InitialForge capture(DatagramSocket listener) throws Exception {
+  static InitialPacketBuilder capture(DatagramSocket listener) throws Exception {
     var packet = new DatagramPacket(new byte[2048], 2048);
     listener.receive(packet);
     ByteBuffer in = ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
@@ -56,7 +56,7 @@ final class InitialForge {
     int payloadOffset = packetNumberOffset + packetNumberBytes;
     byte[] header = Arrays.copyOf(datagram, payloadOffset);
     byte[] ciphertext = Arrays.copyOfRange(datagram, payloadOffset, packetNumberOffset + length);
-    return new InitialForge(
+    return new InitialPacketBuilder(
         sourceId, keys.crypt(Cipher.DECRYPT_MODE, packetNumber, header, ciphertext));
   }
 

@@ -12,7 +12,7 @@ import java.lang.management.ManagementFactory;
 
 /// Measures the memory in use: the live heap plus outstanding `malloc` allocations. The process's
 /// resident set size is not used, because it includes freed pages that the allocators retain.
-final class Allocated {
+final class AllocatedMemory {
   /// The number of fields in glibc's `struct mallinfo2` (2.33 and later), followed by the indexes
   /// of its fields `hblkhd` and `uordblks`.
   private static final int FIELD_COUNT = 10;
@@ -28,7 +28,7 @@ final class Allocated {
                   MemoryLayout.structLayout(
                       MemoryLayout.sequenceLayout(FIELD_COUNT, ValueLayout.JAVA_LONG))));
 
-  private Allocated() {}
+  private AllocatedMemory() {}
 
   /// Runs the garbage collector, and returns the number of bytes in use.
   static long bytes() throws Throwable {
