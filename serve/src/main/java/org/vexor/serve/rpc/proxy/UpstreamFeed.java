@@ -29,9 +29,10 @@ import org.vexor.solana.rpc.WebSockets;
 
 /// Relays client subscriptions to the upstream RPC node over one WebSocket. Subscriptions with the
 /// same method and parameters share one upstream subscription. After a disconnection the feed
-/// reconnects and resubscribes; clients miss the notifications in between. Thread-safe; listeners
-/// run on the WebSocket's thread.
+/// reconnects and resubscribes; clients miss the notifications in between. A refused resubscription
+/// is retried with exponential backoff. Thread-safe; listeners run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(UpstreamFeed.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long SUBSCRIBE_TIMEOUT_SECONDS = 10;
   private static final long MIN_BACKOFF_MS = 500;
@@ -57,6 +58,7 @@ final class UpstreamFeed implements AutoCloseable {
   private @Nullable WebSocket connection;
   private boolean isConnecting;
   private boolean isClosed;
+  private boolean hasLoggedRefusal;
   private long lastRequestId;
   private long backoffMs = MIN_BACKOFF_MS;
 
@@ -178,6 +180,7 @@ final class UpstreamFeed implements AutoCloseable {
       return;
     }
     connection = socket;
+    hasLoggedRefusal = false;
     lastSend = CompletableFuture.completedFuture(socket);
     backoffMs = MIN_BACKOFF_MS;
     List.copyOf(byTopic.values()).forEach(this::requestSubscription);
@@ -253,16 +256,48 @@ final class UpstreamFeed implements AutoCloseable {
     }
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
-      byTopic.remove(subscription.topic, subscription);
-      subscription.confirmed.completeExceptionally(RpcException.of(url.toString(), error));
+      RpcException refusal = RpcException.of(url.toString(), error);
+      if (subscription.confirmed.isDone()) {
+        scheduleResubscription(subscription, refusal);
+      } else {
+        byTopic.remove(subscription.topic, subscription);
+        subscription.confirmed.completeExceptionally(refusal);
+      }
       return;
     }
+    subscription.retryDelayMs = MIN_BACKOFF_MS;
     subscription.upstreamId = message.path("result").longValue();
     byUpstreamId.put(subscription.upstreamId, subscription);
     subscription.confirmed.complete(null);
     // The last listener may have been removed, or may have timed out, before this confirmation.
     if (subscription.listeners.isEmpty()) {
       unsubscribe(subscription);
+    }
+  }
+
+  /// Retries a refused resubscription, because its clients still hold valid subscription IDs. Logs
+  /// only the first refusal on each connection.
+  private void scheduleResubscription(UpstreamSubscription subscription, RpcException refusal) {
+    if (!hasLoggedRefusal) {
+      hasLoggedRefusal = true;
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the upstream RPC node refused {0} after a reconnection: {1}; clients miss notifications until a retry succeeds",
+          subscription.topic.method(),
+          refusal.said());
+    }
+    WebSocket socket = connection;
+    schedule(subscription.retryDelayMs, () -> resubscribe(subscription, socket));
+    subscription.retryDelayMs = ExponentialBackoff.next(subscription.retryDelayMs, MAX_BACKOFF_MS);
+  }
+
+  /// Requests a subscription again, unless it was cancelled or `socket` is no longer the current
+  /// connection. A new connection requests all subscriptions itself.
+  @SuppressWarnings("ReferenceEquality") // compares connections by identity
+  private synchronized void resubscribe(
+      UpstreamSubscription subscription, @Nullable WebSocket socket) {
+    if (connection == socket && subscription.equals(byTopic.get(subscription.topic))) {
+      requestSubscription(subscription);
     }
   }
 

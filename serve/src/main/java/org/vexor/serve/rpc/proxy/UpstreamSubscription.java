@@ -25,6 +25,9 @@ final class UpstreamSubscription {
   /// of the [UpstreamFeed].
   long upstreamId = -1;
 
+  /// The delay before a refused resubscription is retried. Guarded by the same lock.
+  long retryDelayMs;
+
   UpstreamSubscription(Topic topic) {
     this.topic = topic;
   }

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.serve.http.HttpCall;
@@ -28,8 +29,9 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Tests [UpstreamFeed] against a fake upstream node. That node refuses `unsupportedSubscribe`,
-/// withholds its response to `slowSubscribe`, and confirms all other subscriptions with the ID 7.
+/// Tests [UpstreamFeed] against a fake upstream node. That node refuses `unsupportedSubscribe` and
+/// the next `remainingRefusals` requests, withholds its response to `slowSubscribe`, and confirms
+/// all other subscriptions with the ID 7.
 final class UpstreamFeedTest {
   private static final JsonNode PARAMS = JsonNodeFactory.instance.arrayNode().add("key");
 
@@ -38,6 +40,7 @@ final class UpstreamFeedTest {
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> withheldResponses = new LinkedBlockingQueue<>();
+  private final AtomicInteger remainingRefusals = new AtomicInteger();
   private final HttpPort upstream;
   private final UpstreamFeed feed;
 
@@ -89,9 +92,10 @@ final class UpstreamFeedTest {
     }
   }
 
-  private static String responseTo(JsonNode request) {
+  private String responseTo(JsonNode request) {
     String outcome =
         request.path("method").asText().equals("unsupportedSubscribe")
+                || remainingRefusals.getAndDecrement() > 0
             ? "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}"
             : "\"result\":7";
     return "{\"jsonrpc\":\"2.0\",%s,\"id\":%d}".formatted(outcome, request.path("id").asLong());
@@ -153,6 +157,19 @@ final class UpstreamFeedTest {
     assertEquals(1, clients.size());
     sendNotification(3);
     assertEquals("accountNotification 3", takeNext(notifications));
+  }
+
+  @Test
+  void retriesARefusedResubscription() throws Exception {
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
+    assertEquals("accountSubscribe", takeNext(requestedMethods));
+    remainingRefusals.set(2);
+    clients.remove().close();
+    for (int attempt = 1; attempt <= 3; attempt++) {
+      assertEquals("accountSubscribe", takeNext(requestedMethods), "attempt " + attempt);
+    }
+    sendNotification(4);
+    assertEquals("accountNotification 4", takeNext(notifications));
   }
 
   @Test
