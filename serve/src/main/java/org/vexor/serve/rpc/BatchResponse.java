@@ -8,8 +8,11 @@ import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,9 @@ final class BatchResponse extends InputStream {
   /// call has not been started early, or if the reader has already reached its response.
   private final List<@Nullable CompletableFuture<RpcOutcome>> startedCalls;
 
+  /// The outcomes of the finished calls that have [Call#keepsOutcome] set, by index.
+  private final Map<Integer, RpcOutcome> keptOutcomes = new HashMap<>();
+
   private InputStream currentPart = InputStream.nullInputStream();
   private int nextIndex;
   private boolean isEnded;
@@ -38,8 +44,9 @@ final class BatchResponse extends InputStream {
   /// One call of the request.
   ///
   /// @param isConcurrent whether the call may start before the earlier calls have finished
+  /// @param keepsOutcome whether [BatchResponse#failureResponse] reports the call's own outcome
   /// @param body executes the call
-  record Call(JsonNode id, boolean isConcurrent, Supplier<RpcOutcome> body) {}
+  record Call(JsonNode id, boolean isConcurrent, boolean keepsOutcome, Supplier<RpcOutcome> body) {}
 
   /// Creates the response without executing any call.
   ///
@@ -102,6 +109,9 @@ final class BatchResponse extends InputStream {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
       outcome = RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, "Internal error");
     }
+    if (call.keepsOutcome() && !(outcome instanceof RpcOutcome.Streamed)) {
+      keptOutcomes.put(index, outcome);
+    }
     if (outcome.retryAfter().isPresent()) {
       rateLimitedCount++;
       retryAfterSeconds = outcome.retryAfter().getAsLong();
@@ -111,6 +121,17 @@ final class BatchResponse extends InputStream {
         outcome instanceof RpcOutcome.Streamed(InputStream body)
             ? body
             : streamOf(outcome.response(call.id()).toString()));
+  }
+
+  /// Returns a replacement for a response that cannot be delivered whole. Calls that have already
+  /// taken effect keep their outcome, and all others fail with an internal error with this message.
+  String failureResponse(String message) {
+    RpcOutcome failure = RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, message);
+    var text = isArray ? new StringJoiner(",", "[", "]") : new StringJoiner("");
+    for (int i = 0; i < calls.size(); i++) {
+      text.add(keptOutcomes.getOrDefault(i, failure).response(calls.get(i).id()).toString());
+    }
+    return text.toString();
   }
 
   private static InputStream streamOf(String text) {

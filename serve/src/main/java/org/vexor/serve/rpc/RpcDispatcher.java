@@ -79,7 +79,7 @@ final class RpcDispatcher {
   /// @param rest the remaining bytes; the caller must close the stream
   /// @param retryAfter the seconds to wait, present if a rate limit refused every call
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-  record Reply(byte[] start, Optional<InputStream> rest, OptionalLong retryAfter) {}
+  record Reply(byte[] start, Optional<BatchResponse> rest, OptionalLong retryAfter) {}
 
   RpcDispatcher(Refusals refusals) {
     this.refusals = refusals;
@@ -92,28 +92,27 @@ final class RpcDispatcher {
     var text = new ByteArrayOutputStream();
     text.writeBytes(reply.start());
     if (reply.rest().isPresent()) {
-      try (InputStream rest = reply.rest().get()) {
+      BatchResponse rest = reply.rest().get();
+      try (rest) {
         text.writeBytes(
             rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
       } catch (IOException e) {
-        return failAllCalls(request, "the upstream response is incomplete: " + e.getMessage());
+        return Optional.of(incompleteResponse(rest, e));
       }
       if (text.size() > MAX_MESSAGE_BYTES) {
         refusals.add(Refusals.Limit.MESSAGE_SIZE);
-        return failAllCalls(
-            request,
-            "the response exceeds the WebSocket limit of %d bytes; use HTTP"
-                .formatted(MAX_MESSAGE_BYTES));
+        return Optional.of(
+            rest.failureResponse(
+                "the response exceeds the WebSocket limit of %d bytes; use HTTP"
+                    .formatted(MAX_MESSAGE_BYTES)));
       }
     }
     return Optional.of(text.toString(StandardCharsets.UTF_8))
         .filter(response -> !response.isEmpty());
   }
 
-  /// Returns a response in which every call of the request fails with an internal error that has
-  /// this message.
-  private Optional<String> failAllCalls(byte[] request, String message) {
-    return executeToString(request, (_, _) -> RpcOutcome.error(RpcOutcome.INTERNAL_ERROR, message));
+  private static String incompleteResponse(BatchResponse response, IOException cause) {
+    return response.failureResponse("the upstream response is incomplete: " + cause.getMessage());
   }
 
   /// Executes a request or batch and returns its response, which may be streamed.
@@ -152,17 +151,15 @@ final class RpcDispatcher {
       return new Reply(start, Optional.empty(), response.retryAfter());
     } catch (IOException e) {
       response.close();
-      return reply(
-          request,
-          (_, _) ->
-              RpcOutcome.error(
-                  RpcOutcome.INTERNAL_ERROR,
-                  "the upstream response is incomplete: " + e.getMessage()));
+      return textReply(incompleteResponse(response, e));
     }
   }
 
   private static Reply errorReply(int code, String message) {
-    String text = RpcOutcome.error(code, message).response(NullNode.instance).toString();
+    return textReply(RpcOutcome.error(code, message).response(NullNode.instance).toString());
+  }
+
+  private static Reply textReply(String text) {
     return new Reply(text.getBytes(StandardCharsets.UTF_8), Optional.empty(), OptionalLong.empty());
   }
 
@@ -175,7 +172,8 @@ final class RpcDispatcher {
       return Optional.of(
           new BatchResponse.Call(
               hasId ? id : NullNode.instance,
-              false,
+              /* isConcurrent= */ false,
+              /* keepsOutcome= */ true,
               () -> RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request")));
     }
     String method = call.path("method").textValue();
@@ -184,7 +182,10 @@ final class RpcDispatcher {
     return hasId
         ? Optional.of(
             new BatchResponse.Call(
-                id, isConcurrent, () -> callWithinLimits(method, params, methods)))
+                id,
+                isConcurrent,
+                hasSideEffects(method),
+                () -> callWithinLimits(method, params, methods)))
         : Optional.empty();
   }
 

@@ -1,0 +1,68 @@
+package org.vexor.serve.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.serve.http.Refusals;
+
+/// Tests the response to a batch in which one call's response cannot be delivered.
+final class RpcDispatcherTest {
+  private static final String BATCH =
+      """
+      [{"id":0,"method":"sendTransaction"}, {"id":1,"method":"slotSubscribe"},
+       {"id":2,"method":"getBlock"}, {"id":3,"method":"sendTransaction"}]
+      """;
+
+  /// The failure happens while the response is still buffered, or after streaming has begun.
+  @ParameterizedTest
+  @ValueSource(ints = {10, 1 << 20})
+  void anIncompleteResponseDoesNotFailCallsThatTookEffect(int receivedBytes) throws IOException {
+    InputStream closed = InputStream.nullInputStream();
+    closed.close();
+    assertOnlyUnfinishedCallsFail(
+        new SequenceInputStream(new ByteArrayInputStream(new byte[receivedBytes]), closed),
+        "the upstream response is incomplete");
+  }
+
+  @Test
+  void anOversizedResponseDoesNotFailCallsThatTookEffect() throws IOException {
+    assertOnlyUnfinishedCallsFail(
+        new ByteArrayInputStream(new byte[9 << 20]), "the response exceeds the WebSocket limit");
+  }
+
+  private static void assertOnlyUnfinishedCallsFail(InputStream block, String message)
+      throws IOException {
+    List<String> executed = new ArrayList<>();
+    RpcDispatcher.Methods methods =
+        (method, _) -> {
+          if (method.equals("getBlock")) {
+            return new RpcOutcome.Streamed(block);
+          }
+          executed.add(method);
+          return RpcOutcome.of(method);
+        };
+    String text =
+        new RpcDispatcher(new Refusals())
+            .executeToString(BATCH.getBytes(StandardCharsets.UTF_8), methods)
+            .orElseThrow();
+    JsonNode responses = new JsonMapper().readTree(text);
+    assertEquals(List.of("sendTransaction", "slotSubscribe"), executed);
+    assertEquals(List.of("0", "1", "2", "3"), responses.findValuesAsText("id"));
+    assertEquals("sendTransaction", responses.at("/0/result").asText(), text);
+    assertEquals("slotSubscribe", responses.at("/1/result").asText(), text);
+    assertTrue(responses.at("/2/error/message").asText().startsWith(message), text);
+    assertTrue(responses.at("/3/error/message").asText().startsWith(message), text);
+  }
+}
