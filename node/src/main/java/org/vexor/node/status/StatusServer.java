@@ -1,6 +1,7 @@
 package org.vexor.node.status;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.LongSupplier;
@@ -26,6 +28,11 @@ public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
   private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
+
+  /// The file type bits of a file's mode, and their value for a socket (inode(7)).
+  private static final int S_IFMT = 0xf000;
+
+  private static final int S_IFSOCK = 0xc000;
 
   private final Path socket;
   private final ServerSocketChannel serverChannel;
@@ -56,15 +63,15 @@ public final class StatusServer implements AutoCloseable {
     return start(directory.socket(ProcessHandle.current().pid()), document);
   }
 
-  /// Starts a server on the path `socket`.
+  /// Starts a server on the path `socket`, replacing a stale socket at that path.
   ///
-  /// @throws StatusException if the socket's directory is not private, or binding fails
+  /// @throws StatusException if the socket's directory is not private, the path is in use, or
+  ///   binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
     Path directory = socket.toAbsolutePath().getParent();
     StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory);
     try {
-      // Assume that an existing socket file was left behind by an earlier process.
-      Files.deleteIfExists(socket);
+      removeIfStale(socket);
       ServerSocketChannel serverChannel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       try {
         serverChannel.bind(UnixDomainSocketAddress.of(socket), /* backlog= */ 4);
@@ -79,6 +86,30 @@ public final class StatusServer implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       throw new StatusException("cannot bind the status socket " + socket + ": " + e, e);
     }
+  }
+
+  /// Deletes a socket on which no process listens.
+  ///
+  /// @throws StatusException if the path is a socket in use, or another type of file
+  private static void removeIfStale(Path socket) throws IOException, StatusException {
+    if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    int mode = (int) Files.getAttribute(socket, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+    if ((mode & S_IFMT) != S_IFSOCK) {
+      throw new StatusException(
+          socket + " exists and is not a socket; choose another path with --status-socket");
+    }
+    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      // A blocking connect would wait indefinitely if the listener's backlog is full.
+      probe.configureBlocking(false);
+      probe.connect(UnixDomainSocketAddress.of(socket));
+    } catch (ConnectException _) {
+      Files.deleteIfExists(socket);
+      return;
+    }
+    throw new StatusException(
+        socket + " is in use by another process; choose another path with --status-socket");
   }
 
   /// The path of the socket.

@@ -134,6 +134,24 @@ final class StatusServerTest {
   }
 
   @Test
+  void doesNotReplaceASocketInUse() throws Exception {
+    Path socket = directory.resolve("1.sock");
+    try (var server = StatusServer.start(socket, () -> "{\"node\":1}")) {
+      String message = exceptionMessage(() -> StatusServer.start(socket, () -> "{}"));
+      assertTrue(message.contains("is in use by another process"), message);
+      assertEquals(1, StatusClient.query(server.socket()).path("node").asInt());
+    }
+  }
+
+  @Test
+  void doesNotReplaceARegularFile() throws Exception {
+    Path file = Files.writeString(directory.resolve("identity.json"), "[1]");
+    String message = exceptionMessage(() -> StatusServer.start(file, () -> "{}"));
+    assertTrue(message.contains("is not a socket"), message);
+    assertEquals("[1]", Files.readString(file));
+  }
+
+  @Test
   void theDirectoryDependsOnTheUser() {
     Path root = Path.of("/");
     assertEquals(Path.of("/run/vexor"), StatusDirectory.locate(0, Map.of(), root));
