@@ -99,14 +99,19 @@ public final class StatusClient {
 
   private static byte[] readResponse(SocketChannel channel, Path socket)
       throws IOException, StatusException {
-    ByteBuffer buffer = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
+    ByteBuffer buffer = ByteBuffer.allocate(MAX_RESPONSE_BYTES + 1);
     long deadlineNs = System.nanoTime() + TIMEOUT_NS;
     channel.configureBlocking(false);
     try (Selector selector = Selector.open()) {
       channel.register(selector, SelectionKey.OP_READ);
       while (channel.read(buffer) >= 0) {
+        if (!buffer.hasRemaining()) {
+          throw new StatusException(
+              "the status response from %s exceeds the limit of %d bytes; check --socket"
+                  .formatted(socket, MAX_RESPONSE_BYTES));
+        }
         long remainingNs = deadlineNs - System.nanoTime();
-        if (remainingNs <= 0 || !buffer.hasRemaining()) {
+        if (remainingNs <= 0) {
           throw new StatusException(
               "the status request to " + socket + " timed out; the node may be overloaded");
         }
