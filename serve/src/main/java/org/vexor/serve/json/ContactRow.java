@@ -1,5 +1,6 @@
 package org.vexor.serve.json;
 
+import java.lang.module.ModuleDescriptor;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ public record ContactRow(
     Map<String, String> sockets) {
 
   /// The column to sort by. `VERSION` and `STAKE` sort in descending order, the others in ascending
-  /// order. Versions are compared as strings.
+  /// order. Versions are compared numerically, and a pre-release is lower than its release.
   public enum Order {
     IDENTITY,
     VERSION,
@@ -36,7 +37,9 @@ public record ContactRow(
     private Comparator<ContactRow> comparator() {
       return switch (this) {
         case IDENTITY -> Comparator.comparing(ContactRow::identity);
-        case VERSION -> Comparator.comparing(ContactRow::version).reversed();
+        case VERSION ->
+            Comparator.comparing((ContactRow row) -> ModuleDescriptor.Version.parse(row.version()))
+                .reversed();
         case CLIENT -> Comparator.comparing(ContactRow::client);
         case STAKE -> Comparator.comparingLong(ContactRow::stakeLamports).reversed();
         case AGE -> Comparator.comparingLong(ContactRow::ageMs);

@@ -37,6 +37,23 @@ final class SpyOutputTest {
   }
 
   @Test
+  void versionsAreSortedNumerically() {
+    int beta = 2 << 14; // the top two bits of the minor version are the pre-release stage
+    List<KnownContact> contacts =
+        List.of(
+            contact(1, new ClientVersion(3, 9, 12, 0, 0, 3), 0),
+            contact(2, new ClientVersion(3, beta | 10, 2, 0, 0, 3), 0),
+            contact(3, new ClientVersion(3, 10, 0, 0, 0, 3), 0),
+            contact(4, new ClientVersion(3, beta | 10, 11, 0, 0, 3), 0),
+            contact(5, new ClientVersion(3, 9, 2, 0, 0, 3), 0));
+    assertEquals(
+        List.of("3.10.0", "3.10.0-beta.11", "3.10.0-beta.2", "3.9.12", "3.9.2"),
+        ContactRow.of(contacts, "", ContactRow.Order.VERSION, 100).stream()
+            .map(ContactRow::version)
+            .toList());
+  }
+
+  @Test
   void theSummaryCountsByClientAndVersion() {
     List<ContactRow> rows = ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, 100);
     var text = new StringWriter();
