@@ -26,7 +26,7 @@ final class RulesOptions {
   private static final int MAX_SLOT_MS = 60_000;
 
   /// The syntax `NODES[@FROM[-TO]]` of `--cut-off` and `--fork`, with times in seconds: `6,7`,
-  /// `6,7@5` or `6,7@5-15`. `--fork` ignores `TO`.
+  /// `6,7@5` or `6,7@5-15`. `--fork` does not accept `TO`.
   private static final Pattern PARTITION_PATTERN =
       Pattern.compile("(\\d+(?:,\\d+)*)(?:@(\\d+(?:\\.\\d+)?)(?:-(\\d+(?:\\.\\d+)?))?)?");
 
@@ -104,10 +104,16 @@ final class RulesOptions {
       faults.add(new Fault.LeaderKilled((long) (atSeconds * NS_PER_SECOND)));
     }
     for (String text : cutOff) {
-      faults.add(parsePartition("--cut-off", text, nodeCount));
+      faults.add(parsePartition("--cut-off", "6,7@5-15", text, nodeCount));
     }
     for (String text : forks) {
-      Fault.CutOff partition = parsePartition("--fork", text, nodeCount);
+      Fault.CutOff partition = parsePartition("--fork", "2@5", text, nodeCount);
+      if (text.contains("-")) {
+        throw new UserException(
+            "--fork "
+                + text
+                + " has an end time, but a fork lasts one leader window; remove the end time, or use --cut-off");
+      }
       partition.nodes().forEach(node -> faults.add(new Fault.Forked(node, partition.fromNs())));
     }
     if (!faults.isEmpty() && consensus() == Consensus.TOWER) {
@@ -128,11 +134,12 @@ final class RulesOptions {
   /// 0-based indexes.
   ///
   /// @param option the option's name, for error messages
-  private static Fault.CutOff parsePartition(String option, String text, int nodeCount)
-      throws UserException {
+  /// @param example a valid value, for error messages
+  private static Fault.CutOff parsePartition(
+      String option, String example, String text, int nodeCount) throws UserException {
     Matcher matcher = PARTITION_PATTERN.matcher(text);
     if (!matcher.matches()) {
-      throw new UserException(option + " " + text + " is not of the form 6,7@5-15");
+      throw new UserException(option + " " + text + " is not of the form " + example);
     }
     // A number with more than three digits could overflow, so it is mapped to an index that is out
     // of range.

@@ -63,7 +63,8 @@ final class LocalnetCommandTest {
           {"--slot-ms", "10"},
           {"--consensus", "paxos"},
           {"--cut-off", "6"},
-          {"--cut-off", "one"}
+          {"--cut-off", "one"},
+          {"--fork", "2@5-15"}
         }) {
       CliRun run = CliRun.of("localnet", invalidOption[0], invalidOption[1]);
       assertEquals(2, run.exitCode(), run.out());
