@@ -178,6 +178,14 @@ final class AccountMethods {
     }
   }
 
+  private static byte[] decodeBase58(JsonNode text) throws RpcException {
+    try {
+      return Base58.decode(text.asText());
+    } catch (IllegalArgumentException e) {
+      throw new RpcException("invalid base58 encoding: " + e.getMessage(), INVALID_PARAMS);
+    }
+  }
+
   private JsonNode requestAirdrop(JsonNode params) throws RpcException {
     JsonNode lamports = params.path(1);
     if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
@@ -198,7 +206,7 @@ final class AccountMethods {
 
   private JsonNode simulateTransaction(JsonNode params) throws RpcException {
     boolean isBase64 = params.path(1).path("encoding").asText().equals("base64");
-    byte[] bytes = isBase64 ? decodeBase64(params.path(0)) : Base58.decode(params.path(0).asText());
+    byte[] bytes = isBase64 ? decodeBase64(params.path(0)) : decodeBase58(params.path(0));
     TransactionView view = new TransactionView();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
         || view.sanitize() != TransactionRefusal.NONE) {

@@ -113,6 +113,14 @@ final class LocalnetRpcTest {
     assertEquals(SOL, account.path("lamports").asLong());
   }
 
+  @Test
+  void simulatingInvalidBase58IsAnInvalidParamsError() {
+    RpcException error =
+        assertThrows(RpcException.class, () -> client.call("simulateTransaction", "0OIl"));
+    assertEquals(-32602, error.code(), error.toString());
+    assertTrue(error.said().startsWith("invalid base58 encoding"), error.toString());
+  }
+
   private long processedBalance(Pubkey key) throws RpcException {
     return client
         .call("getBalance", key.toString(), Map.of("commitment", "processed"))
