@@ -52,6 +52,10 @@ public final class Landing implements AutoCloseable {
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
 
+  /// The size above which `landedEarlier` drops the signatures that the history has evicted. It is
+  /// twice the history's capacity, so that each scan removes at least half of the entries.
+  private static final int MAX_LANDED_EARLIER = 2 * TransactionHistory.DEFAULT_STORIES;
+
   private final Optional<ClusterFeed> feed;
   private final SlotClock slotClock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private final RpcFollower rpcFollower;
@@ -271,10 +275,14 @@ public final class Landing implements AutoCloseable {
     history().reached(signature, status.commitment());
     if (isNew && isFirstSighting) {
       landedEarlier.add(signature);
+      if (landedEarlier.size() > MAX_LANDED_EARLIER) {
+        landedEarlier.removeIf(each -> history().find(each).isEmpty());
+      }
     }
   }
 
-  /// Whether a transaction was recorded with [#landedBefore].
+  /// Whether a transaction was recorded with [#landedBefore]. May return false once the transaction
+  /// has been evicted from the [#history].
   public boolean wasBefore(Signature signature) {
     return landedEarlier.contains(signature);
   }

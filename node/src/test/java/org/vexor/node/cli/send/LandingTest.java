@@ -1,6 +1,7 @@
 package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +38,7 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
@@ -117,6 +121,29 @@ final class LandingTest {
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).contains("2 duplicates not sent"), reportText(report));
     }
+  }
+
+  @Test
+  void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
+    try (Landing landing = startLanding()) {
+      Signature landed = submitTransfers(landing, rpc).getFirst();
+      await(() -> landing.open() == 0);
+      var status = rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow();
+      int last = 2 * TransactionHistory.DEFAULT_STORIES;
+      for (int i = 0; i <= last; i++) {
+        landing.landedBefore(numberedSignature(i), status);
+      }
+      assertFalse(landing.wasBefore(numberedSignature(0)));
+      assertTrue(landing.wasBefore(numberedSignature(last - 1)));
+    }
+  }
+
+  private static Signature numberedSignature(int number) {
+    return Signature.of(
+        ByteBuffer.allocate(Signature.LENGTH)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(number)
+            .array());
   }
 
   @Test
