@@ -24,10 +24,10 @@ final class RpcFollowerTest {
   private static final Pattern METHOD_PATTERN = Pattern.compile("\"method\":\"([^\"]*)\"");
 
   /// A `getMultipleAccounts` result for the feature gates that set the slot duration. Only the gate
-  /// for 250 ms slots is active, since slot 64.
+  /// for 300 ms slots, which differs from the default duration, is active, since slot 64.
   private static final String FEATURE_GATE_ACCOUNTS =
-      "{\"value\":[null,null,{\"owner\":\"Feature111111111111111111111111111111111111\","
-          + "\"data\":[\"AUAAAAAAAAAA\",\"base64\"]},null]}";
+      "{\"value\":[null,{\"owner\":\"Feature111111111111111111111111111111111111\","
+          + "\"data\":[\"AUAAAAAAAAAA\",\"base64\"]},null,null]}";
 
   private final List<String> requestedMethods = new CopyOnWriteArrayList<>();
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
@@ -86,7 +86,7 @@ final class RpcFollowerTest {
     follower.told(nowNs);
     follower.doWork(() -> nowNs);
     assertEquals("getMultipleAccounts", requestedMethods.getLast());
-    assertEquals(250_000_000, clock.slotNs(nowNs));
+    assertEquals(300_000_000, clock.slotNs(nowNs));
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.doWork(() -> nowNs);
     assertEquals(
