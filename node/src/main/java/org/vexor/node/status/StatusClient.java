@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -70,6 +72,18 @@ public final class StatusClient {
     try {
       return !query(socket).isMissingNode();
     } catch (StatusException e) {
+      return false;
+    }
+  }
+
+  /// Whether a process listens on a Unix socket.
+  static boolean hasListener(Path socket) throws IOException {
+    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      // A blocking connect would wait indefinitely if the listener's backlog is full.
+      probe.configureBlocking(false);
+      probe.connect(UnixDomainSocketAddress.of(socket));
+      return true;
+    } catch (ConnectException _) {
       return false;
     }
   }

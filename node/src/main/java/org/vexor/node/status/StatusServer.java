@@ -1,7 +1,6 @@
 package org.vexor.node.status;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -100,16 +99,11 @@ public final class StatusServer implements AutoCloseable {
       throw new StatusException(
           socket + " exists and is not a socket; choose another path with --status-socket");
     }
-    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      // A blocking connect would wait indefinitely if the listener's backlog is full.
-      probe.configureBlocking(false);
-      probe.connect(UnixDomainSocketAddress.of(socket));
-    } catch (ConnectException _) {
-      Files.deleteIfExists(socket);
-      return;
+    if (StatusClient.hasListener(socket)) {
+      throw new StatusException(
+          socket + " is in use by another process; choose another path with --status-socket");
     }
-    throw new StatusException(
-        socket + " is in use by another process; choose another path with --status-socket");
+    Files.deleteIfExists(socket);
   }
 
   /// The path of the socket.
