@@ -152,7 +152,11 @@ public final class LocalAuthority {
 
   private static <T> Set<T> merged(Collection<T> required, Collection<T> previous) {
     var all = new LinkedHashSet<>(required);
-    previous.stream().limit(Math.max(0, MAX_NAMES - all.size())).forEach(all::add);
+    for (T entry : previous) {
+      if (all.size() < MAX_NAMES) {
+        all.add(entry);
+      }
+    }
     return all;
   }
 

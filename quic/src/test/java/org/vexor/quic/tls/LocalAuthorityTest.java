@@ -1,5 +1,6 @@
 package org.vexor.quic.tls;
 
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -105,5 +106,17 @@ final class LocalAuthorityTest {
     assertEquals(
         "rw-------",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("key.pem"))));
+  }
+
+  @Test
+  void renewalFillsTheNameLimitWithDistinctOldNames() {
+    Instant now = Instant.now();
+    var random = new SecureRandom();
+    List<String> names = IntStream.range(0, 20).mapToObj(i -> "host" + i).toList();
+    LocalAuthority renewed =
+        LocalAuthority.create(names, List.of(), now, random)
+            .renewed(names.subList(0, 10), List.of(), now, random)
+            .orElseThrow();
+    assertEquals(Set.copyOf(names.subList(0, 16)), Set.copyOf(renewed.server().names().names()));
   }
 }
