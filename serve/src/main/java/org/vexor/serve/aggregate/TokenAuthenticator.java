@@ -25,6 +25,15 @@ public record TokenAuthenticator(String reportToken, String readToken)
           .withStatus(401)
           .withHeader("WWW-Authenticate", "Basic realm=\"vexor aggregate\", charset=\"UTF-8\"");
 
+  /// Creates an authenticator.
+  ///
+  /// @throws IllegalArgumentException if a token is empty
+  public TokenAuthenticator {
+    if (reportToken.isEmpty() || readToken.isEmpty()) {
+      throw new IllegalArgumentException("the report token and the read token must not be empty");
+    }
+  }
+
   @Override
   public Optional<ServerResponse> apply(HttpCall call) {
     String[] schemeAndCredentials = call.header("Authorization").orElse("").split(" ", 2);
@@ -51,7 +60,7 @@ public record TokenAuthenticator(String reportToken, String readToken)
       String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
       return text.substring(text.indexOf(':') + 1);
     } catch (IllegalArgumentException e) {
-      return ""; // Invalid Base64. No token is empty, so authentication fails.
+      return ""; // Invalid Base64. Tokens are never empty, so authentication fails.
     }
   }
 

@@ -1,5 +1,6 @@
 package org.vexor.serve.aggregate;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -186,5 +187,11 @@ final class AggregatorTest {
       awaitLogLine("reporting to");
       assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.requestLine());
     }
+  }
+
+  @Test
+  void rejectsEmptyTokens() {
+    assertThrows(IllegalArgumentException.class, () -> new TokenAuthenticator("", READ_TOKEN));
+    assertThrows(IllegalArgumentException.class, () -> new TokenAuthenticator(REPORT_TOKEN, ""));
   }
 }
