@@ -19,7 +19,7 @@ import org.vexor.packet.overload.SourceKey;
 public final class FrameQueue {
   /// The result of [#offer].
   public enum Offer {
-    /// The frame was enqueued.
+    /// The frame was enqueued, and stays retained until it is drained.
     TAKEN,
     /// The queue is full or closed.
     FULL,
@@ -36,14 +36,18 @@ public final class FrameQueue {
     void onFrame(MemorySegment segment, long offset, int length, long receivedNs);
   }
 
-  private static final VarHandle INDEX = MethodHandles.arrayElementVarHandle(int[].class);
+  private static final VarHandle INDEX = MethodHandles.arrayElementVarHandle(long[].class);
+
+  /// The flag that [#close] sets above the 32 bits of the producer index. Sharing one word makes
+  /// each offer either visible to a drain after the close, or rejected.
+  private static final long CLOSED = 1L << Integer.SIZE;
 
   /// The positions of the producer index and the consumer index in [#indexes]. They are 128 bytes
   /// apart to avoid false sharing, including through adjacent-line prefetch.
-  private static final int PRODUCER_POSITION = 32;
+  private static final int PRODUCER_POSITION = 16;
 
-  private static final int CONSUMER_POSITION = 64;
-  private static final int PADDED_LENGTH = 96;
+  private static final int CONSUMER_POSITION = 32;
+  private static final int PADDED_LENGTH = 48;
 
   private final PacketEngine engine;
   private final int mask;
@@ -54,14 +58,12 @@ public final class FrameQueue {
   private final long[] receiveTimesNs;
   private final long[] sourceKeys;
 
-  /// Holds the producer and consumer indexes, with padding. They only increase, and are masked to
-  /// select a slot.
-  private final int[] indexes = new int[PADDED_LENGTH];
+  /// Holds the producer and consumer indexes, with padding. Each is a 32-bit counter that wraps
+  /// around, and is masked to select a slot.
+  private final long[] indexes = new long[PADDED_LENGTH];
 
   /// The producer's cached copy of the consumer index.
   private int cachedConsumerIndex;
-
-  private volatile boolean closed;
 
   /// Creates an empty queue.
   ///
@@ -84,22 +86,23 @@ public final class FrameQueue {
     frameHandles = new long[capacity];
     receiveTimesNs = new long[capacity];
     sourceKeys = new long[capacity];
-    indexes[PRODUCER_POSITION] = start;
+    indexes[PRODUCER_POSITION] = Integer.toUnsignedLong(start);
     indexes[CONSUMER_POSITION] = start;
     cachedConsumerIndex = start;
   }
 
   /// Retains and enqueues a datagram. Call it from a handler on the engine's thread.
   public Offer offer(Datagram datagram) {
-    int producerIndex = indexes[PRODUCER_POSITION];
+    long producerWord = (long) INDEX.getAcquire(indexes, PRODUCER_POSITION);
+    if ((producerWord & CLOSED) != 0) {
+      return Offer.FULL;
+    }
+    int producerIndex = (int) producerWord;
     if (producerIndex - cachedConsumerIndex > mask) {
       cachedConsumerIndex = getAcquire(CONSUMER_POSITION); // pairs with drain's release store
       if (producerIndex - cachedConsumerIndex > mask) {
         return Offer.FULL;
       }
-    }
-    if (closed) {
-      return Offer.FULL;
     }
     long frame = datagram.retain();
     if (frame == Datagram.NOT_RETAINED) {
@@ -112,7 +115,12 @@ public final class FrameQueue {
     receiveTimesNs[slot] = datagram.receivedNs();
     frameHandles[slot] = frame;
     sourceKeys[slot] = SourceKey.of(datagram);
-    setRelease(PRODUCER_POSITION, producerIndex + 1); // pairs with drain's acquire load
+    // Pairs with drain's acquire load. It fails only if the queue has been closed meanwhile.
+    long nextWord = Integer.toUnsignedLong(producerIndex + 1);
+    if (!INDEX.compareAndSet(indexes, PRODUCER_POSITION, producerWord, nextWord)) {
+      engine.release(frame);
+      return Offer.FULL;
+    }
     return Offer.TAKEN;
   }
 
@@ -121,7 +129,7 @@ public final class FrameQueue {
   ///
   /// @return the number of frames passed to `taker`
   public int drain(Taker taker, int limit) {
-    int consumerIndex = indexes[CONSUMER_POSITION];
+    int consumerIndex = (int) indexes[CONSUMER_POSITION];
     int count = Math.min(getAcquire(PRODUCER_POSITION) - consumerIndex, limit);
     for (int i = 0; i < count; i++) {
       int slot = (consumerIndex + i) & mask;
@@ -138,7 +146,7 @@ public final class FrameQueue {
 
   /// Returns the [SourceKey] of the sender of the current frame. Valid only inside [Taker#onFrame].
   public long source() {
-    return sourceKeys[indexes[CONSUMER_POSITION] & mask];
+    return sourceKeys[(int) indexes[CONSUMER_POSITION] & mask];
   }
 
   /// Returns the number of queued frames. Thread-safe.
@@ -149,14 +157,14 @@ public final class FrameQueue {
 
   /// Rejects further offers. The consumer calls it, and then drains the remaining frames.
   public void close() {
-    closed = true;
+    long _ = (long) INDEX.getAndBitwiseOr(indexes, PRODUCER_POSITION, CLOSED);
   }
 
   private int getAcquire(int position) {
-    return (int) INDEX.getAcquire(indexes, position);
+    return (int) (long) INDEX.getAcquire(indexes, position);
   }
 
   private void setRelease(int position, int value) {
-    INDEX.setRelease(indexes, position, value);
+    INDEX.setRelease(indexes, position, (long) value);
   }
 }

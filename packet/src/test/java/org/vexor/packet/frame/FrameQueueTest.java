@@ -1,5 +1,8 @@
 package org.vexor.packet.frame;
 
+import org.vexor.packet.Datagram;
+import java.util.Collections;
+import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -182,5 +185,36 @@ final class FrameQueueTest {
     }
     assertEquals(drainedIndex, drainedValues.size());
     assertTrue(drainedIndex > 20_000, "too few offers were accepted: " + drainedIndex);
+  }
+
+  /// Runs for more rounds than the engine has frames, so that a leak would exhaust them.
+  @Test
+  void releasesFrameIfClosedDuringOffer() {
+    PacketPort port =
+        engine.open(
+            PortOptions.bind(Endpoint.parse("10.0.0.1:1")),
+            (_, datagram) -> {
+              var queue = new FrameQueue(engine, 8, -1);
+              offers.add(queue.offer(closingOnRetain(datagram, queue)));
+            });
+    for (int i = 0; i < 2 * FRAMES; i++) {
+      send(port, i);
+      engine.doWork();
+      engine.doWork();
+    }
+    assertEquals(Collections.nCopies(2 * FRAMES, Offer.FULL), offers);
+  }
+
+  private static Datagram closingOnRetain(Datagram datagram, FrameQueue queue) {
+    return (Datagram)
+        Proxy.newProxyInstance(
+            Datagram.class.getClassLoader(),
+            new Class<?>[] {Datagram.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("retain")) {
+                queue.close();
+              }
+              return method.invoke(datagram, arguments);
+            });
   }
 }
