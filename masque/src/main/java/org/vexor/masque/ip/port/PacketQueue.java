@@ -37,22 +37,20 @@ public final class PacketQueue {
   /// Creates a queue that calls `consumer` on `loop`.
   ///
   /// @param drops incremented for each packet that [#add] rejects because the queue is full or
-  ///   closed, or that is still queued at [#close]
+  ///   closed, or that is still queued at [#close] or when the event loop terminates
   public PacketQueue(EventLoop loop, Consumer consumer, LongAdder drops) {
     this.loop = loop;
     this.consumer = consumer;
     this.drops = drops;
   }
 
-  /// Queues a copy of a packet, or drops it if the queue is full or closed. If called on the event
-  /// loop, it delivers the packet immediately instead.
+  /// Queues a copy of a packet, or drops it if the queue is full or closed. If the queue is open
+  /// and the caller is on the event loop, the packet is delivered immediately instead.
   public void add(ByteBuf packet) {
     if (loop.inEventLoop() && !closed) {
       consumer.packet(packet);
       needsFlush = true;
-      if (drainScheduled.compareAndSet(false, true)) {
-        loop.execute(this::drain);
-      }
+      scheduleDrain();
       return;
     }
     int length = packet.readableBytes();
@@ -61,12 +59,29 @@ public final class PacketQueue {
     if (closed || !queue.offer(copy)) {
       boolean _ = copy.release();
       drops.increment();
-    } else if (drainScheduled.compareAndSet(false, true)) {
+    } else {
+      scheduleDrain();
+    }
+  }
+
+  private void scheduleDrain() {
+    if (drainScheduled.compareAndSet(false, true)) {
       try {
         loop.execute(this::drain);
       } catch (RejectedExecutionException _) {
-        closed = true; // The event loop has shut down.
+        // The event loop has shut down, but may still be running an earlier drain. The queue allows
+        // only one consumer, so discard the packets after termination.
+        closed = true;
+        var _ = loop.terminationFuture().addListener(_ -> discardQueued());
       }
+    }
+  }
+
+  private synchronized void discardQueued() {
+    drainScheduled.set(false);
+    for (ByteBuf packet = queue.poll(); packet != null; packet = queue.poll()) {
+      boolean _ = packet.release();
+      drops.increment();
     }
   }
 
@@ -91,8 +106,8 @@ public final class PacketQueue {
       needsFlush = false;
       consumer.packetsRead();
     }
-    if (!queue.isEmpty() && drainScheduled.compareAndSet(false, true)) {
-      loop.execute(this::drain);
+    if (!queue.isEmpty()) {
+      scheduleDrain();
     }
   }
 
@@ -100,8 +115,6 @@ public final class PacketQueue {
   /// as drops. Thread-safe.
   public void close() {
     closed = true;
-    if (drainScheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {
-      loop.execute(this::drain);
-    }
+    scheduleDrain();
   }
 }

@@ -1,5 +1,7 @@
 package org.vexor.masque.ip.port;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBuf;
@@ -11,20 +13,21 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 final class PacketQueueTest {
+  private final LongAdder delivered = new LongAdder();
+  private final LongAdder drops = new LongAdder();
+  private final PacketQueue.Consumer consumer =
+      new PacketQueue.Consumer() {
+        @Override
+        public void packet(ByteBuf packet) {
+          delivered.increment();
+        }
+
+        @Override
+        public void packetsRead() {}
+      };
+
   @Test
   void countsPacketsDiscardedAtClose() throws Exception {
-    var delivered = new LongAdder();
-    var drops = new LongAdder();
-    var consumer =
-        new PacketQueue.Consumer() {
-          @Override
-          public void packet(ByteBuf packet) {
-            delivered.increment();
-          }
-
-          @Override
-          public void packetsRead() {}
-        };
     var loop = new DefaultEventLoop();
     var resume = new CompletableFuture<Boolean>();
     try {
@@ -42,5 +45,25 @@ final class PacketQueueTest {
       resume.complete(true);
       var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
+  }
+
+  @Test
+  void releasesAndCountsPacketsAfterLoopShutdown() throws Exception {
+    var loop = new DefaultEventLoop();
+    assertTrue(loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await(20, TimeUnit.SECONDS));
+    var allocator = new UnpooledByteBufAllocator(false);
+    ByteBuf packet = allocator.heapBuffer().writeByte(1);
+    var queue = new PacketQueue(loop, consumer, drops);
+    queue.add(packet);
+    queue.add(packet);
+    queue.close();
+    assertTrue(packet.release());
+
+    // Listeners run in order, so this one runs after the queue's.
+    var discarded = new CompletableFuture<Boolean>();
+    var _ = loop.terminationFuture().addListener(_ -> discarded.complete(true));
+    assertTrue(discarded.get(20, TimeUnit.SECONDS));
+    assertEquals(2, drops.sum());
+    assertEquals(0, allocator.metric().usedDirectMemory());
   }
 }
