@@ -1,7 +1,11 @@
 package org.vexor.tpu.leader;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
@@ -16,20 +20,17 @@ public final class ScheduleKeeper {
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 60_000_000_000L;
 
-  private static final long NO_EPOCH = -1;
-
   private final ScheduleBook scheduleBook;
   private final ScheduleSource source;
   private long backoffNs = MIN_BACKOFF_NS;
   private long backoffEndNs;
-  private boolean isBackingOff;
 
-  /// The epoch whose loaded schedule is incomplete, or [#NO_EPOCH].
-  private long epochWithGaps = NO_EPOCH;
+  /// The epochs whose loaded schedules are incomplete.
+  private final Set<Long> epochsWithGaps = new HashSet<>();
 
-  private volatile Optional<String> trouble = Optional.empty();
+  private volatile Optional<String> lastFailure = Optional.empty();
 
-  /// Creates a loader.
+  /// Creates a keeper that loads schedules from `source`.
   ///
   /// @param scheduleBook receives the loaded schedules
   public ScheduleKeeper(ScheduleBook scheduleBook, ScheduleSource source) {
@@ -41,21 +42,33 @@ public final class ScheduleKeeper {
   ///
   /// @return the number of schedules loaded
   public int doWork(long slot, long nowNs) {
-    if (isBackingOff && nowNs - backoffEndNs < 0) {
+    if (lastFailure.isPresent() && nowNs - backoffEndNs < 0) {
       return 0;
     }
     long epoch = scheduleBook.epochs().epoch(slot);
-    int loadedCount = loadIfNeeded(epoch, nowNs);
+    epochsWithGaps.removeIf(each -> each < epoch - 1);
+    List<String> failures = new ArrayList<>();
+    int loadedCount = loadIfNeeded(epoch, failures);
     boolean isNearEpochEnd =
         slot + Math.min(PREFETCH_SLOTS, scheduleBook.epochs().slots(epoch) / 2)
             >= scheduleBook.epochs().firstSlot(epoch + 1);
-    return loadedCount + (isNearEpochEnd ? loadIfNeeded(epoch + 1, nowNs) : 0);
+    if (isNearEpochEnd) {
+      loadedCount += loadIfNeeded(epoch + 1, failures);
+    }
+    lastFailure = failures.stream().findFirst();
+    if (failures.isEmpty()) {
+      backoffNs = MIN_BACKOFF_NS;
+    } else {
+      backoffEndNs = nowNs + backoffNs;
+      backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
+    }
+    return loadedCount;
   }
 
   /// Loads an epoch's schedule unless it is already loaded and complete. Returns the number of
-  /// schedules loaded, 0 or 1.
-  private int loadIfNeeded(long epoch, long nowNs) {
-    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch)) && epoch != epochWithGaps) {
+  /// schedules loaded, 0 or 1, and adds the reason for a failure to `failures`.
+  private int loadIfNeeded(long epoch, List<String> failures) {
+    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch)) && !epochsWithGaps.contains(epoch)) {
       return 0;
     }
     try {
@@ -63,19 +76,16 @@ public final class ScheduleKeeper {
       if (schedule.isPresent()) {
         scheduleBook.add(schedule.get());
         if (hasGaps(schedule.get())) {
-          epochWithGaps = epoch;
-          recordFailure("the leader schedule of epoch " + epoch + " is incomplete", nowNs);
-          return 1;
+          epochsWithGaps.add(epoch);
+          failures.add("the leader schedule of epoch " + epoch + " is incomplete");
+        } else {
+          epochsWithGaps.remove(epoch);
         }
-        epochWithGaps = NO_EPOCH;
-        trouble = Optional.empty();
-        isBackingOff = false;
-        backoffNs = MIN_BACKOFF_NS;
         return 1;
       }
-      recordFailure("the leader schedule of epoch " + epoch + " is not available yet", nowNs);
+      failures.add("the leader schedule of epoch " + epoch + " is not available yet");
     } catch (IOException | IllegalArgumentException e) {
-      recordFailure("the leader schedule of epoch " + epoch + ": " + e.getMessage(), nowNs);
+      failures.add("the leader schedule of epoch " + epoch + ": " + e.getMessage());
     }
     return 0;
   }
@@ -92,16 +102,9 @@ public final class ScheduleKeeper {
     return false;
   }
 
-  private void recordFailure(String reason, long nowNs) {
-    trouble = Optional.of(reason);
-    isBackingOff = true;
-    backoffEndNs = nowNs + backoffNs;
-    backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
-  }
-
-  /// Returns why the latest load failed or returned an incomplete schedule; empty if it succeeded.
-  /// Thread-safe.
+  /// Returns why a needed schedule is missing or incomplete; empty if there is no such failure. The
+  /// current epoch's failure takes precedence over the next epoch's. Thread-safe.
   public Optional<String> trouble() {
-    return trouble;
+    return lastFailure;
   }
 }

@@ -216,4 +216,21 @@ final class LeaderTrackerTest {
     assertEquals(Optional.of(leaderKey(3)), scheduleBook.leader(12));
     assertEquals(0, keeper.doWork(1, 9_000_000_000L));
   }
+
+  @Test
+  void refetchesAPartialScheduleAfterLoadingTheNextEpoch() {
+    LeaderSchedule partialSchedule =
+        LeaderScheduleJson.parse(
+            ("{\"" + leaderKey(1) + "\":[0,1,2,3]}").getBytes(StandardCharsets.US_ASCII), 0, 64);
+    List<LeaderSchedule> responses = new ArrayList<>(List.of(partialSchedule, schedule(0)));
+    ScheduleKeeper keeper =
+        new ScheduleKeeper(
+            scheduleBook, epoch -> Optional.of(epoch == 0 ? responses.removeFirst() : schedule(1)));
+    assertEquals(2, keeper.doWork(40, 0));
+    assertTrue(keeper.trouble().orElseThrow().contains("epoch 0 is incomplete"));
+    assertEquals(0, keeper.doWork(40, 500_000_000L));
+    assertEquals(1, keeper.doWork(40, 1_000_000_000L));
+    assertEquals(Optional.of(leaderKey(10)), scheduleBook.leader(40));
+    assertEquals(Optional.empty(), keeper.trouble());
+  }
 }
