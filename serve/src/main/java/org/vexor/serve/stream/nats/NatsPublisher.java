@@ -327,8 +327,9 @@ final class NatsPublisher {
 
   private void recordLostSlot(long slotNumber, StreamContents.Slot slot) {
     if (!hasLoggedLoss) {
+      String hint = rewindReplay.isEmpty() ? "; use --ledger to republish them" : "";
       String reason =
-          writer.lastRefusal.isEmpty() ? "batches are missing; use --ledger" : writer.lastRefusal;
+          writer.lastRefusal.isEmpty() ? "batches are missing" + hint : writer.lastRefusal;
       LOG.log(Level.WARNING, "NATS: cannot publish slot " + slotNumber + ": " + reason);
       hasLoggedLoss = true;
     }
