@@ -97,7 +97,7 @@ public final class IpGateway {
   /// reach it.
   private static final class ClientsOnly implements IpPort {
     @Override
-    public void start(Receiver receiver, Optional<EngineThread> tunnels) {}
+    public void start(Receiver receiver, Optional<EngineThread> engineThread) {}
 
     @Override
     public void send(ByteBuf packet) {}

@@ -43,7 +43,7 @@ final class HttpRequests {
     }
   }
 
-  /// Returns whether `text` has the form `HOST:PORT`. Only the allowed characters are checked; the
+  /// Returns whether `text` has the form `HOST:PORT`. Checks only that the characters are allowed; the
   /// proxy validates the host and port.
   static boolean isHostAndPort(String text) {
     int colon = text.lastIndexOf(':');

@@ -54,8 +54,8 @@ public final class Http2Connection {
       };
 
   private final Channel channel;
-  private final CompletableFuture<PeerSettings> settings = new CompletableFuture<>();
-  private final CompletableFuture<Integer> goAway = new CompletableFuture<>();
+  private final CompletableFuture<PeerSettings> peerSettings = new CompletableFuture<>();
+  private final CompletableFuture<Integer> receivedGoAway = new CompletableFuture<>();
   private long peerMaxStreams = Long.MAX_VALUE;
   private final AtomicInteger openStreams = new AtomicInteger();
   private volatile long lastReceivedNs = System.nanoTime();
@@ -66,7 +66,7 @@ public final class Http2Connection {
 
   /// Sets up the client side on a channel whose TLS handshake selected the ALPN protocol `h2`.
   public static Http2Connection client(Channel channel, Http2Options options) {
-    Http2Settings localSettings = settings(options).pushEnabled(false);
+    Http2Settings localSettings = localSettings(options).pushEnabled(false);
     return installHandlers(
         channel,
         Http2FrameCodecBuilder.forClient().initialSettings(localSettings),
@@ -78,11 +78,11 @@ public final class Http2Connection {
   public static Http2Connection server(
       Channel channel, Http2Options options, RequestHandler requestHandler) {
     Http2Settings localSettings =
-        settings(options)
+        localSettings(options)
             .connectProtocolEnabled(options.extendedConnect())
             .maxConcurrentStreams(options.streams());
     var connection = new Http2Connection(channel);
-    var streams =
+    var streamHandler =
         new ChannelInitializer<Http2StreamChannel>() {
           @Override
           protected void initChannel(Http2StreamChannel stream) {
@@ -93,29 +93,29 @@ public final class Http2Connection {
         Http2FrameCodecBuilder.forServer()
             .initialSettings(localSettings)
             .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS),
-        streams,
+        streamHandler,
         options);
     return connection;
   }
 
   private static Http2Connection installHandlers(
-      Channel channel, Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
+      Channel channel, Http2FrameCodecBuilder codec, ChannelHandler streamHandler, Http2Options options) {
     var connection = new Http2Connection(channel);
-    connection.installHandlers(codec, streams, options);
+    connection.installHandlers(codec, streamHandler, options);
     return connection;
   }
 
-  private static Http2Settings settings(Http2Options options) {
+  private static Http2Settings localSettings(Http2Options options) {
     return new Http2Settings()
         .initialWindowSize(options.streamWindowBytes())
         .maxHeaderListSize(options.maxHeaderBytes());
   }
 
   private void installHandlers(
-      Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
+      Http2FrameCodecBuilder codec, ChannelHandler streamHandler, Http2Options options) {
     channel
         .pipeline()
-        .addLast(codec.build(), new Http2MultiplexHandler(streams), new ConnectionFrameHandler());
+        .addLast(codec.build(), new Http2MultiplexHandler(streamHandler), new ConnectionFrameHandler());
     int windowIncrement = options.connectionWindowBytes() - INITIAL_CONNECTION_WINDOW_BYTES;
     if (windowIncrement > 0) {
       var _ = channel.write(new DefaultHttp2WindowUpdateFrame(windowIncrement));
@@ -127,7 +127,7 @@ public final class Http2Connection {
   /// whether Extended CONNECT is supported. Thread-safe.
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
-        settings.whenCompleteAsync(
+        peerSettings.whenCompleteAsync(
             (peerSettings, failure) -> {
               if (failure != null || !channel.isActive()) {
                 fail(handler, RequestFailure.Kind.CONNECTION, "the connection is closed");
@@ -136,7 +136,7 @@ public final class Http2Connection {
                     handler,
                     RequestFailure.Kind.UNSUPPORTED,
                     "the proxy's SETTINGS do not offer Extended CONNECT (0x08)");
-              } else if (goAway.isDone()) {
+              } else if (receivedGoAway.isDone()) {
                 fail(
                     handler,
                     RequestFailure.Kind.CONNECTION,
@@ -178,13 +178,13 @@ public final class Http2Connection {
   /// Returns a stage that completes with the peer's first SETTINGS, or fails if the connection
   /// closes before they arrive. Thread-safe.
   public CompletionStage<PeerSettings> settings() {
-    return settings.minimalCompletionStage();
+    return peerSettings.minimalCompletionStage();
   }
 
   /// Returns a stage that completes when the peer sends GOAWAY, with the last stream ID in that
   /// frame. Thread-safe.
   public CompletionStage<Integer> goAway() {
-    return goAway.minimalCompletionStage();
+    return receivedGoAway.minimalCompletionStage();
   }
 
   /// Sends GOAWAY, so that the peer starts no new requests on this connection. Thread-safe.
@@ -248,13 +248,13 @@ public final class Http2Connection {
       try {
         switch (frame) {
           case Http2SettingsFrame received -> {
-            Long streams = received.settings().maxConcurrentStreams();
-            if (streams != null) {
-              peerMaxStreams = streams;
+            Long maxStreams = received.settings().maxConcurrentStreams();
+            if (maxStreams != null) {
+              peerMaxStreams = maxStreams;
             }
-            settings.complete(PeerSettings.of(received.settings()));
+            peerSettings.complete(PeerSettings.of(received.settings()));
           }
-          case Http2GoAwayFrame received -> goAway.complete(received.lastStreamId());
+          case Http2GoAwayFrame received -> receivedGoAway.complete(received.lastStreamId());
           case Http2PingFrame _ -> {
             // Netty acknowledges the peer's pings itself. An acknowledgement of our own ping only
             // needs to update lastReceivedNs, which channelReadComplete does.
@@ -282,7 +282,7 @@ public final class Http2Connection {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      settings.completeExceptionally(
+      peerSettings.completeExceptionally(
           new IllegalStateException("the connection closed before the peer sent SETTINGS"));
       context.fireChannelInactive();
     }

@@ -42,8 +42,8 @@ final class Http3Stream implements ServerStream {
   private boolean isInputOpen = true;
   private boolean responded;
 
-  /// Whether the channel has been handed to the [StreamReaper].
-  private boolean isReaped;
+  /// Whether the [StreamReaper] has taken over closing the channel.
+  private boolean isHandedToReaper;
 
   Http3Stream(Http3Connection connection, QuicStreamChannel channel) {
     this.connection = connection;
@@ -181,8 +181,8 @@ final class Http3Stream implements ServerStream {
 
   /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
-    if (!isOutputOpen && !isInputOpen && !isReaped) {
-      isReaped = true;
+    if (!isOutputOpen && !isInputOpen && !isHandedToReaper) {
+      isHandedToReaper = true;
       connection.reaper().add(channel);
     }
   }

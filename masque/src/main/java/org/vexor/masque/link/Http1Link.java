@@ -16,7 +16,7 @@ import org.vexor.quic.Turns;
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
 /// as soon as one connection attempt fails.
 final class Http1Link implements ProxyLink {
-  /// The limit on concurrent handshakes. Hundreds of simultaneous handshakes would all time out on
+  /// The limit on concurrent dials (connection attempts). Hundreds at once would all time out on
   /// a busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
 
@@ -81,8 +81,8 @@ final class Http1Link implements ProxyLink {
     return closed.minimalCompletionStage();
   }
 
-  /// Sends no probe and always reports the proxy as alive, because there is no shared connection to
-  /// test.
+  /// Sends no probe, because there is no shared connection to test. Returns an idle time of 0, so
+  /// the proxy always counts as alive.
   @Override
   public long probe(long nowNs) {
     return 0;

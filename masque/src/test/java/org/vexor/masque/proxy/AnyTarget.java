@@ -37,7 +37,7 @@ final class AnyTarget implements IpPort {
 
   /// The task that sends one chunk to the client. It is available once the client's address is
   /// known.
-  private final CompletableFuture<IoTask> reply = new CompletableFuture<>();
+  private final CompletableFuture<IoTask> replyTask = new CompletableFuture<>();
 
   private final AnyTunnel.Type type;
 
@@ -60,7 +60,7 @@ final class AnyTarget implements IpPort {
           () -> {
             var packet = new DatagramPacket(new byte[CHUNK_BYTES], CHUNK_BYTES);
             socket.receive(packet);
-            reply.complete(() -> socket.send(packet));
+            replyTask.complete(() -> socket.send(packet));
             receivedBytes.addAndGet(CHUNK_BYTES);
           });
     }
@@ -74,7 +74,7 @@ final class AnyTarget implements IpPort {
               "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n"
                   .getBytes(StandardCharsets.US_ASCII));
     }
-    reply.complete(() -> socket.getOutputStream().write(new byte[CHUNK_BYTES]));
+    replyTask.complete(() -> socket.getOutputStream().write(new byte[CHUNK_BYTES]));
     repeatUntilClosed(
         socket,
         () -> {
@@ -100,7 +100,7 @@ final class AnyTarget implements IpPort {
   /// Builds an IPv4 packet of [#CHUNK_BYTES] bytes that carries a UDP datagram to `port`.
   static ByteBuf packet(String sourceAddress, String destinationAddress, int port) {
     // The TTL is 64, the protocol is 17 (UDP), and the IPv4 header takes 20 bytes. The first int
-    // holds the source port 0 and the destination port.
+    // holds the source port 0 and the destination port. The UDP length and checksum are left 0.
     return IpPackets.ipv4(
         sourceAddress,
         destinationAddress,
@@ -112,16 +112,16 @@ final class AnyTarget implements IpPort {
   /// Sends one chunk to the client.
   void reply() {
     try {
-      reply.join().run();
+      replyTask.join().run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Override
-  public void start(IpPort.Receiver receiver, Optional<EngineThread> tunnels) {
+  public void start(IpPort.Receiver receiver, Optional<EngineThread> engineThread) {
     if (type == AnyTunnel.Type.IP) {
-      reply.complete(() -> receiver.packet(packet("127.0.0.1", CLIENT_ADDRESS, port)));
+      replyTask.complete(() -> receiver.packet(packet("127.0.0.1", CLIENT_ADDRESS, port)));
     }
   }
 

@@ -29,7 +29,7 @@ import org.vexor.base.DurableFile;
 /// is renewed. The keys are ECDSA P-256, which every TLS library supports.
 public final class LocalAuthority {
   private static final X500Principal SERVER_SUBJECT = new X500Principal("CN=Vexor proxy");
-  private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
+  private static final Duration CA_VALIDITY = Duration.ofDays(3_650);
 
   /// The validity of a server certificate. Apple's operating systems reject server certificates
   /// that are valid for more than 825 days.
@@ -39,7 +39,8 @@ public final class LocalAuthority {
   /// server may run for months without a restart.
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(90);
 
-  /// The limit up to which a renewed certificate is filled with DNS names from the old certificate.
+  /// A renewed certificate keeps DNS names from the old certificate only while it has fewer than this
+  /// many names in total. Requested names are always included.
   /// The same limit applies separately to IP addresses. Every handshake carries the names and
   /// addresses, and temporary IPv6 addresses would otherwise accumulate.
   private static final int MAX_NAMES = 16;
@@ -50,14 +51,14 @@ public final class LocalAuthority {
   private static final String SERVER_CERTIFICATE_FILE = "cert.pem";
   private static final String SERVER_KEY_FILE = "key.pem";
 
-  private final X509Certificate authority;
-  private final Optional<PrivateKey> authorityKey;
+  private final X509Certificate caCertificate;
+  private final Optional<PrivateKey> caKey;
   private final TlsIdentity server;
 
   private LocalAuthority(
-      X509Certificate authority, Optional<PrivateKey> authorityKey, TlsIdentity server) {
-    this.authority = authority;
-    this.authorityKey = authorityKey;
+      X509Certificate caCertificate, Optional<PrivateKey> caKey, TlsIdentity server) {
+    this.caCertificate = caCertificate;
+    this.caKey = caKey;
     this.server = server;
   }
 
@@ -80,7 +81,7 @@ public final class LocalAuthority {
                   name,
                   caKeys.getPublic(),
                   now,
-                  AUTHORITY_VALIDITY,
+                  CA_VALIDITY,
                   CertificateExtension.ofAuthority(caKeys.getPublic()));
       return issueServerCertificate(
           caCertificate, caKeys.getPrivate(), names, addresses, now, random);
@@ -96,7 +97,7 @@ public final class LocalAuthority {
   }
 
   private static LocalAuthority issueServerCertificate(
-      X509Certificate authority,
+      X509Certificate caCertificate,
       PrivateKey key,
       Collection<String> names,
       Collection<InetAddress> addresses,
@@ -105,16 +106,16 @@ public final class LocalAuthority {
       throws GeneralSecurityException {
     KeyPair serverKeys = generateKeyPair(random);
     X509Certificate server =
-        new CertificateSigner(authority.getSubjectX500Principal(), key, random)
+        new CertificateSigner(caCertificate.getSubjectX500Principal(), key, random)
             .sign(
                 SERVER_SUBJECT,
                 serverKeys.getPublic(),
                 now,
                 SERVER_VALIDITY,
                 CertificateExtension.ofServer(
-                    serverKeys.getPublic(), authority.getPublicKey(), names, addresses));
+                    serverKeys.getPublic(), caCertificate.getPublicKey(), names, addresses));
     return new LocalAuthority(
-        authority, Optional.of(key), new TlsIdentity(serverKeys.getPrivate(), List.of(server)));
+        caCertificate, Optional.of(key), new TlsIdentity(serverKeys.getPrivate(), List.of(server)));
   }
 
   /// Returns whether the server certificate covers these names and addresses, and is not due for
@@ -136,7 +137,7 @@ public final class LocalAuthority {
       Collection<InetAddress> addresses,
       Instant now,
       SecureRandom random) {
-    if (authorityKey.isEmpty()) {
+    if (caKey.isEmpty()) {
       return Optional.empty();
     }
     Set<String> allNames = merged(names, server.names().names());
@@ -144,7 +145,7 @@ public final class LocalAuthority {
     try {
       return Optional.of(
           issueServerCertificate(
-              authority, authorityKey.get(), allNames, allAddresses, now, random));
+              caCertificate, caKey.get(), allNames, allAddresses, now, random));
     } catch (GeneralSecurityException e) {
       throw new AssertionError("cannot sign with ECDSA", e);
     }
@@ -162,7 +163,7 @@ public final class LocalAuthority {
 
   /// Returns the CA certificate, which clients must trust.
   public X509Certificate authority() {
-    return authority;
+    return caCertificate;
   }
 
   /// Returns the server's certificate and key.
@@ -219,10 +220,10 @@ public final class LocalAuthority {
   public void save(Path directory) throws IOException {
     try {
       DurableFile.createDirectories(directory);
-      if (authorityKey.isPresent()) {
-        write(directory, CA_KEY_FILE, "PRIVATE KEY", authorityKey.get().getEncoded());
+      if (caKey.isPresent()) {
+        write(directory, CA_KEY_FILE, "PRIVATE KEY", caKey.get().getEncoded());
       }
-      write(directory, CA_CERTIFICATE_FILE, "CERTIFICATE", authority.getEncoded());
+      write(directory, CA_CERTIFICATE_FILE, "CERTIFICATE", caCertificate.getEncoded());
       write(directory, SERVER_KEY_FILE, "PRIVATE KEY", server.privateKey().getEncoded());
       write(
           directory,

@@ -53,8 +53,8 @@ public final class Aggregator {
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     HttpSite site =
-        PageSite.on(
-                MetricsSite.on(new HttpSite(), this::metrics, Optional::empty),
+        PageSite.addRoutes(
+                MetricsSite.addRoutes(new HttpSite(), this::metrics, Optional::empty),
                 new DashboardEvents())
             .socket(Uplink.PATH, new ReportListener());
     return authenticator.map(site::guard).orElse(site);

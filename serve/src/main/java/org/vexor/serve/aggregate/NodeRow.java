@@ -79,6 +79,7 @@ final class NodeRow {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
   }
 
+  /// Returns the row as JSON. The key `needs` holds the alert summary.
   ObjectNode json() {
     String alertSummary =
         alerts

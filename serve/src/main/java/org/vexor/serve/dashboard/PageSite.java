@@ -63,7 +63,7 @@ public final class PageSite {
   /// Adds the dashboard at `/` and its event stream at `/events`.
   ///
   /// @throws IOException if a resource is missing from the jar
-  public static HttpSite on(HttpSite site, EventSource feed) throws IOException {
+  public static HttpSite addRoutes(HttpSite site, EventSource feed) throws IOException {
     for (String name : FILES) {
       String type =
           Objects.requireNonNull(

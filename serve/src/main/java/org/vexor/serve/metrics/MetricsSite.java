@@ -16,7 +16,7 @@ public final class MetricsSite {
   ///
   /// @param metrics supplies the Prometheus text; called for each request to `/metrics`
   /// @param notReadyReason why the program is not ready; empty if it is ready
-  public static HttpSite on(
+  public static HttpSite addRoutes(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
     return site.get(
             "/metrics",

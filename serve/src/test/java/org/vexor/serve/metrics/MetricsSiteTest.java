@@ -27,7 +27,7 @@ final class MetricsSiteTest {
   @Test
   void servesMetricsAndHealthChecks() throws Exception {
     var notReadyReason = new AtomicReference<>(Optional.<String>empty());
-    HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", notReadyReason::get);
+    HttpSite site = MetricsSite.addRoutes(new HttpSite(), () -> "x 1\n", notReadyReason::get);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (var port = HttpPort.start(site, address)) {
       HttpResponse<String> metricsResponse = get(port, "/metrics");

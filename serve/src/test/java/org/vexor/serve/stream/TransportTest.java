@@ -267,7 +267,7 @@ final class TransportTest {
               .getValid());
       // Make more concurrent calls than the server forwards to the RPC node at once. All must
       // succeed.
-      var finalStatuses =
+      var callResults =
           IntStream.range(0, 64)
               .mapToObj(
                   i ->
@@ -278,7 +278,7 @@ final class TransportTest {
                               .build(),
                           _ -> {}))
               .toList();
-      finalStatuses.forEach(
+      callResults.forEach(
           finalStatus -> assertEquals(Status.Code.OK, finalStatus.join().getCode()));
     }
   }

@@ -6,7 +6,8 @@ package org.vexor.tpu.leader;
 /// @param earliest the lower bound
 /// @param latest the upper bound
 /// @param basis the source of the estimate
-/// @param ageNs the time since that source last reported a new slot
+/// @param ageNs the time since the source last reported a new slot; for [Basis#COASTING], since any
+///   source did
 public record SlotEstimate(long slot, long earliest, long latest, Basis basis, long ageNs) {
   /// The source of an estimate.
   public enum Basis {

@@ -121,7 +121,8 @@ public final class QuicSender implements TransactionSender {
     return submission;
   }
 
-  /// Returns the request's own targets, or the current leaders if it has none.
+  /// Returns the targets for the first round: the request's own, or the current leaders if it has
+  /// none.
   private List<TpuTarget> targets(SendRequest request) {
     return request.targets().isEmpty() ? leaders.leaders() : request.targets();
   }

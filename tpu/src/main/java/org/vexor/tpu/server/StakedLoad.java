@@ -18,7 +18,7 @@ final class StakedLoad {
   /// The fraction of the server's capacity that is reserved for unstaked clients.
   private static final double UNSTAKED_FRACTION = 0.2;
 
-  /// The fraction of the staked clients' capacity from which the server counts as saturated.
+  /// The fraction of the staked clients' capacity at or above which the server counts as saturated.
   private static final double SATURATION_THRESHOLD = 0.95;
 
   private final double capacityPerInterval;

@@ -16,6 +16,7 @@ import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
+/// Tests how [SendTransactionService] retries, confirms and expires transactions.
 final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void tracksAnIncludedTransactionUntilItIsFinalized() {
@@ -93,6 +94,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     Signature signature = submit(newRequest());
     recentStatuses.put(signature, status(slot, "confirmed"));
     advanceSlots(1);
+    // Simulate a failover to an RPC node that has not seen the transaction.
     recentStatuses.clear();
     advanceSlots(20);
     assertEquals("confirmed", story(signature).commitment());

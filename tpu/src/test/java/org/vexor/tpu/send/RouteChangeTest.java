@@ -87,7 +87,7 @@ final class RouteChangeTest {
       assertTrue(
           lab.events.lost.isEmpty(),
           () ->
-              "no attempt must be lost: "
+              "attempts were lost: "
                   + lab.events.lost
                   + " "
                   + List.copyOf(lab.events.lossDetails));

@@ -57,7 +57,7 @@ final class IcmpErrorTest {
     assertTrue(icmp.release());
   }
 
-  /// No ICMP error may be sent in response to an ICMP error, a multicast packet or a packet with an
+  /// No ICMP error is generated in response to an ICMP error, a multicast packet or a packet with an
   /// unspecified source.
   @ParameterizedTest
   @CsvSource({

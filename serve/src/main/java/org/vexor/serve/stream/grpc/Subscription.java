@@ -9,7 +9,7 @@ package org.vexor.serve.stream.grpc;
 public interface Subscription<R> {
   /// Validates a request on the worker thread, and returns the task that applies it.
   ///
-  /// @throws StatusRuntimeException to refuse the request and end the call
+  /// @throws io.grpc.StatusRuntimeException to refuse the request and end the call
   Runnable request(R request);
 
   /// Called on the worker thread after the task that [#request] returned has run.

@@ -24,12 +24,18 @@ import org.vexor.turbine.store.ChainEntry;
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
 
-  // Metrics: slots whose missing parts were published at finalization, slots that could not be
-  // published, gap statuses, and the times that the server lost acknowledged messages.
+  /// The number of slots whose missing parts were published at finalization.
   final AtomicLong refilledSlots = new AtomicLong();
+
+  /// The number of slots that could not be published.
   final AtomicLong lostSlots = new AtomicLong();
+
+  /// The number of `gap` statuses published.
   final AtomicLong gaps = new AtomicLong();
+
+  /// The number of times that the server lost acknowledged messages.
   final AtomicLong rollbacks = new AtomicLong();
+
   final NatsWriter writer;
 
   private final Broker broker;
@@ -45,7 +51,8 @@ final class NatsPublisher {
   /// Whether this process has published a finalized block or gap that moved the checkpoint.
   private boolean hasAdvancedCheckpoint;
 
-  private boolean hasLoggedLoss;
+  /// Suppresses further warnings about lost slots until a slot is published.
+  private boolean hasLoggedLostSlot;
 
   /// Creates a publisher.
   ///
@@ -178,7 +185,7 @@ final class NatsPublisher {
               completed.id().map(NatsPublisher::blockIdField).orElse(""),
               slot.replacement);
           slot.completion = Optional.of(completed);
-          hasLoggedLoss = false;
+          hasLoggedLostSlot = false;
         } else {
           writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
           // The slot is lost, unless the ledger replay will publish it once it is finalized.
@@ -223,7 +230,7 @@ final class NatsPublisher {
     writer.flush();
     long lastSequence = broker.lastSequence();
     if (lastSequence < writer.acks.highestSequence()) {
-      throw new IOException("the stream's sequence numbers went back");
+      throw new IOException("the stream's sequence numbers decreased");
     }
     streamContents.scan(broker, lastSequence);
     StreamContents.Slot slot = streamContents.slot(slotNumber);
@@ -244,7 +251,7 @@ final class NatsPublisher {
     if (isPublished) {
       writer.publishCheckpoint(slotNumber, "final", blockIdField(id));
       hasAdvancedCheckpoint = true;
-      hasLoggedLoss = false;
+      hasLoggedLostSlot = false;
       streamContents.upTo(slotNumber).clear();
     } else {
       recordLostSlot(slotNumber, slot);
@@ -326,12 +333,12 @@ final class NatsPublisher {
   }
 
   private void recordLostSlot(long slotNumber, StreamContents.Slot slot) {
-    if (!hasLoggedLoss) {
+    if (!hasLoggedLostSlot) {
       String hint = rewindReplay.isEmpty() ? "; use --ledger to republish them" : "";
       String reason =
           writer.lastRefusal.isEmpty() ? "batches are missing" + hint : writer.lastRefusal;
       LOG.log(Level.WARNING, "NATS: cannot publish slot " + slotNumber + ": " + reason);
-      hasLoggedLoss = true;
+      hasLoggedLostSlot = true;
     }
     lostSlots.addAndGet(slot.isLost ? 0 : 1);
     slot.isLost = true;

@@ -134,7 +134,7 @@ final class NatsWriter {
                 ack instanceof Broker.Ack.Stored(long sequence, boolean isDuplicate)
                     && !isDuplicate
                     && sequence <= highestSequence)) {
-      throw new IOException("the stream's sequence numbers went back");
+      throw new IOException("the stream's sequence numbers decreased");
     }
     boolean areAllStored = true;
     for (int i = 0; i < responses.size(); i++) {
