@@ -219,7 +219,7 @@ public final class Landing implements AutoCloseable {
     boolean shouldSubscribe = false;
     while (!closed) {
       shouldSubscribe =
-          shouldSubscribe || service.open() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
+          shouldSubscribe || unconfirmedCount() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
       if (shouldSubscribe) {
         slotFeed.ifPresent(subscription -> subscription.doWork(System.nanoTime()));
       }
@@ -257,7 +257,8 @@ public final class Landing implements AutoCloseable {
 
   /// Sends a transaction, and tracks it until it is finalized or has expired.
   ///
-  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node responds
+  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node responds.
+  ///   The transaction is refused if this slot has already passed.
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
@@ -281,10 +282,19 @@ public final class Landing implements AutoCloseable {
     }
   }
 
-  /// Whether a transaction was recorded with [#landedBefore]. May return false once the transaction
+  /// Whether the transaction first became known through [#landedBefore]. May return false once the transaction
   /// has been evicted from the [#history].
-  public boolean wasBefore(Signature signature) {
+  public boolean hadAlreadyLanded(Signature signature) {
     return landedEarlier.contains(signature);
+  }
+
+  /// Calls [#hadAlreadyLanded].
+  ///
+  /// @deprecated renamed to [#hadAlreadyLanded]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
+  public boolean wasBefore(Signature signature) {
+    return hadAlreadyLanded(signature);
   }
 
   /// Returns whether a transaction is still being retried, or its status is still being polled.
@@ -330,8 +340,17 @@ public final class Landing implements AutoCloseable {
 
   /// Returns the number of tracked transactions that have not reached [LandingRules#commitment]
   /// yet; see [SendTransactionService#open].
-  public int open() {
+  public int unconfirmedCount() {
     return service.open();
+  }
+
+  /// Calls [#unconfirmedCount].
+  ///
+  /// @deprecated renamed to [#unconfirmedCount]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
+  public int open() {
+    return unconfirmedCount();
   }
 
   /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot

@@ -44,7 +44,7 @@ final class LandingReport {
   /// Creates a report that requires an execution result at the commitment level that `rules`
   /// specify.
   LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
-    this(landing.history(), signatures, landing::wasBefore, rules::isSatisfiedBy);
+    this(landing.history(), signatures, landing::hadAlreadyLanded, rules::isSatisfiedBy);
   }
 
   private LandingReport(

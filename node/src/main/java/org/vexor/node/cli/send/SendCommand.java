@@ -181,7 +181,7 @@ public final class SendCommand implements Callable<Integer> {
         landing.submit(signature, views.get(i).bytes(), lastValidSlot);
       }
     }
-    while (landing.open() > 0) {
+    while (landing.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, rules);

@@ -201,7 +201,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// Waits for the outcomes of all transfers, prints them, and returns the exit code.
   private int awaitAndReport(Landing landing, List<Signature> signatures, PrintWriter out)
       throws UserException {
-    while (landing.open() > 0) {
+    while (landing.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, cluster.rules());

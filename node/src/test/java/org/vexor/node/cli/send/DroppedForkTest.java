@@ -85,7 +85,7 @@ final class DroppedForkTest {
           LockSupport.parkNanos(1_000_000);
         }
         List<Signature> signatures = sendTransfers(landing, rpc);
-        while (landing.open() > 0 && System.nanoTime() - startNs < TIMEOUT_NS) {
+        while (landing.unconfirmedCount() > 0 && System.nanoTime() - startNs < TIMEOUT_NS) {
           LockSupport.parkNanos(10_000_000);
         }
         assertOutcomes(

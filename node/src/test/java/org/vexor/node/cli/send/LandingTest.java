@@ -95,7 +95,7 @@ final class LandingTest {
   void reportsTheSlotOfEachLandedTransaction() throws Exception {
     try (Landing landing = startLanding()) {
       List<Signature> signatures = submitTransfers(landing, rpc);
-      await(() -> landing.open() == 0);
+      await(() -> landing.unconfirmedCount() == 0);
       for (Signature signature : signatures) {
         var story = landing.history().find(signature).orElseThrow();
         assertEquals(Stage.SEEN, story.stage(), story.toString());
@@ -127,14 +127,14 @@ final class LandingTest {
   void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
     try (Landing landing = startLanding()) {
       Signature landed = submitTransfers(landing, rpc).getFirst();
-      await(() -> landing.open() == 0);
+      await(() -> landing.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow();
       int last = 2 * TransactionHistory.DEFAULT_STORIES;
       for (int i = 0; i <= last; i++) {
         landing.landedBefore(numberedSignature(i), status);
       }
-      assertFalse(landing.wasBefore(numberedSignature(0)));
-      assertTrue(landing.wasBefore(numberedSignature(last - 1)));
+      assertFalse(landing.hadAlreadyLanded(numberedSignature(0)));
+      assertTrue(landing.hadAlreadyLanded(numberedSignature(last - 1)));
     }
   }
 
@@ -163,7 +163,7 @@ final class LandingTest {
           () ->
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));
-      assertEquals(20, landing.open(), "without RPC, all transactions must remain pending");
+      assertEquals(20, landing.unconfirmedCount(), "without RPC, all transactions must remain pending");
     }
   }
 
