@@ -107,8 +107,8 @@ public final class ProxyInterface implements IpPort {
   }
 
   @Override
-  public void start(Receiver receiver, Optional<EngineThread> tunnels) {
-    port.start(receiver, tunnels);
+  public void start(Receiver receiver, Optional<EngineThread> engineThread) {
+    port.start(receiver, engineThread);
   }
 
   @Override

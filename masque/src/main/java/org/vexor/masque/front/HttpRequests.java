@@ -43,8 +43,8 @@ final class HttpRequests {
     }
   }
 
-  /// Returns whether `text` has the form `HOST:PORT`. Checks only that the characters are allowed; the
-  /// proxy validates the host and port.
+  /// Returns whether `text` has the form `HOST:PORT`. Checks only that the characters are allowed;
+  /// the proxy validates the host and port.
   static boolean isHostAndPort(String text) {
     int colon = text.lastIndexOf(':');
     return colon > 0

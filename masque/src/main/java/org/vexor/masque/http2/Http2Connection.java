@@ -99,7 +99,10 @@ public final class Http2Connection {
   }
 
   private static Http2Connection installHandlers(
-      Channel channel, Http2FrameCodecBuilder codec, ChannelHandler streamHandler, Http2Options options) {
+      Channel channel,
+      Http2FrameCodecBuilder codec,
+      ChannelHandler streamHandler,
+      Http2Options options) {
     var connection = new Http2Connection(channel);
     connection.installHandlers(codec, streamHandler, options);
     return connection;
@@ -115,7 +118,8 @@ public final class Http2Connection {
       Http2FrameCodecBuilder codec, ChannelHandler streamHandler, Http2Options options) {
     channel
         .pipeline()
-        .addLast(codec.build(), new Http2MultiplexHandler(streamHandler), new ConnectionFrameHandler());
+        .addLast(
+            codec.build(), new Http2MultiplexHandler(streamHandler), new ConnectionFrameHandler());
     int windowIncrement = options.connectionWindowBytes() - INITIAL_CONNECTION_WINDOW_BYTES;
     if (windowIncrement > 0) {
       var _ = channel.write(new DefaultHttp2WindowUpdateFrame(windowIncrement));

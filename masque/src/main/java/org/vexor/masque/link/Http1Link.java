@@ -16,8 +16,8 @@ import org.vexor.quic.Turns;
 /// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
 /// as soon as one connection attempt fails.
 final class Http1Link implements ProxyLink {
-  /// The limit on concurrent dials (connection attempts). Hundreds at once would all time out on
-  /// a busy host.
+  /// The limit on concurrent dials (connection attempts). Hundreds at once would all time out on a
+  /// busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
 
   private final Supplier<CompletionStage<Channel>> connectionFactory;

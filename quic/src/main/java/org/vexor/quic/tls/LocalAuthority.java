@@ -39,10 +39,10 @@ public final class LocalAuthority {
   /// server may run for months without a restart.
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(90);
 
-  /// A renewed certificate keeps DNS names from the old certificate only while it has fewer than this
-  /// many names in total. Requested names are always included.
-  /// The same limit applies separately to IP addresses. Every handshake carries the names and
-  /// addresses, and temporary IPv6 addresses would otherwise accumulate.
+  /// A renewed certificate keeps DNS names from the old certificate only while it has fewer than
+  /// this many names in total. Requested names are always included. The same limit applies
+  /// separately to IP addresses. Every handshake carries the names and addresses, and temporary
+  /// IPv6 addresses would otherwise accumulate.
   private static final int MAX_NAMES = 16;
 
   private static final int PEM_LINE_LENGTH = 64;
@@ -144,8 +144,7 @@ public final class LocalAuthority {
     Set<InetAddress> allAddresses = merged(addresses, server.names().addresses());
     try {
       return Optional.of(
-          issueServerCertificate(
-              caCertificate, caKey.get(), allNames, allAddresses, now, random));
+          issueServerCertificate(caCertificate, caKey.get(), allNames, allAddresses, now, random));
     } catch (GeneralSecurityException e) {
       throw new AssertionError("cannot sign with ECDSA", e);
     }

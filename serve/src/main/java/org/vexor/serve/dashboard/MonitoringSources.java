@@ -25,6 +25,7 @@ public record MonitoringSources(
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     feed.recordHistory();
-    return PageSite.addRoutes(MetricsSite.addRoutes(new HttpSite(), this::exposition, notReadyReason), feed);
+    return PageSite.addRoutes(
+        MetricsSite.addRoutes(new HttpSite(), this::exposition, notReadyReason), feed);
   }
 }

@@ -48,7 +48,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
     }
 
     @Override
-    public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
+    public Runnable onRequest(ShredstreamProto.SubscribeEntriesRequest request) {
       return () -> {
         if (calls.add(this)) {
           feed.start(this);

@@ -219,7 +219,9 @@ public final class Landing implements AutoCloseable {
     boolean shouldSubscribe = false;
     while (!closed) {
       shouldSubscribe =
-          shouldSubscribe || unconfirmedCount() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
+          shouldSubscribe
+              || unconfirmedCount() > 0
+              || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
       if (shouldSubscribe) {
         slotFeed.ifPresent(subscription -> subscription.doWork(System.nanoTime()));
       }
@@ -257,8 +259,8 @@ public final class Landing implements AutoCloseable {
 
   /// Sends a transaction, and tracks it until it is finalized or has expired.
   ///
-  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node responds.
-  ///   The transaction is refused if this slot has already passed.
+  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node
+  ///   responds. The transaction is refused if this slot has already passed.
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
@@ -282,8 +284,8 @@ public final class Landing implements AutoCloseable {
     }
   }
 
-  /// Whether the transaction first became known through [#landedBefore]. May return false once the transaction
-  /// has been evicted from the [#history].
+  /// Whether the transaction first became known through [#landedBefore]. May return false once the
+  /// transaction has been evicted from the [#history].
   public boolean hadAlreadyLanded(Signature signature) {
     return landedEarlier.contains(signature);
   }

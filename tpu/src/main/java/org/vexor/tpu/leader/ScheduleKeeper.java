@@ -68,7 +68,8 @@ public final class ScheduleKeeper {
   /// Loads an epoch's schedule unless it is already loaded and complete. Returns the number of
   /// schedules loaded, 0 or 1, and adds the reason for a failure to `failures`.
   private int loadIfNeeded(long epoch, List<String> failures) {
-    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch)) && !epochsWithGaps.contains(epoch)) {
+    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch))
+        && !epochsWithGaps.contains(epoch)) {
       return 0;
     }
     try {

@@ -96,7 +96,9 @@ final class FaultyProviderTest {
         provider.markLanded(signature);
         LockSupport.parkNanos(20_000_000);
       }
-      await("the provider reports that the transactions landed", () -> landing.unconfirmedCount() == 0);
+      await(
+          "the provider reports that the transactions landed",
+          () -> landing.unconfirmedCount() == 0);
       received.forEach(
           receivedSignature ->
               assertEquals(

@@ -87,10 +87,7 @@ final class RouteChangeTest {
       assertTrue(
           lab.events.lost.isEmpty(),
           () ->
-              "attempts were lost: "
-                  + lab.events.lost
-                  + " "
-                  + List.copyOf(lab.events.lossDetails));
+              "attempts were lost: " + lab.events.lost + " " + List.copyOf(lab.events.lossDetails));
     }
   }
 }

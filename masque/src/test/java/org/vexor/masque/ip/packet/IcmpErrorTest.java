@@ -57,8 +57,8 @@ final class IcmpErrorTest {
     assertTrue(icmp.release());
   }
 
-  /// No ICMP error is generated in response to an ICMP error, a multicast packet or a packet with an
-  /// unspecified source.
+  /// No ICMP error is generated in response to an ICMP error, a multicast packet or a packet with
+  /// an unspecified source.
   @ParameterizedTest
   @CsvSource({
     "10.0.0.2, 192.0.2.7, 1, 8, true",

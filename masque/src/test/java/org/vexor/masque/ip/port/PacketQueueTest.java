@@ -1,11 +1,11 @@
 package org.vexor.masque.ip.port;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.DefaultEventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -163,7 +163,8 @@ final class LandingTest {
           () ->
               signatures.stream()
                   .allMatch(signature -> localnet.view().slotOf(signature).isPresent()));
-      assertEquals(20, landing.unconfirmedCount(), "without RPC, all transactions must remain pending");
+      assertEquals(
+          20, landing.unconfirmedCount(), "without RPC, all transactions must remain pending");
     }
   }
 

@@ -38,7 +38,7 @@ final class DeshredFeed extends SubscriberFeed {
     }
 
     @Override
-    public Runnable request(SubscribeDeshredRequest request) {
+    public Runnable onRequest(SubscribeDeshredRequest request) {
       Filters newFilters = Filters.of(request);
       if (request.hasPing() && newFilters.filterCount() == 0) {
         return () -> pongIfPinged(request);

@@ -96,7 +96,7 @@ final class GeyserFeed extends SubscriberFeed {
     }
 
     @Override
-    public Runnable request(SubscribeRequest request) {
+    public Runnable onRequest(SubscribeRequest request) {
       Filters newFilters = Filters.of(request);
       if (request.hasPing() && newFilters.filterCount() == 0) {
         return () -> pongIfPinged(request);

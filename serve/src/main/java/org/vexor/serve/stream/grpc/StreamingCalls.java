@@ -189,7 +189,7 @@ public final class StreamingCalls implements AutoCloseable {
         return;
       }
       try {
-        CompletableFuture.runAsync(subscription.request(request.get()), streamThread)
+        CompletableFuture.runAsync(subscription.onRequest(request.get()), streamThread)
             .orTimeout(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
         subscription.applied();
