@@ -124,7 +124,7 @@ final class FaultyProviderTest {
         var failure = assertThrows(CompletionException.class, () -> future.getNow(null));
         assertEquals(cause, Objects.requireNonNull(failure.getCause()).getCause());
       }
-      assertEquals(0, sender.landing().open());
+      assertEquals(0, sender.landing().unconfirmedCount());
     }
   }
 
