@@ -108,7 +108,8 @@ final class ArchitectureTest {
               "io.nats.client.Nats.connect",
               "io.grpc.*(ChannelBuilder.for|newChannelBuilder)"));
 
-  /// The only classes that may open outbound TCP connections.
+  /// The only classes, outside the test kit and the examples, that may call a method that matches
+  /// `OPENS_TCP`.
   private static final Set<String> TCP_CLIENTS =
       Set.of(
           "org.vexor.base.net.Connector",
@@ -257,7 +258,8 @@ final class ArchitectureTest {
     String fileReadingMethods =
         "java\\.nio\\.file\\.Files\\.(read(AllBytes|AllLines|String)|lines|new(BufferedReader|InputStream))\\(.*"
             + "|java\\.io\\.File(InputStream|Reader)\\..*|java\\.nio\\.file\\.Path\\.toFile\\(.*";
-    // These classes read only kernel files, system files or binary formats.
+    // Exempt are the base module (which contains UserFile), the development tools, and the classes
+    // that read only kernel files, system files or binary formats.
     String exemptClasses =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
             + "|.*\\.(BlsLibrary|CheckpointFile|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 /// otherwise grows the old generation to the maximum heap size before collecting it, so the garbage
 /// of short-lived tunnels would look like a memory leak. Not thread-safe.
 final class HeapTrimmer {
-  /// The system property that enables trimming. The launcher sets it when it selects the serial
-  /// collector.
+  /// The system property that enables trimming. The launcher sets it for `vexor proxy` and `vexor
+  /// tunnel`, unless the user has chosen a collector or a heap size.
   private static final String PROPERTY = "vexor.heap.trim";
 
   /// The heap growth that is always allowed without a full collection. It covers the young
@@ -25,7 +25,8 @@ final class HeapTrimmer {
     this.fullCollection = fullCollection;
   }
 
-  /// Checks the heap once a second on a daemon thread, if the launcher requested it.
+  /// Checks the heap once a second on a daemon thread, if the system property [#PROPERTY] is
+  /// `true`.
   static void startIfEnabled() {
     if (Boolean.getBoolean(PROPERTY)) {
       Runtime runtime = Runtime.getRuntime();

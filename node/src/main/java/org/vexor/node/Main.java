@@ -14,8 +14,8 @@ import org.vexor.node.process.SystemTrust;
 
 /// The entry point of `vexor`.
 public final class Main {
-  /// The system property for the log format. It is set to one line per record; the JDK's default is
-  /// two.
+  /// The system property for the format of the JDK's log records. Unless the user has set it, it is
+  /// set to one line per record; the JDK's default is two.
   private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
   private static final String ONE_LINE_FORMAT = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
@@ -45,9 +45,10 @@ public final class Main {
   public static void main(String[] arguments) {
     setIfAbsent(LOG_FORMAT, ONE_LINE_FORMAT);
     if (System.getProperty("java.util.logging.config.file") == null) {
-      // Commands report normal progress themselves.
+      // Hide the libraries' info messages, because commands report normal progress themselves.
       VEXOR_LOGGER.setLevel(Level.WARNING);
-      // `run` logs the loss and recovery of AF_XDP as a change of backend.
+      // Hide the XDP device's warnings, because `vexor run` already logs the loss and recovery of
+      // AF_XDP as a change of backend.
       XDP_DEVICE_LOGGER.setLevel(Level.SEVERE);
       GRPC_LOGGER.setLevel(Level.SEVERE);
     }
@@ -64,8 +65,8 @@ public final class Main {
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
   }
 
-  /// Logs an uncaught exception and exits. A process that has lost a thread must not keep running;
-  /// its service manager will restart it.
+  /// Logs an uncaught exception and exits with status 1. A process that has lost a thread must not
+  /// keep running, and exiting lets a service manager restart it.
   private static void exitOnUncaughtException(Thread thread, Throwable failure) {
     try {
       VEXOR_LOGGER.log(
@@ -75,7 +76,8 @@ public final class Main {
     }
   }
 
-  /// Exits on another thread, since shutdown hooks may wait for the thread that failed.
+  /// Exits on another thread, since shutdown hooks may wait for the thread that failed. Halts the
+  /// JVM if no thread can be started.
   private static void exitAsynchronously() {
     try {
       Thread.ofPlatform().name("exit").daemon(false).start(() -> System.exit(1));
@@ -84,8 +86,9 @@ public final class Main {
     }
   }
 
-  /// Makes Corretto and blst load their native libraries from the library path, as Netty does by
-  /// default. The launchers put the libraries there because `/tmp` may be mounted `noexec`.
+  /// Makes the Amazon Corretto Crypto Provider and blst load their native libraries from
+  /// `java.library.path` if they are there, as Netty does by default. The launchers put the
+  /// libraries there because `/tmp` may be mounted `noexec`.
   private static void preferUnpackedLibraries() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {

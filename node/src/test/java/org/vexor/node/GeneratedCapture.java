@@ -24,7 +24,8 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   /// The number of empty entries per slot, chosen to fill three FEC sets.
   private static final int ENTRIES_PER_SLOT = 1666;
 
-  /// The encoded size of an entry without hashes or transactions. Such an entry may be all zeros.
+  /// The encoded size of an entry without transactions: the hash count, the hash and the
+  /// transaction count. All three may be zero.
   private static final int EMPTY_ENTRY_BYTES = 48;
 
   /// Writes `slots` slots of three FEC sets each.

@@ -22,7 +22,7 @@ public final class GeneratedPage {
     text.append('\n').append(markdown).append('\n');
   }
 
-  /// Appends a table, unless it has no rows.
+  /// Appends a table, unless it has no rows. Fails if a cell is longer than 160 characters.
   public void table(List<String> header, List<List<String>> rows) {
     if (!rows.isEmpty()) {
       paragraph(row(header) + "\n|" + "---|".repeat(header.size()));

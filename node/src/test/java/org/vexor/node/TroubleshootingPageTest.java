@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the messages in docs/troubleshooting.md still exist in the product's sources.
+/// Checks that the messages in docs/troubleshooting.md still exist in the product's sources. In a
+/// quoted message, `…` stands for variable text; the parts around it must all be in one file.
 final class TroubleshootingPageTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");

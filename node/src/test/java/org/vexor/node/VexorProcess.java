@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 /// Runs `vexor` in a child JVM with this build's classes, and collects its output by line. Closing
 /// it kills the process.
 public final class VexorProcess implements AutoCloseable {
-  /// The timeout of every wait. It is long because a JVM takes several seconds to start on a busy
-  /// two-core machine.
+  /// The timeout for awaiting a condition or the exit of the process. It is long because a JVM
+  /// takes several seconds to start on a busy two-core machine.
   private static final long TIMEOUT_NS = 120_000_000_000L;
 
   private static final long POLL_INTERVAL_NS = 20_000_000L;
@@ -123,7 +123,7 @@ public final class VexorProcess implements AutoCloseable {
                 new AssertionError("the process exited without printing a matching line: " + err));
   }
 
-  /// Polls until the condition holds.
+  /// Polls until the condition holds, and fails after two minutes.
   public void await(BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {

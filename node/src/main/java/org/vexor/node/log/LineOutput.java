@@ -46,7 +46,8 @@ public final class LineOutput implements AutoCloseable {
   /// All open outputs. They are reopened for log rotation and flushed when the process exits.
   private static final List<LineOutput> OPEN_OUTPUTS = new CopyOnWriteArrayList<>();
 
-  /// The log that receives warnings about failed writes and dropped lines.
+  /// The log that receives warnings about failed writes and dropped lines. The output named `log`
+  /// writes its own warnings to standard error instead.
   static volatile NodeLog errorLog = NodeLog.system().named("output");
 
   /// A file or standard stream to write to. Opening a standard stream returns the same channel
@@ -57,12 +58,19 @@ public final class LineOutput implements AutoCloseable {
 
   private final String name;
   private final Destination destination;
+
+  /// Whether the destination is treated as a regular file, for which [#flushingWriter] may wait.
   private final boolean isRegularFile;
+
   private final LongFunction<String> markerFormatter;
   private final int capacityChars;
   private volatile boolean isReopenRequested;
   private volatile boolean isClosed;
+
+  /// Why the last write failed; empty if it succeeded.
   private volatile String writeError = "";
+
+  /// Why the last attempt to reopen the file failed; empty if it succeeded or there was none.
   private volatile String reopenError = "";
 
   /// The open destination. After construction, only the writer thread uses it.
@@ -82,6 +90,8 @@ public final class LineOutput implements AutoCloseable {
 
   private long droppedLines;
   private long lastDropNs;
+
+  /// When a batch was last completed, or a line was last offered while none was pending.
   private long lastProgressNs;
 
   /// The value of `offeredLines` when a flush last timed out.
@@ -158,14 +168,14 @@ public final class LineOutput implements AutoCloseable {
     }
   }
 
-  /// Reopens every output file, for log rotation.
+  /// Asks every file output to reopen its file, for log rotation. Does not wait for that.
   public static void reopenAll() {
     OPEN_OUTPUTS.forEach(LineOutput::reopen);
   }
 
-  /// Waits briefly until every output has written its lines. Call this before the process exits.
-  /// The outputs are flushed in reverse order of opening, so that the log, which is opened first,
-  /// is flushed last.
+  /// Waits up to a second per output for its pending lines to be written. Call this before the
+  /// process exits. The outputs are flushed in reverse order of opening, so that the log, which is
+  /// opened first, is flushed last.
   public static void flushAll() {
     List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::flushBeforeExit);
   }
@@ -180,9 +190,10 @@ public final class LineOutput implements AutoCloseable {
     return new PrintWriter(new LineSplitter(this::offer, () -> {}));
   }
 
-  /// Returns a new writer whose `flush` waits up to a second for the lines to be written, if the
-  /// destination is a regular file. After such a wait has timed out, `flush` returns immediately
-  /// until the lines that were pending then have been written.
+  /// Returns a new writer whose `flush` waits up to a second for the lines to be written. After
+  /// such a wait has timed out, `flush` returns immediately until the lines that were pending then
+  /// have been written. For standard error, and for a destination that is not a regular file, this
+  /// is the same as [#writer].
   public PrintWriter flushingWriter() {
     return isRegularFile ? new PrintWriter(new LineSplitter(this::offer, this::flush)) : writer();
   }
@@ -347,7 +358,7 @@ public final class LineOutput implements AutoCloseable {
 
   private void flushBeforeExit() {
     long pending = awaitWritten(FLUSH_TIMEOUT);
-    // The log itself gets no warning: that would go to standard error, which may be blocked.
+    // Do not warn about the log itself: the warning would go to standard error, which may block.
     if (pending > 0 && !name.equals("log")) {
       warn("up to " + pending + " lines were not written before exit");
     }

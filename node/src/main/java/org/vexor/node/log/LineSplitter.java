@@ -3,8 +3,9 @@ package org.vexor.node.log;
 import java.io.Writer;
 import java.util.function.Consumer;
 
-/// A writer that splits its input into lines and passes each complete line to a consumer. It relies
-/// on the enclosing `PrintWriter` for locking.
+/// A writer that splits its input into lines and passes each complete line to a consumer. Carriage
+/// returns are discarded, and a last line without a line feed is never passed on. It relies on the
+/// enclosing `PrintWriter` for locking.
 final class LineSplitter extends Writer {
   private final Consumer<String> lineConsumer;
   private final Runnable onFlush;

@@ -8,9 +8,11 @@ import java.util.logging.Level;
 /// Log thresholds, written in the syntax of `RUST_LOG`, such as `warn,gossip=debug`.
 ///
 /// @param base the threshold of components that have none of their own
-/// @param components the thresholds by logger name, relative to `org.vexor`
+/// @param components the thresholds by component name or by logger name without the prefix
+///   `org.vexor.`, in lower case
 public record LogLevels(Level base, Map<String, Level> components) {
-  /// Maps logger names of earlier releases to their current names.
+  /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current
+  /// names.
   private static final Map<String, String> RENAMED_LOGGERS =
       Map.of(
           "node.run",

@@ -17,7 +17,10 @@ import org.vexor.base.text.Printable;
 import org.vexor.runtime.status.NodeLog;
 
 /// The asynchronous log of a long-running command. The loggers of the libraries, the [NodeLog] and
-/// the command's own messages share its levels, format and output. Thread-safe.
+/// the command's own messages share its format and output. Thread-safe.
+///
+/// The configured levels apply to all three, with one exception: a base level of info leaves the
+/// libraries' loggers at their previous level, which in `vexor` is normally warning.
 public final class ProcessLog extends Handler {
   private static final String BASE_PACKAGE = "org.vexor";
 
@@ -123,8 +126,8 @@ public final class ProcessLog extends Handler {
       this.log = log;
     }
 
-    /// Escapes control characters, including line breaks, so that each call produces one record
-    /// even if the line contains text from a remote peer.
+    /// Escapes control characters, including line breaks, so that text from a remote peer cannot
+    /// split `line` into several records.
     @Override
     public void println(String line) {
       super.println(Printable.line(line));
@@ -135,7 +138,7 @@ public final class ProcessLog extends Handler {
     if (line.startsWith("vexor: ")) {
       write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
       if (logsToFile) {
-        // An error explains why the process exits, so also show it in the terminal or journal.
+        // An error may explain why the process exits, so also show it in the terminal or journal.
         System.err.println(Printable.line(line));
       }
     } else if (line.startsWith("warning: ")) {

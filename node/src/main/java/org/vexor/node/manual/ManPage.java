@@ -130,10 +130,11 @@ public final class ManPage {
     }
   }
 
-  /// Escapes roff syntax, and keeps hyphens and quotes as ASCII so that commands can be copied.
+  /// Escapes roff syntax, and keeps hyphens and apostrophes as ASCII so that commands can be
+  /// copied.
   private static String escaped(String plainText) {
-    String escaped =
+    String roff =
         plainText.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
-    return escaped.startsWith(".") ? "\\&" + escaped : escaped;
+    return roff.startsWith(".") ? "\\&" + roff : roff;
   }
 }

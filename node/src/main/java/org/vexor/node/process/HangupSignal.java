@@ -2,7 +2,7 @@ package org.vexor.node.process;
 
 import org.vexor.node.log.LineOutput;
 
-/// Handles SIGHUP by reopening the output files and reloading the configuration.
+/// Handles SIGHUP by reopening the output files and running a command's reload action.
 public final class HangupSignal {
   private HangupSignal() {}
 

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Shows the progress of a long-running command on one line of standard error. The line appears
-/// after a second, and only on a terminal. Not thread-safe.
+/// Shows the progress of a long-running command on one line of standard error, if that is a
+/// terminal. The line first appears when items are added at least a second after the start. Not
+/// thread-safe.
 public final class Progress implements AutoCloseable {
   private static final long UPDATE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final String ERASE_LINE = "\r\033[K";
@@ -71,7 +72,7 @@ public final class Progress implements AutoCloseable {
     }
   }
 
-  /// Erases the line.
+  /// Erases the line, if it was shown.
   @Override
   public void close() {
     if (lastShownNs != startNs) {

@@ -8,11 +8,11 @@ import org.vexor.node.log.LineOutput;
 
 /// Turns SIGINT and SIGTERM into a stop request, and delays the JVM's exit until the command has
 /// finished or the shutdown timeout expires. If the command finishes in time after SIGTERM, the
-/// exit status is the command's own, normally 0, as service managers expect. After SIGINT the exit
-/// status is 130.
+/// exit status is the command's own, normally 0, as service managers expect; otherwise it is 143.
+/// After SIGINT the exit status is 130.
 public final class StopSignal {
-  /// The default shutdown timeout. It is short enough that SIGTERM ends the process in under a
-  /// second.
+  /// The default shutdown timeout. It is below one second, so that a signal ends the process
+  /// promptly.
   private static final long DEFAULT_TIMEOUT_MS = 800;
 
   /// The exit status of a process killed by SIGTERM.
@@ -21,7 +21,8 @@ public final class StopSignal {
   private final CountDownLatch finishedLatch = new CountDownLatch(1);
   private final long timeoutMs;
 
-  /// The `System.nanoTime` at which the shutdown times out; 0 until the first signal.
+  /// The `System.nanoTime` at which the shutdown times out; 0 until a signal arrives or the JVM
+  /// begins to exit.
   private final AtomicLong deadlineNs = new AtomicLong();
 
   private volatile boolean requested;
@@ -32,16 +33,16 @@ public final class StopSignal {
 
   /// Installs the signal handlers with the default shutdown timeout.
   ///
-  /// @param wakeup wakes the command so that it sees the stop request; called once, on another
-  ///   thread
+  /// @param wakeup wakes the command so that it sees the stop request; called at most once, on
+  ///   another thread
   public static StopSignal install(Runnable wakeup) {
     return install(wakeup, Duration.ZERO);
   }
 
   /// Installs the signal handlers.
   ///
-  /// @param wakeup wakes the command so that it sees the stop request; called once, on another
-  ///   thread
+  /// @param wakeup wakes the command so that it sees the stop request; called at most once, on
+  ///   another thread
   /// @param extraTime added to the default shutdown timeout
   public static StopSignal install(Runnable wakeup, Duration extraTime) {
     var signal = new StopSignal(DEFAULT_TIMEOUT_MS + extraTime.toMillis());
@@ -65,7 +66,7 @@ public final class StopSignal {
   }
 
   /// Requests a stop and waits for the command to finish. Returns whether it finished within the
-  /// shutdown timeout, which starts at the first signal.
+  /// shutdown timeout, which starts at the first call.
   private boolean stopAndAwait(Runnable wakeup) {
     request();
     long nowNs = System.nanoTime();
@@ -75,7 +76,8 @@ public final class StopSignal {
     return awaitFinished(deadlineNs.get() - nowNs);
   }
 
-  /// Requests a stop.
+  /// Requests a stop. Unlike a signal, this neither wakes the command nor starts the shutdown
+  /// timeout.
   public void request() {
     requested = true;
   }

@@ -107,7 +107,8 @@ public record ConfigKey(String name, String sample, String description) {
                   "300",
                   "Idle timeout of UDP tunnels and HTTP/2 connections in seconds, at least 120")));
 
-  /// Creates the key `name` with the description and the default value of `option`.
+  /// Creates the key `name` with the description of `option`. The sample is the option's default
+  /// value or, if it has none, its parameter label.
   static ConfigKey of(String name, OptionSpec option) {
     return new ConfigKey(name, sample(option), String.join(" ", option.description()).strip());
   }

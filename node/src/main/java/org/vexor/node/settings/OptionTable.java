@@ -108,8 +108,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
 
-  /// Whether a command has a table. The subcommands of `vexor config` have none: their `--config`
-  /// names the file to inspect.
+  /// Whether a command has a table, which is the case if it has the option `--config`. The
+  /// subcommands of `vexor config` are an exception: their `--config` names the file to inspect.
   public static boolean hasTable(CommandSpec command) {
     return command.optionsMap().containsKey(CONFIG_OPTION)
         && !command.parent().name().equals("config");

@@ -1,10 +1,12 @@
 package org.vexor.node.settings;
 
-/// Rewrites picocli's error messages so that they are shorter and contain no Java type names.
+/// Shortens picocli's error messages, and replaces the Java type names in its common conversion
+/// errors with plain words.
 public final class ParseErrorMessages {
   private ParseErrorMessages() {}
 
-  /// Returns a one-line form of `message` that gives the option, its value and what was expected.
+  /// Returns the first line of `message`. If it reports an invalid value, it is reduced to the
+  /// option, the value and the reason.
   public static String simplify(String message) {
     return message
         .lines()

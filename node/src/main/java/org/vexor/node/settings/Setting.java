@@ -41,8 +41,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   /// Returns the value as a TOML value: a list for a repeatable option, a `Boolean` for a flag, a
-  /// `Long` for an `Integer` option, and otherwise a string. Call this only after picocli has
-  /// validated the value.
+  /// `Long` for an option of type `Integer` (but not `int`), and otherwise a string. Call this only
+  /// after picocli has validated the value.
   Object tomlValue() {
     if (option.isMultiValue()) {
       return values;
@@ -86,9 +86,9 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         .collect(Collectors.joining(" "));
   }
 
-  /// Returns an option's default value, taken from its declaration or else from a numeric default
-  /// in its description. A declared default of -1 stands for "not set" and is ignored. Returns
-  /// empty if there is no default.
+  /// Returns an option's default value: `false` for a flag, and otherwise the declared default or
+  /// else a numeric default in the option's description. A declared default of -1 stands for "not
+  /// set" and is ignored. Returns empty if there is no default.
   public static Optional<String> defaultOf(OptionSpec option) {
     if (isFlag(option)) {
       return Optional.of("false");

@@ -32,8 +32,8 @@ public final class Settings {
   /// Implemented by a root picocli command line that has already read the settings of the command
   /// that it executes.
   public interface Holder {
-    /// Returns the settings, or empty if neither a configuration file nor environment variables
-    /// apply to the command.
+    /// Returns the settings from the configuration file and the environment, or empty if none were
+    /// read for this command.
     Optional<Settings> settings();
   }
 
@@ -59,7 +59,8 @@ public final class Settings {
     this.entries = new TreeMap<>(entries);
   }
 
-  /// Returns the settings of a parsed command, including the options on its command line.
+  /// Returns the settings of a parsed command, including the options on its command line. The
+  /// environment is included only if the root command line is a [Holder] that has read it.
   ///
   /// @throws ConfigException if the configuration file is invalid
   public static Settings of(CommandSpec command) throws ConfigException {
@@ -74,7 +75,8 @@ public final class Settings {
 
   /// Reads a command's settings from the configuration file and the environment.
   ///
-  /// @throws ConfigException if the file is unreadable, or a key or variable is unknown
+  /// @throws ConfigException if the file is unreadable or malformed, or a key or variable is
+  ///   unknown, or a value has the wrong form
   public static Settings of(
       OptionTable optionTable, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
@@ -203,7 +205,8 @@ public final class Settings {
         : new Settings(optionTable, TomlTable.read(tomlRoot.file()), entries);
   }
 
-  /// Reports the first parse error that one of these settings caused, if there is one.
+  /// Throws the first parse error that one of these settings caused. Returns normally if there is
+  /// none.
   ///
   /// @param errors the errors from parsing a command line that includes [#arguments]
   /// @throws ConfigException for that error; the message says where the setting came from
@@ -230,8 +233,8 @@ public final class Settings {
   }
 
   /// Returns the settings from the file and the environment as arguments to prepend to the command
-  /// line. Reloadable keys from the file are omitted, because as arguments their old values would
-  /// override the reloaded ones.
+  /// line. Keys from the file that are [reloadable][OptionTable#isReloadable] are omitted, because
+  /// as arguments their old values would override the reloaded ones.
   public List<String> arguments() {
     return entries.entrySet().stream()
         .filter(

@@ -14,7 +14,8 @@ public final class StartupKeys {
   private final Optional<Path> file;
   private final Map<String, Setting> initialSettings;
 
-  /// Records the current settings in the command's table of `file`, for later comparison.
+  /// Records the current settings in the command's table of `file`, for later comparison. A file
+  /// that is not a regular file, such as a pipe, is ignored.
   public StartupKeys(OptionTable table, Optional<Path> file) throws ConfigException {
     this.table = table;
     this.file = file.filter(Files::isRegularFile);
@@ -26,7 +27,8 @@ public final class StartupKeys {
   }
 
   /// Returns text to append to the log message of a reload. The text lists the changed keys that
-  /// need a restart, or warns that the file is now invalid. It is empty if no such key has changed.
+  /// need a restart, or warns that the file is now invalid. It is empty if the file is valid and no
+  /// such key has changed.
   public String restartNotice() {
     try {
       Map<String, Setting> current = read();

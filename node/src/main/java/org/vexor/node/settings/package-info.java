@@ -2,7 +2,8 @@
 ///
 /// [Settings] alone decides precedence: the command line overrides the environment, which overrides
 /// the file. It turns the result into arguments for picocli, and into the typed configurations of
-/// `[proxy]` and `[masque]`. [ConfigTemplate] generates the file that `vexor config init` writes.
+/// `[proxy]` and `[masque]`. [ConfigTemplate] and [RoleTemplate] generate the files that `vexor
+/// config init` writes.
 @NullMarked
 package org.vexor.node.settings;
 

@@ -18,7 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Finds and queries the status socket of a running process.
+/// Finds and queries the status socket of a running process. In this class, "node" means any
+/// process that has a status socket, including a proxy or a tunnel.
 public final class StatusClient {
   private static final long TIMEOUT_NS = 5_000_000_000L;
 
@@ -27,9 +28,10 @@ public final class StatusClient {
 
   private StatusClient() {}
 
-  /// Returns the status socket of this user's only running node.
+  /// Returns the status socket of this user's only running node. If root has no node of its own,
+  /// the nodes of all users are considered.
   ///
-  /// @throws StatusException if no node is running, or more than one
+  /// @throws StatusException if no node is found, or more than one
   public static Path find() throws StatusException {
     StatusDirectory userDirectory = StatusDirectory.ofThisUser();
     return find(userDirectory, StatusDirectory.alternatives());
@@ -39,9 +41,10 @@ public final class StatusClient {
     return find(directory, List.of());
   }
 
-  /// Returns the socket of the only running node in `directory`.
+  /// Returns the socket of the only running node in `directory`, or else in `alternatives`. A
+  /// single candidate in `directory` is returned without being queried.
   ///
-  /// @param alternatives searched only if `directory` has no socket
+  /// @param alternatives searched only if `directory` has no socket that may be in use
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
       throws StatusException {
     List<Path> candidates = new ArrayList<>(directory.liveSockets());
@@ -56,13 +59,13 @@ public final class StatusClient {
     }
     if (candidates.isEmpty()) {
       throw new StatusException(
-          "no node of this user is running (no socket in "
+          "no node of this user is running (no live socket in "
               + directory.path()
               + "); start one with 'vexor run', or name its socket with --socket");
     }
     if (candidates.size() > 1) {
       throw new StatusException(
-          "several nodes of this user are running; choose one with --socket: "
+          "several nodes are running; choose one with --socket: "
               + candidates.stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
     return candidates.getFirst();
@@ -90,8 +93,8 @@ public final class StatusClient {
 
   /// Fetches the status document.
   ///
-  /// @throws StatusException if the connection fails, the response is invalid, or it takes more
-  ///   than five seconds
+  /// @throws StatusException if the connection fails, or the response is empty, malformed, too
+  ///   large or not complete within five seconds of connecting
   public static JsonNode query(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       byte[] response = readResponse(channel, socket);
@@ -135,7 +138,10 @@ public final class StatusClient {
     }
     if (buffer.position() == 0) {
       throw new StatusException(
-          "the node at " + socket + " closed the connection: run this command as the same user");
+          "the node at "
+              + socket
+              + " closed the connection without a response; run this command as the node's user,"
+              + " or check the node's log");
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }

@@ -34,9 +34,10 @@ final class StatusDirectory {
     return new StatusDirectory(locate(uid(), System.getenv(), Path.of("/")));
   }
 
-  /// Returns the other directories in which a node may have its socket. A node may have been
-  /// started with a different `XDG_RUNTIME_DIR` or none (as with `--user`), and root may query the
-  /// nodes of all users.
+  /// Returns the readable directories under `/tmp` and `/run/user` in which a node of this user may
+  /// have its socket; for root, those of all users. They may include the directory of
+  /// [#ofThisUser]. They are needed because a node may have been started with a different
+  /// `XDG_RUNTIME_DIR` or none (as with `vexor run --user`).
   static List<StatusDirectory> alternatives() {
     return alternatives(uid(), Path.of("/"));
   }
@@ -109,7 +110,8 @@ final class StatusDirectory {
 
   /// Checks that only this user can access `directory`.
   ///
-  /// @throws StatusException if it has another owner or a mode other than 0700
+  /// @throws StatusException if it is not a directory, is a symbolic link, has another owner or a
+  ///   mode other than 0700, or its attributes cannot be read
   static void requirePrivate(Path directory) throws StatusException {
     try {
       PosixFileAttributes attributes =
@@ -119,7 +121,7 @@ final class StatusDirectory {
           || !isOwnedByThisUser
           || !attributes.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
-            "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
+            "the status socket directory %s must be owned by this user, have mode 0700 and not be a symbolic link; if you own it, run chmod 700 %s, or else choose another path with --status-socket"
                 .formatted(directory, directory));
       }
     } catch (IOException | UnsupportedOperationException e) {
@@ -136,9 +138,9 @@ final class StatusDirectory {
     return sockets().stream().filter(socket -> !isStale(socket)).toList();
   }
 
-  /// Removes the sockets of dead processes.
+  /// Removes the sockets that are named after a PID that no running process has.
   ///
-  /// @throws StatusException if the directory is unreadable
+  /// @throws StatusException if the directory is unreadable, or a socket cannot be removed
   void removeStaleSockets() throws StatusException {
     try {
       for (Path socket : sockets()) {

@@ -14,7 +14,7 @@ import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.json.StatusJson;
 
 /// Generates the JSON response of the status socket. It describes the process, the status of each
-/// component, and the packet engine.
+/// component, and the packet engine if there is one.
 public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;

@@ -122,7 +122,8 @@ public final class StatusServer implements AutoCloseable {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | RuntimeException e) {
-        // The client disconnected, or generating the document failed. Serve the next client.
+        // For example, the client disconnected, or generating the document failed. Serve the next
+        // client.
         LOG.log(System.Logger.Level.WARNING, "a status request failed: " + e);
       }
     }

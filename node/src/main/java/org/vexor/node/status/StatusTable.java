@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.vexor.base.text.Printable;
 
-/// Formats a status document as a text table that is 120 characters wide.
+/// Formats a status document as a text table. The details column is wrapped so that rows are at
+/// most 120 characters wide; overlong names and required actions are not wrapped.
 public final class StatusTable {
   private static final int WIDTH = 120;
 

@@ -1,7 +1,7 @@
 /// The status socket behind `vexor status`: [StatusServer] sends a [StatusDocument], [StatusClient]
 /// fetches it, and [StatusTable] formats it.
 ///
-/// A status request never blocks a thread that processes packets.
+/// Requests are served on a dedicated thread, not on a thread that processes packets.
 @NullMarked
 package org.vexor.node.status;
 

@@ -174,7 +174,8 @@ final class HostIntegrityTest {
     proxy = lab.startProxy("198.51.100.3", 99);
     awaitTunneled();
     assertHostWorks(inboundConnections);
-    // The leak probes send "secret". Neither they nor other traffic to port 8001 may appear.
+    // The leak probes send "secret". Neither that text nor other traffic to port 8001 may appear in
+    // the capture of the laptop's LAN.
     assertFalse(
         readPacketCapture().contains("secret") || readPacketCapture().contains(".8001:"),
         this::readPacketCapture);

@@ -27,8 +27,9 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Runs each command that changes kernel networking state on a host that already has routes, rules
-/// and neighbour entries of other programs, and verifies that the state is the same afterwards.
+/// Runs `tpu serve` over AF_XDP, `proxy`, `tunnel ip` and `tunnel transparent` on hosts that
+/// already have networking state of other programs, such as routes, rules and neighbour entries.
+/// Verifies that this state is the same afterwards.
 @RequiresRoot
 final class HostStateTest {
   /// How long to send traffic: slightly longer than the 30 s after which the AF_XDP backend

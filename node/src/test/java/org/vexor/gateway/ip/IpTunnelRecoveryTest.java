@@ -74,6 +74,7 @@ final class IpTunnelRecoveryTest {
     return proxy;
   }
 
+  /// Starts a tunnel client that uses `name` as both its user name and its TUN device's name.
   private VexorProcess startClient(String name) throws IOException {
     return start(
         hosts.left(),

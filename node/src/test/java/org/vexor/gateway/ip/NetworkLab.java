@@ -160,7 +160,8 @@ final class NetworkLab implements AutoCloseable {
     return process;
   }
 
-  /// Runs Vexor with the lab's name server, in a private mount namespace.
+  /// Starts Vexor with the lab's name server, in a private mount namespace, and waits until its
+  /// standard output contains `readyText`.
   private VexorProcess startVexor(Host host, String arguments, String readyText)
       throws IOException {
     String mounts =
@@ -216,7 +217,8 @@ final class NetworkLab implements AutoCloseable {
         arguments.startsWith("ip") ? ": addresses" : "goes through");
   }
 
-  /// Returns the host's interfaces, static neighbours, routes, rules, firewall and sysctls as text.
+  /// Returns the host's interfaces, static neighbours, routes, routing rules, firewall rules and
+  /// routing-related sysctls as text.
   static String networkState(Host host) {
     return sh(
         host,
@@ -257,7 +259,8 @@ final class NetworkLab implements AutoCloseable {
     return result;
   }
 
-  /// Starts TCP and UDP servers that reply to each byte or datagram with the sender's address.
+  /// Starts TCP and UDP servers that reply to each byte or datagram with the sender's address. A
+  /// UDP reply is padded with zeros, or truncated, to the length of the request.
   void startServer(Host host, String address, int port) {
     ServerSocket tcpServer =
         runOn(host, () -> new ServerSocket(port, 50, InetAddress.ofLiteral(address))).join();
@@ -337,8 +340,8 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// Sends a datagram from and to [#PORT], and returns the client address that the server sees, or
-  /// the error text.
+  /// Sends a datagram of `bytes` bytes, with [#PORT] as both source and destination port. Returns
+  /// the client address that the server sees, or the error text.
   static String sourceSeenOverUdp(Host host, String address, int bytes) {
     return runOn(
             host,
@@ -356,7 +359,8 @@ final class NetworkLab implements AutoCloseable {
         .join();
   }
 
-  /// Sends the text `secret` over UDP every 20 ms until the lab closes, to detect leaks.
+  /// Sends the text `secret` over UDP every 20 ms, to detect leaks. Stops when the lab closes or a
+  /// send fails.
   void startLeakProbe(Host host, String address, int port) {
     DatagramSocket socket = runOn(host, () -> new DatagramSocket()).join();
     resources.push(socket);

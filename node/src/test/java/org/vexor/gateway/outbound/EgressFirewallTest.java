@@ -131,9 +131,10 @@ final class EgressFirewallTest {
     assertFalse(node.err().toString().contains(office.ipv4()), node.err()::toString);
   }
 
-  /// Allows outbound packets to the server only if they satisfy the nftables expression `match`.
-  /// All other packets that leave the host, and DNS queries on loopback, are dropped and counted.
-  /// Leftover segments of the previous node's TCP connection are dropped without being counted.
+  /// Allows outbound IPv4 packets to the server only if they satisfy the nftables expression
+  /// `match`. Other IPv4 packets that leave the host, and DNS queries on loopback, are dropped and
+  /// counted. TCP segments without SYN are dropped without being counted, because they may be left
+  /// over from the previous node's connection.
   private static void permitOnly(VirtualHosts.Host office, String match) {
     office.run(
         "nft",

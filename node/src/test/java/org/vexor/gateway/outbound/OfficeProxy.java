@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A fake corporate HTTP/1.1 proxy that requires Basic authentication, and resolves every host name
-/// to loopback.
+/// A fake corporate HTTP/1.1 proxy that requires Basic authentication as `me:p@ss`, and resolves
+/// every host name to loopback.
 final class OfficeProxy implements AutoCloseable {
   private static final String AUTHORIZATION =
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
@@ -44,7 +44,9 @@ final class OfficeProxy implements AutoCloseable {
     Thread.startVirtualThread(this::acceptLoop);
   }
 
-  /// Returns the proxy's URL with the percent-encoded credentials `NAME:PASSWORD`.
+  /// Returns the proxy's URL with credentials.
+  ///
+  /// @param userInfo `NAME:PASSWORD`, already percent-encoded
   String url(String userInfo) {
     return "http://" + userInfo + "@127.0.0.1:" + listener.getLocalPort();
   }
@@ -92,7 +94,7 @@ final class OfficeProxy implements AutoCloseable {
         uploadThread.join();
       }
     } catch (IOException _) {
-      // The client or the upstream server closed the connection.
+      // The upstream connection failed, or one side closed its connection.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -106,20 +106,21 @@ final class OutboundRoutesTest {
     }
   }
 
-  private static void awaitAllResults(VexorProcess clients, Predicate<String> result) {
+  private static void awaitAllResults(VexorProcess clients, Predicate<String> isExpected) {
     Stream.concat(PLAIN_KINDS.stream(), TLS_KINDS.stream())
-        .forEach(kind -> awaitResult(clients, kind, result));
+        .forEach(kind -> awaitResult(clients, kind, isExpected));
   }
 
-  /// Waits until the latest result that the client process printed for `kind` matches.
-  private static void awaitResult(VexorProcess clients, String kind, Predicate<String> result) {
+  /// Waits until the latest result that the client process printed for `kind` satisfies
+  /// `isExpected`.
+  private static void awaitResult(VexorProcess clients, String kind, Predicate<String> isExpected) {
     clients.await(
         () ->
             clients.out().stream()
                 .filter(line -> line.startsWith(kind + ": "))
                 .reduce((_, latest) -> latest)
                 .map(line -> line.substring(kind.length() + 2))
-                .filter(result)
+                .filter(isExpected)
                 .isPresent());
   }
 

@@ -22,7 +22,8 @@ public final class LocalProxy {
     return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", extraConfig);
   }
 
-  /// Starts a proxy on `address` with the credentials `tester:secret`.
+  /// Starts a proxy that requires the credentials `tester:secret`, on an ephemeral port of the IP
+  /// address `address`.
   ///
   /// @param allow the allowed targets, as a TOML array
   public static MasqueProxy startWithAuthentication(Path directory, String address, String allow)

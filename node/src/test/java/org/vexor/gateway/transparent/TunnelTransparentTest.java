@@ -78,7 +78,7 @@ final class TunnelTransparentTest {
   }
 
   /// Starts a TCP server that reads until the client half-closes. It then replies with the client's
-  /// address, followed by [#RESPONSE_BYTES] plus as many bytes as it received.
+  /// address, followed by zeros: [#RESPONSE_BYTES] of them, plus one for each byte received.
   private static ServerSocket startTcpServer(String address) throws IOException {
     var server = new ServerSocket(PORT, 5, InetAddress.getByName(address));
     Thread.ofPlatform()

@@ -62,8 +62,9 @@ final class MonitoringFilesTest {
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(unmatchedMetrics::remove);
-    unmatchedMetrics.remove("vexor_component_finality_behind_slots"); // from runtime's FinalityRow
-    unmatchedMetrics.remove("vexor_component_ledger_blocks_lost"); // from runtime's Ledger
+    // FinalityRow and Ledger export these two. They are in the runtime module, which is not read.
+    unmatchedMetrics.remove("vexor_component_finality_behind_slots");
+    unmatchedMetrics.remove("vexor_component_ledger_blocks_lost");
     for (String metric : findNames(COMPONENT_METRIC, readServeSources())) {
       Stream.of("streams", "nats")
           .forEach(

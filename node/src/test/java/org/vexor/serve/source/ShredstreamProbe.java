@@ -13,7 +13,8 @@ import org.vexor.solana.crypto.Keypair;
 public final class ShredstreamProbe implements AutoCloseable {
   private final FakeBlockEngine engine;
 
-  /// Starts a fake block engine that accepts logins with the key `client`.
+  /// Starts a fake block engine that accepts logins with `clientKeypair`. The two files hold its
+  /// TLS certificate and private key.
   public ShredstreamProbe(Keypair client, Path certificate, Path key) throws IOException {
     engine =
         new FakeBlockEngine(

@@ -4,7 +4,8 @@ import java.io.IOException;
 import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.IVersionProvider;
 
-/// Provides the output of `vexor version`: the versions of Vexor, Java and the operating system.
+/// Provides the output of `vexor --version`: the version and commit of Vexor, the Java version, and
+/// the kernel's name, version and architecture.
 public final class BuildVersion implements IVersionProvider {
 
   @Override

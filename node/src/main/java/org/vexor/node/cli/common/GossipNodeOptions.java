@@ -68,7 +68,9 @@ public final class GossipNodeOptions {
     }
   }
 
-  /// Parses and resolves `HOST:PORT`. An error message starts with the name `option`.
+  /// Parses and resolves `HOST:PORT`.
+  ///
+  /// @param option the option's name, for the error message
   public static Endpoint endpoint(String option, String text) throws UserException {
     try {
       return Endpoint.parse(text);

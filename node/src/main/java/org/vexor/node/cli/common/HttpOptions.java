@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Extends [MetricsOption] with the options for reporting to an aggregator, and with `--http`, a
-/// former name of `--metrics`. `--http` and `--metrics` may be used together.
+/// former name of `--metrics`. If both `--http` and `--metrics` are set, each opens its own port.
 public final class HttpOptions extends MetricsOption {
   @Option(
       names = "--http",

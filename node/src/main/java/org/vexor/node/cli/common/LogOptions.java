@@ -32,8 +32,9 @@ public final class LogOptions {
   /// the terminal.
   private static final Set<String> UNESCAPED_COMMANDS = Set.of("help", "spy");
 
-  /// Commands that write status lines to standard output, which is therefore made asynchronous and
-  /// escaped. `run` is not listed because it sets up its standard output itself.
+  /// The unqualified names of the commands that write status lines to standard output: `proxy` and
+  /// the subcommands of `tunnel`. Their standard output is made asynchronous and escaped. `run` is
+  /// not listed because it sets up its standard output itself.
   private static final Set<String> LOGS_TO_STDOUT =
       Set.of("proxy", "ip", "socks", "transparent", "udp");
 
@@ -49,7 +50,7 @@ public final class LogOptions {
       paramLabel = "plain|time|json",
       converter = FormatConverter.class,
       description =
-          "Log format: plain (message only), time (with timestamp and level) or json (default: plain; time with --log)")
+          "Log format: plain (message only), time (with timestamp and level) or json (default: plain; time with --log FILE)")
   private @Nullable LogFormat format;
 
   @Option(
@@ -60,7 +61,9 @@ public final class LogOptions {
           "Log level: error, warn, info or debug, also per component, as in info,gossip=debug (default: info)")
   private @Nullable LogLevels levels;
 
-  @Option(names = "--quiet", description = "Log only warnings and errors")
+  @Option(
+      names = "--quiet",
+      description = "Log only warnings and errors, unless --log-level is set")
   private boolean quiet;
 
   static final class FormatConverter implements CommandLine.ITypeConverter<LogFormat> {
@@ -101,15 +104,16 @@ public final class LogOptions {
     return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
 
-  /// Whether `--log` is set. Without it, `proxy` and `tunnel` print their status lines to standard
-  /// output, where scripts wait for them.
+  /// Whether `--log` is set. If it is, `proxy` and `tunnel` write their status lines to the log
+  /// instead of standard output, where scripts otherwise wait for them.
   public static boolean hasDestination(CommandSpec command) {
     return of(command).filter(log -> log.file != null).isPresent();
   }
 
-  /// Redirects the output of `rootCommandLine`. If `command` has the logging options, standard
-  /// error is redirected to the log. Otherwise both standard streams escape control characters,
-  /// unless the command is one of [#UNESCAPED_COMMANDS].
+  /// Redirects the output of `rootCommandLine`. If `command` has the logging options, this replaces
+  /// the error writer with the log, and installs the signal handlers that reopen output files.
+  /// Otherwise it makes both writers escape control characters, unless the command is one of
+  /// [#UNESCAPED_COMMANDS].
   ///
   /// @throws UserException if the log file cannot be opened
   public static void redirectOutput(CommandLine rootCommandLine, CommandSpec command)
@@ -142,7 +146,7 @@ public final class LogOptions {
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
     // Make SIGHUP reopen the outputs instead of ending the process. Without a log file, this
-    // applies only to services that are not attached to a terminal, because closing the terminal
+    // applies only to services whose standard error is not a terminal, because closing the terminal
     // must still stop a command.
     if (path.isPresent() || (SERVICE_COMMANDS.contains(commandName) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});

@@ -18,8 +18,8 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
 /// Starts a node's MASQUE client on a background thread, so that loading the client's classes,
-/// which takes longer than connecting, does not delay the node's start-up. Only [#await] is
-/// thread-safe.
+/// which takes longer than connecting, does not delay the node's start-up. Not thread-safe, except
+/// for [#await] and [#usage()].
 public final class MasqueClientStarter implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -49,7 +49,8 @@ public final class MasqueClientStarter implements AutoCloseable {
                         MasqueOptions.start(proxyConfig, identity, messages, () -> blocksStartup)));
   }
 
-  /// Registers the proxy as a route for outbound TCP connections.
+  /// Registers the proxy as a route for outbound TCP connections. Does nothing if no
+  /// [OutboundRouter] is installed.
   ///
   /// @param pendingClient completes when the MASQUE client has started
   static void registerRoute(MasqueConfig config, Future<ProxyUse> pendingClient) {
@@ -79,11 +80,12 @@ public final class MasqueClientStarter implements AutoCloseable {
     return usage;
   }
 
-  /// Waits until the proxy is usable, if the node cannot start without it.
+  /// Waits until the proxy is usable, if the proxy is required or binds public ports for the node.
+  /// Otherwise returns immediately, without calling `onWait`.
   ///
   /// @param onWait repeatedly receives the reason for waiting, and then empty once the proxy is
   ///   usable
-  /// @throws UserException if the proxy rejects the credentials
+  /// @throws UserException if the client cannot start, or the proxy rejects the credentials
   public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
       throws UserException, InterruptedException {
     if (!blocksStartup) {
@@ -109,9 +111,11 @@ public final class MasqueClientStarter implements AutoCloseable {
     onWait.accept(Optional.empty());
   }
 
-  /// Waits until the client has started and returns it. Returns empty if no proxy is enabled.
+  /// Waits until the client has started and returns it. The client may not be connected yet.
+  /// Returns empty if no proxy is enabled.
   ///
-  /// @throws UserException if a setting is invalid
+  /// @throws UserException if a setting is invalid, a local port cannot be opened, or the thread is
+  ///   interrupted
   public Optional<ProxyUse> await() throws UserException {
     return startTask.isEmpty() ? Optional.empty() : Optional.of(awaitResult(startTask.get()));
   }
@@ -140,7 +144,7 @@ public final class MasqueClientStarter implements AutoCloseable {
     try {
       await().ifPresent(ProxyUse::close);
     } catch (UserException _) {
-      // The client did not start, so there is nothing to close.
+      // The client failed to start, or the wait was interrupted. There is no client to close.
     }
   }
 }

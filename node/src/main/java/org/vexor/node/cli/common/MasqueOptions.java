@@ -26,16 +26,16 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The MASQUE client options. Each option overrides the corresponding key in the `[masque]` table
-/// of the configuration file.
+/// The MASQUE client options. Each option other than `--config` overrides the corresponding key in
+/// the `[masque]` table of the configuration file.
 @SuppressWarnings("UnusedVariable") // Settings reads the values from picocli, not the fields.
 public final class MasqueOptions implements Validated {
-  /// How long to wait for an optional proxy. This is long enough for most handshakes and the first
-  /// health check.
+  /// How long [#open] waits for the first health check of a proxy that is not required. This is
+  /// long enough for most handshakes and the check.
   private static final Duration OPTIONAL_PROXY_TIMEOUT = Duration.ofSeconds(6);
 
-  /// How long to wait for a required proxy. It exceeds the handshake timeout, so that the cause of
-  /// a failure can be reported.
+  /// How long [#open] waits for the first health check under `--masque-policy require`. It exceeds
+  /// the handshake timeout, so that the cause of a failure can be reported.
   private static final Duration REQUIRED_PROXY_TIMEOUT = Duration.ofSeconds(12);
 
   @Option(
@@ -109,8 +109,8 @@ public final class MasqueOptions implements Validated {
     return Settings.of(command).masque();
   }
 
-  /// Whether `--enable-masque` or `--masque-proxy-host` is set, as opposed to a proxy that only the
-  /// configuration file selects.
+  /// Whether `--enable-masque` or `--masque-proxy-host` is set, either on the command line or
+  /// through its environment variable. The `[masque]` table is not considered.
   public boolean isOnCommandLine() {
     return enabled || host != null;
   }
@@ -126,10 +126,11 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts the MASQUE client for a short-lived command, and waits for the first health check. If
-  /// no proxy is enabled, returns direct connectivity.
+  /// Starts the MASQUE client for a short-lived command, and waits a limited time for the first
+  /// health check. If no proxy is enabled, returns direct connectivity.
   ///
-  /// @throws UserException if a setting is invalid, or a required proxy is unavailable
+  /// @throws UserException if a setting is invalid, the client cannot start, or a required proxy is
+  ///   unavailable
   public Outbound open(PrintWriter messages) throws UserException {
     requireNoBypass();
     printWarnings(messages);
@@ -190,7 +191,7 @@ public final class MasqueOptions implements Validated {
         option + " would bypass the proxy, which --masque-policy require forbids; " + fix);
   }
 
-  /// Prints a warning for each setting that has no effect.
+  /// Prints a warning if MASQUE settings are present but have no effect.
   public void printWarnings(PrintWriter messages) throws UserException {
     try {
       config().warnings().forEach(warning -> messages.println("warning: " + warning));
@@ -211,12 +212,12 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts the MASQUE client, which logs each change of the proxy's health.
+  /// Starts the MASQUE client, which logs changes of the proxy's health.
   ///
   /// @param identity the key for the client certificate, in case the proxy requests one
   /// @param callerReportsFailure while this returns true, an unusable proxy is not logged, because
   ///   the caller reports the error itself
-  /// @throws UserException if a setting is invalid
+  /// @throws UserException if a setting is invalid, or a local port cannot be opened
   static ProxyUse start(
       MasqueConfig config,
       Optional<Keypair> identity,

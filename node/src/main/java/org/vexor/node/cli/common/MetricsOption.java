@@ -49,8 +49,9 @@ public class MetricsOption implements Validated {
   }
 
   /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
-  /// command is reported as not ready while one of its event loops is stalled, and a failure of the
-  /// supervisor ends the process.
+  /// command is reported as not ready while one of its event loops is stalled. If a loop
+  /// terminates, the failure is passed to the uncaught exception handler, which in `vexor` ends the
+  /// process.
   ///
   /// @param components the status registry, to which the supervisor is added
   /// @param loops the event loop groups to supervise, by name
@@ -86,11 +87,12 @@ public class MetricsOption implements Validated {
     };
   }
 
-  /// Starts monitoring a command under an existing supervisor, and opens the configured HTTP ports.
+  /// Opens the configured HTTP ports, and attaches a [HealthMonitor] to an existing supervisor.
   ///
   /// @param sources the data to serve; closing the returned handle also closes its dashboard feed
   /// @param messages receives the URLs of the dashboard and the metrics, and health warnings
-  /// @param supervisor must be closed before the returned handle
+  /// @param supervisor watches the HTTP threads; close it before closing the returned handle, or it
+  ///   reports those threads as terminated
   public StatusOptions.ServiceHandle serve(
       MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
     var _ = validate();

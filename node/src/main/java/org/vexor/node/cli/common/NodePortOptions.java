@@ -17,7 +17,7 @@ public final class NodePortOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address of the TVU; public clusters send shreds to only one node per IP address (default 0.0.0.0:9004)")
+          "UDP address of the TVU; public clusters send shreds to only one node per IP address (default 0.0.0.0:9004, or a port of --dynamic-port-range)")
   private @Nullable String tvuBind;
 
   @Option(
@@ -30,7 +30,8 @@ public final class NodePortOptions {
   @Option(
       names = "--gossip-port",
       paramLabel = "PORT",
-      description = "UDP port for gossip; an alternative to --gossip-bind (default 9001)")
+      description =
+          "UDP port for gossip; an alternative to --gossip-bind (default 9001, or a port of --dynamic-port-range; ephemeral if the TVU is on loopback or port 0)")
   private @Nullable Integer gossipPort;
 
   @Option(
@@ -74,10 +75,11 @@ public final class NodePortOptions {
       throw new UserException(
           "--public-address, --public-tvu-address: peers cannot reach a wildcard address or port 0");
     }
-    return new PortConfig(range(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
+    return new PortConfig(dynamicRange(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
   }
 
-  /// Returns the address to bind the TVU port to.
+  /// Returns the address to bind the TVU port to. Without `--tvu-bind`, the port is taken from
+  /// `--dynamic-port-range` if that is set, and is [#DEFAULT_TVU_PORT] otherwise.
   public Endpoint tvu(ClusterConfig cluster) throws UserException {
     if (tvuBind != null && bindAddress != null) {
       throw new UserException("set either --tvu-bind or --bind-address, not both");
@@ -91,9 +93,10 @@ public final class NodePortOptions {
     return firstFreePort(host, configuredGossipPort).orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
-  /// Returns `cluster` with the gossip bind address that these options select.
+  /// Returns `cluster` with the gossip bind address that `--gossip-port` or `--dynamic-port-range`
+  /// selects. An address that `cluster` already has is kept.
   ///
-  /// @param tvu the TVU's bind address, whose IP address gossip shares
+  /// @param tvu the TVU's bind address, whose IP address a newly selected gossip address shares
   public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {
@@ -114,10 +117,10 @@ public final class NodePortOptions {
   }
 
   /// Returns `host` with the first free port of `--dynamic-port-range` other than `reservedPort`,
-  /// or empty if no range is set. If no port is free, the first port of the range is used, so that
-  /// the attempt to bind it reports the error.
+  /// or empty if no range is set. If there is no such port, the first port of the range is used, so
+  /// that the attempt to bind it reports the error.
   private Optional<Endpoint> firstFreePort(Endpoint host, int reservedPort) throws UserException {
-    return range()
+    return dynamicRange()
         .map(
             ports ->
                 IntStream.range(ports.min(), ports.max())
@@ -128,27 +131,27 @@ public final class NodePortOptions {
                     .orElse(host.withPort(ports.min())));
   }
 
-  private Optional<PortConfig.Range> range() throws UserException {
+  private Optional<PortConfig.Range> dynamicRange() throws UserException {
     return range("--dynamic-port-range", range);
   }
 
-  /// Parses a port range of the form `MIN-MAX`. Returns empty if `range` is null.
+  /// Parses a port range of the form `MIN-MAX`. Returns empty if `text` is null.
   ///
   /// @param option the option's name, for the error message
-  public static Optional<PortConfig.Range> range(String option, @Nullable String range)
+  public static Optional<PortConfig.Range> range(String option, @Nullable String text)
       throws UserException {
-    if (range == null) {
+    if (text == null) {
       return Optional.empty();
     }
-    if (!range.matches("[0-9]{1,5}-[0-9]{1,5}")) {
-      throw new UserException(option + " " + range + ": expected MIN-MAX, such as 9000-9020");
+    if (!text.matches("[0-9]{1,5}-[0-9]{1,5}")) {
+      throw new UserException(option + " " + text + ": expected MIN-MAX, such as 9000-9020");
     }
-    String[] bounds = range.split("-", -1);
+    String[] bounds = text.split("-", -1);
     try {
       return Optional.of(
           new PortConfig.Range(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])));
     } catch (IllegalArgumentException e) {
-      throw new UserException(option + " " + range + ": " + e.getMessage(), e);
+      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
     }
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Finds options of one command that would bind the same TCP port.
+/// Checks that no two options of a command would bind the same TCP port.
 public final class TcpListeners {
   private record Listener(String option, InetSocketAddress address) {
     boolean conflictsWith(Listener other) {
@@ -19,18 +19,19 @@ public final class TcpListeners {
 
   private TcpListeners() {}
 
-  /// Fails if two of the options would bind the same port.
+  /// Fails if two of the options would bind the same port on overlapping addresses. Options that
+  /// are not set or have port 0 are ignored.
   ///
   /// @param options the names of options whose values have the form `[ADDR:]PORT`
   public static void requireDistinct(CommandSpec command, String... options) throws UserException {
     requireDistinct(command, Map.of(), options);
   }
 
-  /// Fails if one of the options would bind the same port as another option or as an address in
-  /// `fixedAddresses`.
+  /// Like [#requireDistinct(CommandSpec, String...)], but also fails if one of the options
+  /// conflicts with an address in `fixedAddresses`.
   ///
   /// @param fixedAddresses listen addresses that the caller has already determined, by option name;
-  ///   used for values that the command line does not hold
+  ///   used for values that may come from the configuration file
   public static void requireDistinct(
       CommandSpec command, Map<String, InetSocketAddress> fixedAddresses, String... options)
       throws UserException {

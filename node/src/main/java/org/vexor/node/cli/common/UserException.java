@@ -1,7 +1,7 @@
 package org.vexor.node.cli.common;
 
-/// A usage or configuration error, which makes the process exit with status 2. The message is one
-/// line that says what failed, on which value, and how to fix it.
+/// A usage or configuration error, which makes the process exit with status 2. The message is shown
+/// to the user as one line. It should say what failed, on which value, and how to fix it.
 public final class UserException extends Exception {
   private static final long serialVersionUID = 1;
 

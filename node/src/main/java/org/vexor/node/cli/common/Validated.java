@@ -6,8 +6,10 @@ import org.vexor.runtime.status.ConfigException;
 /// A command or option group that `vexor config check` can validate. The option groups of a command
 /// are validated after the command itself.
 public interface Validated {
-  /// Runs the start-up validation without contacting a host or writing a file.
+  /// Runs the checks that the command runs at start-up, without connecting to a server or writing a
+  /// file. Host names may be resolved.
   ///
-  /// @return the values parsed from the files that the options name
+  /// @return values that were parsed during the checks, such as the contents of the files that the
+  ///   options name; may be empty
   List<?> validate() throws UserException, ConfigException, InterruptedException;
 }

@@ -1,6 +1,6 @@
 /// The option groups that several commands share, such as [BackendOptions], [LogOptions] and
-/// [MetricsOption]. They report invalid input by throwing [UserException], and implement
-/// [Validated] if `vexor config check` can validate them.
+/// [MetricsOption]. They report invalid input by throwing [UserException] or `ConfigException`.
+/// Those that `vexor config check` validates directly implement [Validated].
 ///
 /// Option groups are not thread-safe. [MasqueClientStarter] starts the MASQUE client on a
 /// background thread.
