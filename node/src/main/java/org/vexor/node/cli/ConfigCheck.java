@@ -16,8 +16,9 @@ import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// Implements `vexor config check`: runs the start-up validation of every command that has settings
-/// in a configuration file, without starting the command.
+/// Implements `vexor config check`: parses the settings of each command in a configuration file,
+/// and runs the validation of the command and of its mixins that implement [Validated]. No command
+/// is started.
 final class ConfigCheck {
   /// The names of the TOML tables that must be a complete, valid set of options for their command.
   /// Other commands may receive their required options on the command line.
@@ -33,8 +34,8 @@ final class ConfigCheck {
   /// Validates a configuration file.
   ///
   /// @param rootCommand the root of the command tree
-  /// @return the objects that the validation built, which include the parsed contents of the files
-  ///   that the configuration refers to
+  /// @return the objects that the validation built, such as the parsed contents of the files that
+  ///   the configuration refers to
   /// @throws ConfigException for the first error found
   static List<Object> run(CommandSpec rootCommand, Path file)
       throws ConfigException, InterruptedException {
@@ -46,7 +47,7 @@ final class ConfigCheck {
         var _ = settings.proxy();
       }
       if (!settings.byKey().isEmpty()) {
-        check.validate(table, settings);
+        check.validateTable(table, settings);
       }
     }
     return check.parsedValues;
@@ -62,7 +63,7 @@ final class ConfigCheck {
   }
 
   /// Parses the settings of one table as the command line of its command, and validates the result.
-  private void validate(OptionTable table, Settings settings)
+  private void validateTable(OptionTable table, Settings settings)
       throws ConfigException, InterruptedException {
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
     arguments.add(OptionTable.CONFIG_OPTION + "=" + rootTable.file());
@@ -75,19 +76,19 @@ final class ConfigCheck {
       if (SERVICE_TABLES.contains(table.name()) && !parsed.errors().isEmpty()) {
         throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
       }
-      validate(parsed.commandSpec());
+      validateWithMixins(parsed.commandSpec());
     } catch (UserException | ConfigException e) {
       throw errorInTable(table.name(), e);
     }
   }
 
-  private void validate(CommandSpec commandOrMixin)
+  private void validateWithMixins(CommandSpec commandOrMixin)
       throws UserException, ConfigException, InterruptedException {
     if (commandOrMixin.userObject() instanceof Validated validated) {
       parsedValues.addAll(validated.validate());
     }
     for (CommandSpec mixin : commandOrMixin.mixins().values()) {
-      validate(mixin);
+      validateWithMixins(mixin);
     }
   }
 

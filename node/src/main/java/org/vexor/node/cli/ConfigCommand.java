@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     description = {
-      "Create, validate and inspect vexor.toml, which can set any option of any command.",
+      "Create, validate and inspect vexor.toml, which sets the options of run, proxy and most other commands.",
       "Example: vexor config init --role node"
     },
     synopsisSubcommandLabel = "COMMAND",

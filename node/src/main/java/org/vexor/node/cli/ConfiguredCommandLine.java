@@ -20,6 +20,8 @@ import picocli.CommandLine.ParseResult;
 final class ConfiguredCommandLine extends CommandLine implements Settings.Holder {
   private final Supplier<CommandLine> parserFactory;
   private final Map<String, String> environment;
+
+  /// The settings of the current execution; empty if none were looked up for its command.
   private Optional<Settings> currentSettings = Optional.empty();
 
   /// Creates the command line.
@@ -60,7 +62,7 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
   }
 
   /// Returns `arguments` with the options from the configuration file and the environment inserted
-  /// after the command name.
+  /// after the command name. If the command takes no settings, `arguments` is returned unchanged.
   private String[] withSettings(String... arguments) throws ConfigException {
     CommandSpec command = getCommandSpec();
     int commandWordCount = 0;

@@ -17,7 +17,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// The layout of `--help`: summary, examples, the options that the examples use, the other options
 /// by topic, and details. Lines break only at spaces, so that option names can be copied.
 final class HelpPage extends Help {
-  /// The minimum number of options that a command must have for its options to be grouped by topic.
+  /// The minimum number of visible options that a command must have for them to be grouped by
+  /// topic.
   private static final int MIN_OPTIONS_FOR_TOPICS = 16;
 
   /// The column at which option descriptions start.
@@ -27,8 +28,8 @@ final class HelpPage extends Help {
   private static final String DEFAULT_TOPIC = "Options";
 
   /// Maps the simple name of the class that declares an option to the title of the option's topic.
-  /// For a nested class, the key is the name of its enclosing class. Topics are displayed in the
-  /// order of their first entry.
+  /// For a nested class, the key is the name of its enclosing class. Topics are displayed after
+  /// [#DEFAULT_TOPIC], in the order of their first entry.
   private static final List<Map.Entry<String, String>> TOPIC_BY_CLASS =
       List.of(
           Map.entry("ClusterOptions", "Cluster"),
@@ -114,7 +115,7 @@ final class HelpPage extends Help {
   public String optionList() {
     List<OptionSpec> exampleOptions =
         CommandTree.examples(command).stream()
-            .flatMap(example -> words(example).stream())
+            .flatMap(example -> splitWords(example).stream())
             .map(command.optionsMap()::get)
             .filter(Objects::nonNull)
             .distinct()
@@ -150,8 +151,8 @@ final class HelpPage extends Help {
         .collect(Collectors.joining());
   }
 
-  /// Returns a command's options, keyed by topic title in display order. A topic's list may be
-  /// empty.
+  /// Returns a command's visible options, keyed by topic title in display order. A topic's list may
+  /// be empty.
   static Map<String, List<OptionSpec>> byTopic(CommandSpec command) {
     List<OptionSpec> options = CommandTree.options(command);
     var topics = new LinkedHashMap<String, List<OptionSpec>>();
@@ -160,15 +161,16 @@ final class HelpPage extends Help {
     for (OptionSpec option : options) {
       topics
           .computeIfAbsent(
-              options.size() < MIN_OPTIONS_FOR_TOPICS ? DEFAULT_TOPIC : title(option),
+              options.size() < MIN_OPTIONS_FOR_TOPICS ? DEFAULT_TOPIC : topicTitle(option),
               _ -> new ArrayList<>())
           .add(option);
     }
     return topics;
   }
 
-  /// Returns the title of the topic to which an option belongs.
-  private static String title(OptionSpec option) {
+  /// Returns the title of an option's topic. It is [#DEFAULT_TOPIC] for `--config`, and for an
+  /// option that no class in [#TOPIC_BY_CLASS] declares.
+  private static String topicTitle(OptionSpec option) {
     if (option.userObject() instanceof Field field
         && !option.longestName().equals(OptionTable.CONFIG_OPTION)) {
       Class<?> declaringClass = field.getDeclaringClass();
@@ -198,26 +200,27 @@ final class HelpPage extends Help {
         + (fits
             ? " ".repeat(DESCRIPTION_COLUMN - indentedTerm.length())
             : "\n" + " ".repeat(DESCRIPTION_COLUMN))
-        + wrap(words(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
+        + wrap(splitWords(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
         + "\n";
   }
 
   private String paragraph(String text) {
-    return wrap(words(text), 0, 0, "") + "\n";
+    return wrap(splitWords(text), 0, 0, "") + "\n";
   }
 
-  private static List<String> words(String text) {
+  private static List<String> splitWords(String text) {
     return List.of(text.strip().split("\\s+", -1));
   }
 
-  /// Returns an option's names, followed by `=LABEL` if it takes a value.
+  /// Returns an option's documented names, followed by `=LABEL` if it takes a value.
   private static String signature(OptionSpec option) {
     String names = CommandTree.names(option);
     return option.arity().max() == 0 ? names : names + "=" + option.paramLabel();
   }
 
-  /// Joins `words` into lines that fit the terminal width. Each line but the last ends with
-  /// `continuation`, and each line but the first is indented by `indent` columns.
+  /// Joins `words` into lines that fit the terminal width, except that a word is never split. Each
+  /// line but the last ends with `continuation`, and each line but the first is indented by
+  /// `indent` columns.
   ///
   /// @param startColumn the column at which the caller places the first line
   private String wrap(List<String> words, int startColumn, int indent, String continuation) {

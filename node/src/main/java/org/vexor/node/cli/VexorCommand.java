@@ -87,8 +87,8 @@ public final class VexorCommand implements Runnable {
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CompletionCommand.class, ConfigCommand.class, HelpCommand.class);
 
-  /// The unqualified names of the commands that run until they are stopped, such as `serve` for
-  /// `vexor tpu serve`. These commands get the logging options.
+  /// The unqualified names of the long-running commands that get the logging options, such as
+  /// `serve` for `vexor tpu serve`.
   private static final Set<String> LONG_RUNNING =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
@@ -117,8 +117,9 @@ public final class VexorCommand implements Runnable {
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
 
-  /// Runs the parsed command as the main program. It first applies the `--user` option of `vexor
-  /// run`, and sets up logging and the standard streams.
+  /// Runs the parsed command as the main program. Unless only the help or the version is requested,
+  /// it first applies the `--user` option of `vexor run`, and sets up logging and the standard
+  /// streams.
   private static int executeAsMain(ParseResult parseResult) {
     Integer helpExitCode = CommandLine.executeHelpRequest(parseResult);
     if (helpExitCode != null) {
@@ -183,7 +184,8 @@ public final class VexorCommand implements Runnable {
         .setExecutionExceptionHandler(new ExecutionErrors());
   }
 
-  /// Whether a command needs a `--config` option added.
+  /// Whether a command takes settings from `vexor.toml`, but does not declare a `--config` option
+  /// itself.
   private static boolean needsConfigOption(CommandSpec command) {
     return command.subcommands().isEmpty()
         && !COMMANDS_WITHOUT_SETTINGS.contains(command.qualifiedName(" ").split(" ", -1)[1])

@@ -155,8 +155,8 @@ final class ConfigCommandTest {
 
   @Test
   void theTemplateHasEveryProxyKey() {
-    String file = CliRun.of("config", "init", "-").out();
-    String table = file.substring(file.indexOf("[proxy]"), file.indexOf("[proxy.limits]"));
+    String template = CliRun.of("config", "init", "-").out();
+    String table = template.substring(template.indexOf("[proxy]"), template.indexOf("[proxy.limits]"));
     for (String key : ProxyConfig.KEYS) {
       assertTrue(key.equals("limits") || table.contains("\n#" + key + " = "), key);
     }

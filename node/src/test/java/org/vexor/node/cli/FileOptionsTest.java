@@ -35,8 +35,9 @@ import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine;
 
-/// Tests that every option that names a text file gives the same result for common encodings and
-/// line endings, and rejects an empty or oversized file.
+/// Tests the options that name a text input file. Each must give the same result for common
+/// encodings and line endings, and reject an oversized file. Each except the aggregator's `--state`
+/// must also reject an empty file.
 final class FileOptionsTest {
   private static final String BOM = "\uFEFF";
 
@@ -104,21 +105,21 @@ final class FileOptionsTest {
   /// @param digit included in the token, credentials and name samples, so that calls with different
   ///   digits write different content. The other samples differ because their keys are random.
   private static void writeSamples(Path target, int digit) throws Exception {
-    Pubkey key = KeypairFile.generate(target.resolve("keypair"), false).publicKey();
+    Pubkey publicKey = KeypairFile.generate(target.resolve("keypair"), false).publicKey();
     LocalAuthority.create(List.of("localhost"), List.of(), Instant.now(), new SecureRandom())
         .save(target);
     Map<String, String> texts =
         Map.of(
             "stakes",
-            key + " 5000000000\n",
+            publicKey + " 5000000000\n",
             "schedule",
-            "{\n\"%s\": [0, 1]\n}\n".formatted(key),
+            "{\n\"%s\": [0, 1]\n}\n".formatted(publicKey),
             "ranks",
             """
                 {"epoch": 0, "validators": [{"rank": 0, "votePubkey": "%s", "nodePubkey": "%s",
                 "blsPubkeyCompressed": "%s", "stake": 1}]}
                 """
-                .formatted(key, key, BlsSecretKey.generate(new byte[32]).publicKey()),
+                .formatted(publicKey, publicKey, BlsSecretKey.generate(new byte[32]).publicKey()),
             "tokens",
             "# clients\nalice 0123456789abcde%d # since May\n".formatted(digit),
             "token",
@@ -172,7 +173,7 @@ final class FileOptionsTest {
       assertTrue(
           runConfigCheck(table, key, "variant").err().contains("does not match any certificate"));
     } else {
-      assertNotEquals(expected, parse(table, key), "the result omits the content of the file");
+      assertNotEquals(expected, parse(table, key), "the result must depend on the file");
     }
 
     Files.write(file, new byte[0]);
@@ -225,11 +226,11 @@ final class FileOptionsTest {
   /// when the setting `key` points to the file named `variant`.
   private static String parse(String table, String key) throws Exception {
     return DeepDescription.of(
-        ConfigCheck.run(VEXOR.getCommandSpec(), config(table, key, "variant")));
+        ConfigCheck.run(VEXOR.getCommandSpec(), writeConfig(table, key, "variant")));
   }
 
   /// Writes a `vexor.toml` with the settings of `table`, in which `key` points to `file`.
-  private static Path config(String table, String key, String file) throws IOException {
+  private static Path writeConfig(String table, String key, String file) throws IOException {
     // When `auth` is tested, remove the other authentication settings, because they would make an
     // empty credentials file valid. The pattern `^` removes nothing.
     String otherAuthPattern = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
@@ -244,7 +245,7 @@ final class FileOptionsTest {
   }
 
   private static CliRun runConfigCheck(String table, String key, String file) throws IOException {
-    Path config = config(table, key, file);
+    Path config = writeConfig(table, key, file);
     var err = new StringWriter();
     int exitCode =
         VEXOR

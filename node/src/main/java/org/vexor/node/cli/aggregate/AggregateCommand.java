@@ -160,8 +160,10 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
   }
 
-  /// Returns the authenticator for the configured tokens, or empty if there is none, which is
-  /// allowed only on loopback.
+  /// Returns the authenticator for the configured tokens, or empty if no token is configured.
+  ///
+  /// @throws UserException if a token file is invalid, if `--read-token` is set without `--token`,
+  ///   or if the listen address is not loopback and a token is missing or too short
   private Optional<TokenAuthenticator> authenticator() throws UserException {
     Optional<String> reportSecret = ReportOptions.readToken("--token", token);
     String readSecret =

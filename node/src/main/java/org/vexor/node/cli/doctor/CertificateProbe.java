@@ -18,12 +18,15 @@ import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Verifies the Alpenglow finalization certificates in block footers until it finds a valid one.
-/// Blocks must be delivered by a single thread; [#isVerified] and [#report] may be called from any
+/// Blocks must be delivered by a single thread; [#isVerified] and [#addResultTo] may be called from any
 /// thread.
 final class CertificateProbe implements BlockListener {
   private final LongFunction<Optional<RankMap>> validatorSetBySlot;
   private final int shredVersion;
+
+  /// The slot of the first valid certificate; empty until one is found.
   private volatile OptionalLong verifiedSlot = OptionalLong.empty();
+
   private volatile Optional<String> lastRejection = Optional.empty();
   private final LongAdder completeBlockCount = new LongAdder();
 
@@ -47,7 +50,7 @@ final class CertificateProbe implements BlockListener {
 
   private void verify(FinalCertificate certificate) {
     Optional<String> rejectionReason =
-        rejectionReason(
+        verifyAggregate(
                 certificate.isFast() ? CertificateKind.FAST_FINALIZE : CertificateKind.FINALIZE,
                 certificate,
                 certificate.finalized())
@@ -57,7 +60,7 @@ final class CertificateProbe implements BlockListener {
                         .notarized()
                         .flatMap(
                             votes ->
-                                rejectionReason(CertificateKind.NOTARIZE, certificate, votes)));
+                                verifyAggregate(CertificateKind.NOTARIZE, certificate, votes)));
     lastRejection =
         rejectionReason.map(
             reason ->
@@ -67,9 +70,9 @@ final class CertificateProbe implements BlockListener {
     }
   }
 
-  /// Verifies one aggregate signature of a certificate. Returns why it is invalid, or empty if it
-  /// is valid.
-  private Optional<String> rejectionReason(
+  /// Verifies one aggregate signature of a certificate. Returns why it is invalid or cannot be
+  /// verified, or empty if it is valid.
+  private Optional<String> verifyAggregate(
       CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
     Optional<RankMap> validators = validatorSetBySlot.apply(certificate.slot());
     if (validators.isEmpty()) {
@@ -96,7 +99,7 @@ final class CertificateProbe implements BlockListener {
   }
 
   /// Adds the result of the `certificate` check to `report`.
-  void report(ClusterReport report) {
+  void addResultTo(ClusterReport report) {
     if (isVerified()) {
       report.ok("certificate", "verified the finalization of slot " + verifiedSlot.getAsLong());
     } else {

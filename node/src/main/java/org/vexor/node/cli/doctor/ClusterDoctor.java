@@ -25,9 +25,9 @@ import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Checks each assumption that `vexor run` makes about a cluster and the network path to it. It
-/// joins the cluster with a temporary identity, and its report contains no secrets. Not
-/// thread-safe.
+/// Checks what `vexor run` needs from a cluster and from the network path to it: entrypoints, open
+/// ports, the clock, RPC methods, gossip, shreds, repair and finalization certificates. It joins
+/// the cluster with a temporary identity, and its report contains no secrets. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
@@ -62,7 +62,7 @@ public final class ClusterDoctor {
     this.report = report;
   }
 
-  /// Runs all checks.
+  /// Runs the checks. A check whose prerequisite has failed is reported as skipped.
   ///
   /// @param timeout how long to wait for peers, shreds, a repair response and a certificate
   public void examine(Duration timeout) throws InterruptedException {
@@ -78,15 +78,16 @@ public final class ClusterDoctor {
       report.problem(
           "gossip",
           String.valueOf(e.getMessage()),
-          "stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
-      report.skipped("needs the ports", "shreds", "repair", "certificate");
+          "if a port is in use, stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
+      report.skipped("needs gossip", "shreds", "repair", "certificate");
     } finally {
       follower.ifPresent(EpochFollower::close);
     }
   }
 
-  /// Queries the entrypoints, and checks that they can reach the gossip and TVU ports. Returns the
-  /// parameters for joining the cluster, or empty if no shred version could be determined.
+  /// Queries the entrypoints, and checks that an entrypoint can reach the gossip and TVU ports.
+  /// Returns the parameters for joining the cluster, or empty if no shred version could be
+  /// determined.
   private Optional<JoinPlan> checkEntrypoints() {
     Entrypoints.Survey survey = config.entrypoints().query();
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
@@ -139,13 +140,14 @@ public final class ClusterDoctor {
   }
 
   /// Runs the checks that need the RPC node. Returns a started follower of the leader schedule,
-  /// which the caller must close, or empty if the schedule could not be fetched.
+  /// which the caller must close, or empty if the RPC node does not respond or the schedule could
+  /// not be fetched.
   private Optional<EpochFollower> checkRpc() {
     RpcClients clients = config.rpcClients(wallClock);
     try (RpcClient client = clients.open()) {
       var rpc = new ClusterRpc(client);
       boolean isResponding =
-          check(
+          runCheck(
               "rpc",
               () ->
                   "%s: slot %d, version %s, genesis hash %s"
@@ -194,10 +196,11 @@ public final class ClusterDoctor {
     }
   }
 
-  /// Runs a check, reports its result under `name`, and returns whether it passed.
-  private boolean check(String name, RpcCheck check) {
+  /// Runs `query` as the check named `name`, reports the result, and returns whether the query
+  /// succeeded.
+  private boolean runCheck(String name, RpcCheck query) {
     try {
-      report.ok(name, check.run());
+      report.ok(name, query.run());
       return true;
     } catch (RpcException e) {
       report.problem(name, String.valueOf(e.getMessage()), RPC_FIX);

@@ -55,8 +55,8 @@ public final class ClusterReport {
   }
 
   private void add(String check, State state, String detail, Remedy... remedies) {
-    // Replace control characters to keep the finding on one line, because it may quote a server's
-    // multi-line error page.
+    // Replace control characters to keep the finding on one line, because `detail` may quote a
+    // server's multi-line error page.
     findings.add(Finding.of(check, state, detail.replaceAll("\\p{Cntrl}+", " "), "", remedies));
     listener.accept(findings.getLast());
   }

@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
       "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which backend 'vexor run' would choose. Changes nothing and needs no privileges.",
       "Accepts every option of 'vexor run', and ignores those that it does not check.",
       "With --proxy, or a node's --enable-masque, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
-      "With --cluster, or --entrypoint and --rpc, joins the cluster for up to a minute and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
+      "With --cluster, or --entrypoint and --rpc, joins the cluster with a temporary identity and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
     },
     exitCodeList = {
       "1:AF_XDP or the newest allowed HTTP version is unavailable, or a cluster check failed"
@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Exits with status 1 if AF_XDP or the newest allowed HTTP version is unavailable, or if a cluster check fails."
+      "Exits with status 1 if AF_XDP would not be chosen, if the preferred HTTP version fails or has a warning, if --for finds a problem or a warning, or if a cluster check fails."
     })
 public final class DoctorCommand implements Callable<Integer> {
   private static final int EXIT_PROBLEMS_FOUND = 1;
@@ -173,6 +173,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isBest() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
+  /// Checks the connection to a cluster, prints the result, and returns the exit status.
   private int examineCluster() throws UserException, InterruptedException {
     if (proxy != null || other != null || format.fixScript) {
       throw new UserException(
@@ -215,7 +216,7 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /// Checks the host against the AF_XDP requirements of the validator client named by `--for`, and
-  /// returns the exit status.
+  /// returns the exit status. A warning counts as a failure.
   private int examineForOtherValidator(OtherValidator validatorOptions) throws UserException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with --for");
@@ -241,7 +242,8 @@ public final class DoctorCommand implements Callable<Integer> {
     return passed ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
-  /// Checks the MASQUE proxy that `vexor run` would use with the same options.
+  /// Checks the MASQUE proxy that the MASQUE options of `vexor run` select, and returns the exit
+  /// status.
   private int examineNodeProxy() throws UserException, InterruptedException {
     try {
       MasqueConfig config = masque.config();
@@ -251,7 +253,8 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /// Checks a MASQUE proxy, prints the result, and returns the exit status.
+  /// Checks a MASQUE proxy, prints the result, and returns the exit status. The status is 0 only if
+  /// the preferred HTTP version works without warnings.
   ///
   /// @param echo the UDP echo server to test through the proxy, as `HOST:PORT`
   private int examineProxy(ProxyAccess access, Optional<String> echo)
@@ -275,7 +278,8 @@ public final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isOptimal() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
-  /// Returns the packet backend settings that `vexor run` would use with the same options.
+  /// Returns the packet backend settings for the TVU, from the backend and port options. The
+  /// buffers are sized for the default threading mode, because `doctor` ignores `--threads`.
   private Selection backendSelection() throws UserException {
     try {
       return backendOptions.selection(

@@ -17,7 +17,8 @@ public final class ProxyDiagnosisJson {
   public static ObjectNode of(ProxyDiagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("proxy", diagnosis.proxy());
-    // "best" is true if the newest allowed HTTP version works.
+    // "best" is true if the preferred HTTP version, which is the first in "versions", works without
+    // warnings.
     json.put("best", diagnosis.isOptimal());
     diagnosis
         .choice()

@@ -33,7 +33,8 @@ public final class RunOnlyOptions {
     }
   }
 
-  /// Prints the names of the options that the user gave and that `doctor` ignores.
+  /// If the `doctor` command was given options that it ignores, prints their names to standard
+  /// error.
   static void reportIgnored(CommandSpec doctor) {
     List<String> ignored =
         doctor.commandLine().getParseResult().matchedOptions().stream()

@@ -23,8 +23,8 @@ import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// A short-lived unstaked node that joins gossip, receives shreds, requests a repair and verifies a
-/// certificate. Not thread-safe.
+/// A short-lived unstaked node that tests a cluster: it tries to join gossip, receive shreds,
+/// obtain a repair response and verify a finalization certificate. Not thread-safe.
 final class TrialNode implements Service {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -38,12 +38,17 @@ final class TrialNode implements Service {
 
   private final JoinPlan plan;
 
-  /// The source of the leader schedule, stakes and validator sets; empty if the RPC checks failed.
+  /// The source of the leader schedule, stakes and validator sets; empty if the leader schedule
+  /// could not be fetched.
   private final Optional<EpochFollower> follower;
 
   private final LongSupplier clockNs;
   private final CertificateProbe certificateProbe;
+
+  /// Whether the current epoch's validator set is known, without which no certificate can be
+  /// verified.
   private final boolean hasValidatorSet;
+
   private final LongAdder turbineShredCount = new LongAdder();
 
   /// False if the discovery timeout has expired and no known peer serves repair.
@@ -62,7 +67,8 @@ final class TrialNode implements Service {
   /// Runs the node until nothing remains to wait for or the timeout expires, then adds the results
   /// of the gossip, shreds, repair and certificate checks to `report`.
   ///
-  /// @throws org.vexor.packet.PortException if a port cannot be bound
+  /// @throws org.vexor.packet.PortException if the node cannot start, for example because a port
+  ///   cannot be bound or the entrypoints no longer respond
   void run(Endpoint tvuAddress, Duration timeout, ClusterReport report)
       throws InterruptedException {
     NodeConfig.Builder config =
@@ -75,7 +81,7 @@ final class TrialNode implements Service {
       RepairClient repair = node.context().repairClient().orElseThrow();
       awaitChecks(membership, repair, timeout);
       node.termination().getNow(null); // Throws if the node has failed.
-      report(membership, node.context().receiver(), repair, report);
+      addResults(membership, node.context().receiver(), repair, report);
     }
   }
 
@@ -85,6 +91,8 @@ final class TrialNode implements Service {
     node.subscribe().turbineShreds((_, _, _) -> turbineShredCount.increment());
   }
 
+  /// Waits until [#isDone] or until the timeout expires. If the leader schedule is available, each
+  /// poll requests the highest shred of a recent slot, until a repair response has arrived.
   private void awaitChecks(Membership membership, RepairClient repair, Duration timeout)
       throws InterruptedException {
     long startNs = clockNs.getAsLong();
@@ -102,8 +110,12 @@ final class TrialNode implements Service {
     }
   }
 
-  /// Whether nothing remains to wait for. Shreds and certificates are not awaited if another node's
-  /// TVU has the same public IP address, which is reported as a problem instead.
+  /// Whether nothing remains to wait for. A gossip peer is always awaited. If the leader schedule
+  /// is available, so are a shred, a certificate if the validator set is known, and a repair
+  /// response if a peer may serve repair.
+  ///
+  /// The shred and the certificate are not awaited if another node's TVU has the same public IP
+  /// address, which is reported as a problem instead.
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receiveChecksDone =
         (membership.sharedAddress().isPresent()
@@ -113,7 +125,7 @@ final class TrialNode implements Service {
     return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receiveChecksDone);
   }
 
-  private void report(
+  private void addResults(
       Membership membership, TvuReceiver receiver, RepairClient repair, ClusterReport report) {
     List<KnownContact> peers = membership.node().contacts();
     if (peers.isEmpty()) {
@@ -168,7 +180,7 @@ final class TrialNode implements Service {
     if (addressConflict.isPresent() && !certificateProbe.isVerified()) {
       report.skipped("needs shreds", "certificate");
     } else if (hasValidatorSet) {
-      certificateProbe.report(report);
+      certificateProbe.addResultTo(report);
     } else {
       report.skipped("needs the validator set", "certificate");
     }

@@ -78,10 +78,10 @@ public final class SpyCommand implements Callable<Integer> {
       names = "--until",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Stop as soon as this many nodes are discovered (default: no limit)")
+      description = "Stop early once this many nodes are discovered (default: no limit)")
   private int until;
 
-  @Option(names = "--watch", description = "Print the node list every second during discovery")
+  @Option(names = "--watch", description = "Show up to 30 nodes on standard error every second during discovery")
   private boolean watch;
 
   @Option(names = "--json", description = "Print the node list as JSON")
@@ -133,7 +133,7 @@ public final class SpyCommand implements Callable<Integer> {
   private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned clusterInfo)
       throws UserException {
     Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bind);
-    Endpoint advertised = advertised(localAddress, clusterInfo.address());
+    Endpoint advertised = advertisedAddress(localAddress, clusterInfo.address());
     var options =
         GossipOptions.of(
             clusterInfo.shredVersion(),
@@ -165,17 +165,19 @@ public final class SpyCommand implements Callable<Integer> {
   private void reportNoNodes(Endpoint localAddress, Endpoint advertised) {
     PrintWriter err = spec.commandLine().getErr();
     err.println(
-        "no gossip response in %d s, although the entrypoints respond over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
+        "no gossip response in %d s, although an entrypoint responds over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
             .formatted(seconds, localAddress.port(), advertised.address().getHostAddress()));
     err.flush();
   }
 
   /// Returns the address to advertise in gossip. It is the bind address, except that a wildcard IP
-  /// address is replaced with `observedAddress`, at which the entrypoints see this host.
-  private static Endpoint advertised(Endpoint localAddress, IpAddress observedAddress) {
+  /// address is replaced with `observedAddress`, at which an entrypoint sees this host.
+  private static Endpoint advertisedAddress(Endpoint localAddress, IpAddress observedAddress) {
     return localAddress.isAnyLocal() ? observedAddress.withPort(localAddress.port()) : localAddress;
   }
 
+  /// Waits while gossip discovers nodes: for `--seconds`, or until the number of nodes given with
+  /// `--until` is known or the service stops. With `--watch`, redraws the table every second.
   private void discoverNodes(GossipService service) {
     PrintWriter err = spec.commandLine().getErr();
     // The latch is never counted down; waiting on it is an interruptible sleep.

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 public final class LedgerCommand implements Runnable {
-  /// The approximate number of slots that [#count] reads at a time.
+  /// The maximum distance between the first and the last slot of a batch that [#count] reads.
   private static final long BATCH_SLOTS = 16_384;
 
   /// The number of stored slots and shreds in a range.

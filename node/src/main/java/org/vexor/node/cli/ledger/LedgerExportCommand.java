@@ -60,6 +60,7 @@ final class LedgerExportCommand implements Callable<Integer> {
     long shredCount = 0;
     try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slotCount)) {
+      // Visit the stored slots in ascending order; -1 means that there is no further slot.
       for (long slot = content.ceilingSlot(span.first()).orElse(-1);
           slot >= span.first() && slot <= span.last();
           slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
@@ -67,7 +68,7 @@ final class LedgerExportCommand implements Callable<Integer> {
         progress.add(1);
       }
     } catch (IOException e) {
-      throw new UserException(file + ": cannot write: " + e.getMessage(), e);
+      throw new UserException(file + ": export failed: " + e.getMessage(), e);
     }
     spec.commandLine()
         .getOut()

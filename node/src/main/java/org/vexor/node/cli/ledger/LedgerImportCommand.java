@@ -57,6 +57,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
+    // The size limit is so large that the import never purges old slots.
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
       for (Path file : files) {
         List<IOException> failures = new ArrayList<>();
@@ -65,7 +66,7 @@ final class LedgerImportCommand implements Callable<Integer> {
                 file,
                 datagram -> {
                   if (failures.isEmpty()) {
-                    importDatagram(store, datagram, failures);
+                    tryImportDatagram(store, datagram, failures);
                   }
                 });
         if (!failures.isEmpty()) {
@@ -84,8 +85,9 @@ final class LedgerImportCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Imports a datagram from a callback that cannot throw, and adds an I/O error to `failures`.
-  private void importDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
+  /// Imports a datagram. An I/O error is added to `failures` instead of being thrown, because the
+  /// caller is a callback that cannot throw it.
+  private void tryImportDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
     try {
       importDatagram(store, datagram);
     } catch (IOException e) {

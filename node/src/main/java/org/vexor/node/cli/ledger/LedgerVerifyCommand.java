@@ -52,12 +52,14 @@ final class LedgerVerifyCommand implements Callable<Integer> {
     result.faults().forEach(problem -> err.println("vexor: " + problem));
     if (!result.damagedSlots().isEmpty()) {
       err.println(
-          "vexor: " + (repair ? requestRepair(result) : "add --repair to fetch them from peers"));
+          "vexor: " + (repair ? requestRepair(result) : "add --repair to fetch the damaged blocks from peers"));
     }
     err.flush();
     return result.faults().isEmpty() ? 0 : 2;
   }
 
+  /// Records the damaged slots in the ledger directory for the node to repair, and returns the
+  /// message to print.
   private String requestRepair(StoreContent.Check result) throws UserException {
     try {
       SuspectSlots.request(directory, result.damagedSlots());
@@ -67,6 +69,6 @@ final class LedgerVerifyCommand implements Callable<Integer> {
               .formatted(directory, FileFailure.why(e)),
           e);
     }
-    return "requested their repair from the node; verify again in a few minutes";
+    return "requested that the node repair the damaged blocks; verify again in a few minutes";
   }
 }

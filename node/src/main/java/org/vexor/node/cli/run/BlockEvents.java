@@ -11,8 +11,8 @@ import org.vexor.serve.json.BlockJson;
 import org.vexor.serve.json.StatusJson;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Prints one line, as JSON or text, for each block that the node completes or abandons. The output
-/// is flushed after each line.
+/// Prints one line, as JSON or text, for each block that the node completes or abandons. In JSON
+/// mode it also reports the packet backend. The output is flushed after each line.
 public final class BlockEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;

@@ -32,9 +32,9 @@ public final class ClusterAccessOptions {
       names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for gossip (default: port "
+          "UDP address for gossip (default: a port of --dynamic-port-range if that is set, or else port "
               + ClusterConfig.DEFAULT_GOSSIP_PORT
-              + " on the TVU's address; any free port if that is loopback or has port 0)")
+              + " on the TVU's address, or any free port if the TVU is on loopback or port 0)")
   private @Nullable String gossipBind;
 
   @Option(
@@ -72,7 +72,7 @@ public final class ClusterAccessOptions {
         new ClusterConfig(
             GossipNodeOptions.parseEntrypoints(entrypoints),
             RpcUrls.parse(rpc),
-            genesis(),
+            parseGenesisHash(),
             gossipBind == null
                 ? Optional.empty()
                 : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBind)));
@@ -83,7 +83,7 @@ public final class ClusterAccessOptions {
                 "--cluster", cluster, PublicCluster.values(), PublicCluster::moniker));
   }
 
-  private Optional<Hash> genesis() throws UserException {
+  private Optional<Hash> parseGenesisHash() throws UserException {
     if (genesis != null && !hasRpc()) {
       throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
     }

@@ -42,7 +42,7 @@ final class ClusterOptions {
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
   void configure(NodeConfig.Builder node) throws UserException {
-    stakes().ifPresent(node::stakes);
+    readStakes().ifPresent(node::stakes);
     node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
     if (shredVersion != UNKNOWN_SHRED_VERSION) {
@@ -65,7 +65,7 @@ final class ClusterOptions {
     return access.hasRpc();
   }
 
-  private Optional<Map<Pubkey, Long>> stakes() throws UserException {
+  private Optional<Map<Pubkey, Long>> readStakes() throws UserException {
     if (stakes == null) {
       return Optional.empty();
     }
@@ -90,7 +90,7 @@ final class ClusterOptions {
 
   /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local
   /// gossip address.
-  ClusterConfig access() throws UserException {
+  ClusterConfig clusterConfig() throws UserException {
     return access.config();
   }
 }

@@ -16,7 +16,7 @@ final class EventsOption {
       names = "--events",
       paramLabel = "FILE|-",
       description =
-          "Append block and finality events as JSON lines to FILE, which SIGHUP and SIGUSR1 reopen; - for standard output")
+          "Append block and finality events as JSON lines to FILE; - for standard output. SIGUSR1 reopens the file, as does SIGHUP with --log or without a terminal")
   private @Nullable String events;
 
   @Option(
@@ -26,8 +26,8 @@ final class EventsOption {
   private boolean noSlotLines;
 
   /// Opens the output for events, and adds the listeners that write to it to the node's
-  /// configuration. Without `--events`, the events are printed as text lines to standard output,
-  /// unless those lines are disabled.
+  /// configuration. With `--events`, the events are written as JSON. Otherwise they are printed as
+  /// text lines to standard output, unless those lines are disabled.
   ///
   /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
   /// @return a handle that closes the output
@@ -42,9 +42,9 @@ final class EventsOption {
               ? LineOutput.stdout(
                   json ? LineOutput.JSON_MARKER : lostLines -> lostLines + " lines lost")
               : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
-      // JSON finality events use a writer whose flush waits for the file write. The event for a
-      // finalized block must reach the file before the ledger records the block, or a crash would
-      // lose the event.
+      // JSON finality events use a writer whose flush waits up to a second for a write to a regular
+      // file. This normally puts the event for a finalized block in the file before the ledger
+      // records the block, so that a crash does not lose the event.
       node.digests(json)
           .listener(new BlockEvents(output.writer(), json))
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));

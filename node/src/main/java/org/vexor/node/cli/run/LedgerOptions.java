@@ -13,7 +13,7 @@ final class LedgerOptions {
       names = "--ledger",
       paramLabel = "DIR",
       description =
-          "Directory that stores blocks and their finality; after a restart the node backfills from its end (default: none)")
+          "Directory that stores blocks and their finality; after a restart the node backfills from the end of this ledger (default: none)")
   private @Nullable Path directory;
 
   @Option(

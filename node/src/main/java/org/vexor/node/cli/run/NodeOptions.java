@@ -35,7 +35,7 @@ final class NodeOptions {
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
-    ClusterConfig clusterConfig = cluster.access();
+    ClusterConfig clusterConfig = cluster.clusterConfig();
     Endpoint tvuAddress = ports.tvu(clusterConfig);
     PortConfig portConfig = ports.config();
     Selection backendSelection =

@@ -20,7 +20,7 @@ import org.vexor.serve.dashboard.RoutesJson;
 /// MASQUE proxy, the proxy's status and route changes are published too.
 final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions httpOptions;
-  private final StatusOptions status;
+  private final StatusOptions statusOptions;
   private final ProxyEnvironment environment;
   private final PrintWriter messages;
   private final Components proxyComponents = new Components();
@@ -28,11 +28,11 @@ final class NodePublisher implements MonitoringService.Publisher {
 
   NodePublisher(
       HttpOptions httpOptions,
-      StatusOptions status,
+      StatusOptions statusOptions,
       ProxyEnvironment environment,
       PrintWriter messages) {
     this.httpOptions = httpOptions;
-    this.status = status;
+    this.statusOptions = statusOptions;
     this.environment = environment;
     this.messages = messages;
   }
@@ -63,7 +63,7 @@ final class NodePublisher implements MonitoringService.Publisher {
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
-    servers.push(status.serve(components, node::engineStatus, messages));
+    servers.push(statusOptions.serve(components, node::engineStatus, messages));
   }
 
   @Override

@@ -12,10 +12,11 @@ import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
-/// Routes a node's UDP traffic through its MASQUE proxy, if it has one, and reports to the
-/// [StartupMonitor] what the node is waiting for during start-up.
+/// Opens each of a node's UDP ports either locally or through the node's MASQUE proxy, as
+/// [#isDirect] decides. It also reports to the [StartupMonitor] what the node is waiting for during
+/// start-up.
 ///
-/// @param proxy the client of the MASQUE proxy, which may still be starting
+/// @param proxy starts the client of the MASQUE proxy, if a proxy is enabled
 record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
     implements NodeEnvironment {
   /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
@@ -60,8 +61,10 @@ record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
     return routes().engine(role, options);
   }
 
-  /// Whether the node's UDP port for `role`, such as `tvu` or `votor`, uses a local socket instead
-  /// of the proxy.
+  /// Whether the node's UDP port for `role` uses a local socket instead of the proxy. The `tvu`
+  /// port uses the proxy only if the proxy binds public ports for the node, and the `votor` port
+  /// also if the proxy is required. The `forward` ports never use the proxy. All other ports use it
+  /// if it is enabled.
   @Override
   public boolean isDirect(String role) {
     ProxyUsage usage = proxyUsage();

@@ -23,14 +23,14 @@ final class RepairOptions {
       negatable = true,
       defaultValue = "true",
       fallbackValue = "true",
-      description = "Do not answer repair requests from --ledger; answering uses up to 12 MB/s")
+      description = "Do not answer other nodes' repair requests; by default a node with --ledger answers them, at up to 12 MB/s")
   private boolean serve;
 
   @Option(
       names = "--serve-repair-port",
       paramLabel = "PORT",
       description =
-          "UDP port for repair requests from other nodes (default: the TVU port + 1, or any free port if that is in use)")
+          "UDP port for repair requests from other nodes (default: a port of --dynamic-port-range if that is set, or else the TVU port + 1, or another free port if that is in use)")
   private @Nullable Integer port;
 
   @Option(

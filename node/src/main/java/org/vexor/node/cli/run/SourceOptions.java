@@ -48,6 +48,7 @@ final class SourceOptions {
               + " (default ${DEFAULT-VALUE})")
   private String shredstreamBind = "";
 
+  /// The parsed `--source` URLs; filled by [#configure].
   private final List<SourceAddress> addresses = new ArrayList<>();
 
   /// Adds the configured shred sources to the node.
@@ -93,7 +94,7 @@ final class SourceOptions {
         addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
     if (hasShredstream && key == null && identity.isEmpty()) {
       throw new UserException(
-          "--source shredstream:// requires --shredstream-key FILE, a keypair approved by the block engine");
+          "--source shredstream:// requires --shredstream-key or --identity, with a keypair approved by the block engine");
     }
     try {
       Keypair keypair = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);

@@ -135,7 +135,7 @@ final class StreamOptions implements Validated {
       split = ",",
       description =
           "UDP addresses that are sent a copy of every received or recovered shred"
-              + " (default: none)")
+              + ", except those of private+ sources (default: none)")
   private List<String> targets = List.of();
 
   @Option(

@@ -23,7 +23,9 @@ public final class ThreadOptions {
       defaultValue = "auto",
       description =
           "TVU threading: shared (one thread receives and verifies), dedicated (one thread"
-              + " each), or auto for dedicated from 4 cores (default ${DEFAULT-VALUE})")
+              + " receives, another verifies), or auto (dedicated with at least 4 cores). Ignored"
+              + " if --verify-threads is above 0 or --receive-threads is above 1"
+              + " (default ${DEFAULT-VALUE})")
   private String threads = "auto";
 
   @Option(
@@ -31,8 +33,9 @@ public final class ThreadOptions {
       paramLabel = "STRATEGY",
       defaultValue = "sleep",
       description =
-          "Idle strategy of the TVU threads: sleep, backoff, yield, or spin for the lowest"
-              + " latency at one core each, also for the TPU client (default ${DEFAULT-VALUE})")
+          "Idle strategy of the TVU threads: sleep, backoff, yield or spin. spin has the lowest"
+              + " latency, takes one core per thread, and also applies to the TPU client"
+              + " (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
 
   @Option(
@@ -50,7 +53,8 @@ public final class ThreadOptions {
       defaultValue = "0",
       description =
           "Threads that verify shreds in parallel, followed by one that assembles"
-              + " blocks; 0 leaves the layout to --threads (default ${DEFAULT-VALUE})")
+              + " blocks; 0 leaves the layout to --threads, or means 1 with several"
+              + " --receive-threads (default ${DEFAULT-VALUE})")
   private int verifyThreads;
 
   @Option(
@@ -88,7 +92,7 @@ public final class ThreadOptions {
   }
 
   /// Requests short scheduler time slices for the calling thread and the threads that it starts,
-  /// which lowers their wake-up latency on a busy host.
+  /// which lowers their wake-up latency on a busy host. It is not an error if the system refuses.
   void requestShortTimeSlices() {
     boolean _ = TimeSlice.set(TimeSlice.SHORTEST_NS);
   }

@@ -2,9 +2,9 @@
 /// stopped. Start with [RunCommand], then [NodeOptions].
 ///
 /// Options are read on the main thread, which then waits in [NodeSignals]. [BlockEvents] and
-/// [FinalityEvents] are called on the node's threads, so their output is queued. The only wait is
-/// that of [FinalityEvents], for up to a second, until an event has been written to the `--events`
-/// file.
+/// [FinalityEvents] are called on the node's threads, so their output is queued. As an exception,
+/// if `--events` goes to a regular file, [FinalityEvents] waits up to a second for each of its
+/// events to be written.
 @NullMarked
 package org.vexor.node.cli.run;
 

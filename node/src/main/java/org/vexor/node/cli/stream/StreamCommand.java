@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// `vexor stream`: prints transactions from a node's gRPC stream as their shreds arrive, before
-/// they are executed.
+/// they are executed. It also prints changes in the status of slots.
 @Command(
     name = "stream",
     description = {
@@ -94,11 +94,12 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    SubscribeDeshredRequest request = request();
+    SubscribeDeshredRequest request = buildRequest();
     try (GrpcClient client = connect()) {
       Status finalStatus =
           client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
-      // Standard output was closed, as by `head` in a pipeline, which is a normal exit.
+      // If standard output was closed, as by `head` in a pipeline, exit normally. Any other end of
+      // the stream is an error.
       if (spec.commandLine().getOut().checkError()) {
         return 0;
       }
@@ -171,7 +172,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     return token;
   }
 
-  private SubscribeDeshredRequest request() throws UserException {
+  private SubscribeDeshredRequest buildRequest() throws UserException {
     var filter = SubscribeRequestFilterDeshredTransactions.newBuilder();
     try {
       accounts.forEach(account -> filter.addAccountInclude(Pubkey.fromBase58(account).toString()));
@@ -185,6 +186,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
         .build();
   }
 
+  /// Prints a transaction, or a slot status other than "first shred received". Cancels the call by
+  /// throwing if standard output is closed.
   private void print(SubscribeUpdateDeshred update) {
     PrintWriter out = spec.commandLine().getOut();
     if (update.hasDeshredTransaction()) {
@@ -223,6 +226,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     return line.toString();
   }
 
+  /// Formats the new status of a slot. In JSON, a dead slot is reported as the event `taken_back`,
+  /// which tells the consumer to discard the transactions of that slot.
   private String formatSlotUpdate(SubscribeUpdateSlot update) {
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {

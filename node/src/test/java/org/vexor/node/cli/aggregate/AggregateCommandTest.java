@@ -73,7 +73,7 @@ final class AggregateCommandTest {
         Files.delete(directory.resolve("log"));
         assertEquals(
             0, new ProcessBuilder("sh", "-c", "kill -USR1 " + node.pid()).start().waitFor());
-        node.await(() -> fileContains("log", ""));
+        node.await(() -> Files.exists(directory.resolve("log")));
         assertEquals(0, node.terminate());
         assertTrue(fileContains("log", "lines were not written before exit"));
       }

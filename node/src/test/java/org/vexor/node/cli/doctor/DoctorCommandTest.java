@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
 
 final class DoctorCommandTest {
-  /// The identifiers of the checks in the JSON output. Scripts rely on them, so they must not
-  /// change.
+  /// The identifiers (topics) of the checks that the JSON output must contain. Scripts rely on
+  /// them, so they must not change.
   private static final List<String> TOPICS =
       List.of(
           "capabilities",

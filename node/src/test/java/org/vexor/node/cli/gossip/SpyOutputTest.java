@@ -38,7 +38,7 @@ final class SpyOutputTest {
 
   @Test
   void versionsAreSortedNumerically() {
-    int beta = 2 << 14; // the top two bits of the minor version are the pre-release stage
+    int beta = 2 << 14; // The top two bits of the minor version are the pre-release stage.
     List<KnownContact> contacts =
         List.of(
             contact(1, new ClientVersion(3, 9, 12, 0, 0, 3), 0),

@@ -24,6 +24,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.ProxyFiles;
 
+/// Tests how `vexor run` and `vexor transfer` use a MASQUE proxy, and the default packet backend of
+/// a node whose cluster is on loopback.
 @EnabledOnOs(OS.LINUX)
 final class RunWithMasqueTest {
   @TempDir private Path directory;
