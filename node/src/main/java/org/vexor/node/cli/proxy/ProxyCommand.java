@@ -182,8 +182,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
           startupKeys::restartNotice);
       printSummary(proxy, reportOut);
     } finally {
-      // After SIGINT the JVM halts as soon as stop.finished() is called, so restore the host's
-      // network settings first.
+      // After SIGINT the JVM may halt as soon as stop.markFinished() is called, so restore the
+      // host's network settings first.
       service.restoreHost();
       stop.markFinished();
     }
@@ -199,7 +199,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
             components.status().stream()
                 .filter(componentStatus -> !componentStatus.component().equals(Uplink.COMPONENT))
                 .toList());
-    // The traffic topic is polled once per second (2 units of 500 ms).
+    // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
     return new MonitoringSources(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
@@ -207,7 +207,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
         () -> readinessComponents.worse(State.READY));
   }
 
-  /// Returns the credentials file and the configuration file, which are reloaded when they change.
+  /// Returns the files whose change causes a reload: the credentials file and the configuration
+  /// file, each if it is set.
   private List<Path> watchedFiles(ProxyConfig config) {
     var watchedFiles = new ArrayList<Path>();
     config.auth().ifPresent(watchedFiles::add);

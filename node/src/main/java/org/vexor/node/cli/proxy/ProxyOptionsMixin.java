@@ -116,7 +116,7 @@ final class ProxyOptionsMixin {
       names = "--bound-udp-ports",
       paramLabel = "MIN-MAX",
       description =
-          "UDP ports that --bound-udp offers; a node takes up to 6, and MAX is excluded (default: ephemeral ports)")
+          "Range of UDP ports that --bound-udp offers, excluding MAX; one Vexor node uses up to 6 ports (default: ephemeral ports)")
   private @Nullable String bindPortRange;
 
   @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
@@ -203,6 +203,7 @@ final class ProxyOptionsMixin {
   /// Returns the service that offers public UDP ports to clients, if `--bound-udp` is set.
   ///
   /// @throws ConfigException if an address is invalid
+  /// @throws UserException if `--bound-udp-ports` is invalid, or is set without `--bound-udp`
   Optional<BindService> bindService() throws ConfigException, UserException {
     Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
     if (range.isPresent() && bindAddresses.isEmpty()) {
@@ -244,8 +245,8 @@ final class ProxyOptionsMixin {
     return Optional.ofNullable(file);
   }
 
-  /// Reads the `[proxy]` table of the configuration file again, and returns it with the
-  /// command-line options applied on top.
+  /// Returns the proxy's configuration: the `[proxy]` table of the configuration file, if there is
+  /// one, with the command-line options applied on top. Each call reads the file again.
   ProxyConfig config() throws ConfigException {
     return Settings.of(command).reload().proxy();
   }

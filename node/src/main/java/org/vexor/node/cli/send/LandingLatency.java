@@ -10,7 +10,8 @@ import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionStory;
 
 /// Computes the landing latency of transactions: the number of slots from the first send attempt to
-/// the block that contains the transaction.
+/// the block that contains the transaction. The history keeps only the latest attempts of a
+/// transaction, so after many retries the latency is measured from the oldest attempt that is kept.
 final class LandingLatency {
   /// The last bucket of the histogram, which also counts all longer latencies.
   private static final long LAST_BUCKET_SLOTS = 8;

@@ -35,16 +35,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options that the commands for sending transactions and votes share, and the factory methods
-/// for their RPC client, gossip connection and sender. A transaction has "landed" when it is
-/// included in a block.
+/// for their RPC client, cluster link and sender. A cluster link joins gossip, and can also receive
+/// blocks from turbine. A transaction has "landed" when it is included in a block.
 public final class LandingOptions {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
-  /// The timeout of each start-up step, such as fetching the leader schedule or joining gossip.
+  /// The timeout of each of these start-up steps: finding the leaders, discovering nodes in gossip,
+  /// and receiving the first block.
   private static final long START_TIMEOUT_NS = 15_000_000_000L;
 
-  /// If a start-up step takes longer than this, the command prints what it is waiting for.
+  /// The delay after which the command prints that it is waiting for the leader schedule or for the
+  /// connections to the leaders.
   private static final long WAIT_MESSAGE_DELAY_NS = 700_000_000L;
 
   /// How long to wait for connections to the leaders. It equals the handshake timeout of Agave's
@@ -62,14 +64,14 @@ public final class LandingOptions {
       names = "--leaders",
       paramLabel = "N",
       description =
-          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2)")
+          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2; 16 nodes if there is neither an RPC node nor a leader schedule)")
   private @Nullable Integer leaders;
 
   @Option(
       names = "--ws",
       paramLabel = "URL",
       description =
-          "WebSocket URL for slot notifications (default: the --rpc URL with its port + 1)")
+          "WebSocket URL for slot notifications (default: derived from the first --rpc URL, whose port, if it has one, is increased by 1)")
   private @Nullable String webSocket;
 
   @Option(
@@ -77,13 +79,13 @@ public final class LandingOptions {
       paramLabel = "LEVEL",
       defaultValue = "confirmed",
       description =
-          "Commitment level to wait for: processed, confirmed or finalized (default ${DEFAULT-VALUE})")
+          "Commitment level to wait for: processed, confirmed or finalized; ignored for votes and without an RPC node (default ${DEFAULT-VALUE})")
   private String commitment = "confirmed";
 
   @Option(
       names = "--strict-leader-keys",
       description =
-          "Send only to leaders whose TLS key is their identity; this excludes Firedancer")
+          "Send only to leaders whose TLS key is their identity, which excludes Firedancer; ignored without an RPC node")
   private boolean strictKeys;
 
   @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
@@ -91,8 +93,9 @@ public final class LandingOptions {
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
-  /// Takes the RPC and WebSocket URLs from the Solana CLI configuration if neither `--rpc` nor
-  /// `--entrypoint` is set, and prints the RPC URL in that case. An explicit `--ws` is kept.
+  /// If neither `--rpc` nor `--entrypoint` is set and the Solana CLI configuration has an RPC URL,
+  /// uses that URL and prints it. The configuration's WebSocket URL is then used too, unless `--ws`
+  /// is set.
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (urls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
       urls = List.of(config.rpcUrl().get());
@@ -116,9 +119,9 @@ public final class LandingOptions {
   }
 
   /// Simulates a transaction on the RPC node, unless `--skip-preflight` is set.
-  void preflight(ClusterRpc rpc, byte[] transaction) throws UserException {
+  void preflight(ClusterRpc clusterRpc, byte[] transaction) throws UserException {
     if (!skipsPreflight) {
-      Preflight.check(rpc, transaction);
+      Preflight.check(clusterRpc, transaction);
     }
   }
 
@@ -138,7 +141,7 @@ public final class LandingOptions {
     return RpcUrls.parse(requireUrls()).getFirst();
   }
 
-  /// Creates a client for the `--rpc` nodes. The caller must close it.
+  /// Creates a client for the configured RPC nodes. The caller must close it.
   public RpcClient rpc() throws UserException {
     return RpcUrls.client(requireUrls(), RPC_TIMEOUT);
   }
@@ -163,8 +166,8 @@ public final class LandingOptions {
     return count;
   }
 
-  /// Returns the local address to send from: loopback if the RPC node is on loopback, otherwise the
-  /// wildcard address.
+  /// Returns the local address to send from: loopback if the first RPC node is on loopback,
+  /// otherwise the wildcard address.
   public Endpoint local() throws UserException {
     try {
       InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
@@ -183,7 +186,7 @@ public final class LandingOptions {
     return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
   }
 
-  /// Returns a gossip connection that is not yet started, or empty if `--entrypoint` is not set.
+  /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity; it must not be in use by another gossip node
   public Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
@@ -206,9 +209,9 @@ public final class LandingOptions {
     }
     int maxTargets =
         leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
-    Broadcast broadcast;
+    Broadcast sender;
     try {
-      broadcast =
+      sender =
           Broadcast.join(
               new Broadcast.Dependencies(
                   linkOptions.linkWithoutRpc(Keypair.generate(), messages),
@@ -222,12 +225,12 @@ public final class LandingOptions {
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    boolean _ = await(broadcast::connect, CONNECT_TIMEOUT_NS);
-    if (broadcast.targets().isEmpty()) {
-      broadcast.close();
-      throw new UserException(noTargetMessage(broadcast.voterCount(), broadcast.tpuNodeCount()));
+    boolean _ = await(sender::connect, CONNECT_TIMEOUT_NS);
+    if (sender.targets().isEmpty()) {
+      sender.close();
+      throw new UserException(noTargetMessage(sender.voterCount(), sender.tpuNodeCount()));
     }
-    return broadcast;
+    return sender;
   }
 
   private static String noTargetMessage(int voterCount, int tpuNodeCount) {
@@ -247,71 +250,75 @@ public final class LandingOptions {
     return linkOptions.hasEntrypoints();
   }
 
-  /// Starts a sender that uses an RPC node, and waits until it knows at least one leader. It then
-  /// waits for a limited time for gossip, the first block and the connections to the leaders, and
-  /// passes a message to `warnings` for each that is late.
+  /// Starts a sender that uses an RPC node, and waits until it knows at least one leader. If there
+  /// is a cluster link, this method then waits for the leaders to appear in gossip and, if the link
+  /// receives blocks, for the first block. Finally it waits for the connections to the leaders.
+  /// Each of these later waits has a timeout, after which the sender is used anyway.
   ///
-  /// @param link the gossip connection, if any; closing the returned sender closes it
+  /// @param clusterLink the cluster link, if any; closing the returned sender closes it
+  /// @param warnings receives messages about slow start-up steps, and the sender's later warnings
+  /// @throws UserException if the sender cannot be started, or no leader is known before the
+  ///   timeout
   public Landing landing(
-      ClusterRpc rpc,
-      Optional<ClusterLink> link,
+      ClusterRpc clusterRpc,
+      Optional<ClusterLink> clusterLink,
       Egress egress,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    Landing landing = createLanding(rpc, link, egress, identity, listener, warnings);
+    Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
     try {
-      landing.subscribeSlots(webSocket == null ? primaryUrl().webSocket() : URI.create(webSocket));
+      sender.subscribeSlots(webSocket == null ? primaryUrl().webSocket() : URI.create(webSocket));
     } catch (IllegalArgumentException e) {
-      landing.close();
+      sender.close();
       throw new UserException("--ws: " + e.getMessage(), e);
     }
     try {
-      landing.start();
+      sender.start();
     } catch (PortException e) {
-      landing.close();
+      sender.close();
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (!await(() -> !landing.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
+    if (!await(() -> !sender.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("waiting for the leader schedule from " + primaryUrl());
     }
-    if (!await(() -> !landing.plan().targets().isEmpty())) {
-      landing.close();
+    if (!await(() -> !sender.plan().targets().isEmpty())) {
+      sender.close();
       throw new UserException(
-          landing.rpcTrouble().orElseGet(() -> "no leader is known: " + landing.plan().troubles()));
+          sender.rpcTrouble().orElseGet(() -> "no leader is known: " + sender.plan().troubles()));
     }
-    if (link.isPresent() && !await(() -> link.get().hasContactInfoFor(landing.plan().targets()))) {
+    if (clusterLink.isPresent() && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
-    if (link.isPresent() && !await(link.get()::hasReceivedBlock)) {
+    if (clusterLink.isPresent() && !await(clusterLink.get()::hasReceivedBlock)) {
       warnings.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }
     // Wait for the connections, or the first transactions would miss their slots during the
     // handshakes. The wait is limited, because a leader may be unresponsive.
-    if (!await(landing::isConnected, WAIT_MESSAGE_DELAY_NS)) {
+    if (!await(sender::isConnected, WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("connecting to the next leaders");
-      boolean _ = await(landing::isConnected, CONNECT_TIMEOUT_NS - WAIT_MESSAGE_DELAY_NS);
+      boolean _ = await(sender::isConnected, CONNECT_TIMEOUT_NS - WAIT_MESSAGE_DELAY_NS);
     }
-    return landing;
+    return sender;
   }
 
   private Landing createLanding(
-      ClusterRpc rpc,
-      Optional<ClusterLink> link,
+      ClusterRpc clusterRpc,
+      Optional<ClusterLink> clusterLink,
       Egress egress,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
     try {
-      InetSocketAddress local = local().toSocketAddress();
+      InetSocketAddress bindAddress = local().toSocketAddress();
       return new Landing(
-          rpc,
-          link,
-          loops -> egress.leaders(loops, local, 1, identity).paths(),
+          clusterRpc,
+          clusterLink,
+          loops -> egress.leaders(loops, bindAddress, 1, identity).paths(),
           rules(),
           listener,
           warnings);
@@ -320,6 +327,7 @@ public final class LandingOptions {
     }
   }
 
+  /// Like [#await(BooleanSupplier, long)], with the timeout of a start-up step.
   private static boolean await(BooleanSupplier condition) {
     return await(condition, START_TIMEOUT_NS);
   }

@@ -72,8 +72,8 @@ final class LandingReport {
                     .isPresent());
   }
 
-  /// Prints one JSON line per transaction. The field `double` marks a transaction that is repeated
-  /// in the input or had already landed.
+  /// Prints one JSON line for each transaction that the history contains. The field `double` marks
+  /// a transaction that is repeated in the input or had already landed.
   void printJson(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
@@ -167,7 +167,7 @@ final class LandingReport {
       out.println(
           "  "
               + unconfirmed
-              + " in a block, but with an UNKNOWN result: no RPC node confirmed them");
+              + " in a block, but with an UNKNOWN result: no RPC node reported the required commitment level");
     }
     if (duplicates > 0) {
       out.println(
@@ -180,7 +180,7 @@ final class LandingReport {
                     history.find(signature).filter(entry -> !entry.dropped().isEmpty()).isPresent())
             .count();
     if (resentCount > 0) {
-      out.println("  " + resentCount + " resent after their fork was dropped");
+      out.println("  " + resentCount + " were included in a dead fork");
     }
     stageCounts.forEach(
         (stage, count) -> {

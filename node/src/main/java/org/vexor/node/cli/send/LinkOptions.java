@@ -15,7 +15,8 @@ import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 
-/// The gossip and turbine options of commands that send transactions.
+/// The options of the cluster link, for commands that send transactions. A cluster link joins
+/// gossip and, if it has a TVU address, also receives blocks from turbine.
 final class LinkOptions {
   /// The timeout of the IP echo request, which asks an entrypoint for the shred version and this
   /// host's public address.
@@ -38,7 +39,7 @@ final class LinkOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. Public clusters serve one node per IP address")
+          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. On public clusters, turbine delivers shreds to only one node per IP address")
   private @Nullable String tvuBind;
 
   /// Whether gossip entrypoints are configured.
@@ -56,8 +57,8 @@ final class LinkOptions {
         : firstEntrypoint.anyLocal();
   }
 
-  /// Returns a cluster connection for use without an RPC node. It always has a TVU port, because
-  /// transactions can then be confirmed only from received blocks.
+  /// Creates a cluster link for use without an RPC node. Transactions can then be confirmed only
+  /// from received blocks, so `--tvu-bind` is set to [#defaultBindAddress] if it is absent.
   ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
       tvuBind = defaultBindAddress().toString();
@@ -65,12 +66,12 @@ final class LinkOptions {
     return link(identity, defaultBindAddress(), messages).orElseThrow();
   }
 
-  /// Returns a cluster connection that is not yet started, or empty if `--entrypoint` is not set.
-  /// It first queries the entrypoints for the shred version and this host's public address.
+  /// Creates a cluster link that is not yet started, after querying the entrypoints for the shred
+  /// version and this host's public address. Returns empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity
-  /// @param defaultBindAddress the gossip address to bind if `--gossip-bind` is not set
-  Optional<ClusterLink> link(Keypair identity, Endpoint defaultBindAddress, PrintWriter messages)
+  /// @param defaultGossipAddress the gossip address to bind if `--gossip-bind` is not set
+  Optional<ClusterLink> link(Keypair identity, Endpoint defaultGossipAddress, PrintWriter messages)
       throws UserException {
     if (entrypoints.isEmpty()) {
       if (gossipBind != null || tvuBind != null) {
@@ -80,7 +81,7 @@ final class LinkOptions {
     }
     Endpoint gossipAddress =
         gossipBind == null
-            ? defaultBindAddress
+            ? defaultGossipAddress
             : GossipNodeOptions.endpoint("--gossip-bind", gossipBind);
     Optional<Endpoint> tvuAddress = Optional.empty();
     if (tvuBind != null) {

@@ -20,7 +20,7 @@ final class Preflight {
 
   /// Simulates a transaction. If the RPC call fails, the simulation is skipped.
   ///
-  /// @throws UserException with the reason if the transaction would fail
+  /// @throws UserException if the simulation reports an error that is not in [#IGNORED_ERRORS]
   static void check(ClusterRpc rpc, byte[] transaction) throws UserException {
     Optional<JsonNode> failedSimulation;
     try {

@@ -37,8 +37,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Send signed transactions to the leaders over QUIC until they land or expire.",
       "Example: vexor send --rpc devnet --commitment finalized transaction.b64",
-      "Transactions that have already landed are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
-      "With only --entrypoint, the leaders come from --leader or --leader-schedule. Without those, transactions go to at most 16 voting nodes, or nodes with a TPU port if gossip carries no votes (Alpenglow). They are confirmed from turbine if the leader is configured or is the only voter; otherwise their status is unknown."
+      "With an RPC node, transactions that have already reached the --commitment level are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
+      "With only --entrypoint, the leaders come from --leader or --leader-schedule. If neither is set, transactions go to at most 16 nodes: voting nodes or, if gossip carries no votes (Alpenglow), nodes with a TPU port.",
+      "Without an RPC node, transactions are confirmed from turbine blocks. This requires --leader, --leader-schedule or a cluster with a single voting node; otherwise each transaction is sent once to each node, and its status is unknown."
     },
     exitCodeList = {"1:A transaction failed or was not confirmed"},
     mixinStandardHelpOptions = true)
@@ -76,6 +77,7 @@ public final class SendCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
     cluster.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
+    // Each delivery step is printed only for a single transaction, and not with --json.
     HistoryListener stepListener =
         json || views.size() > 1
             ? HistoryListener.NONE
@@ -88,7 +90,7 @@ public final class SendCommand implements Callable<Integer> {
     }
     if (leaders.isSet()) {
       throw new UserException(
-          "--leader and --leader-schedule cannot be combined with --rpc, which provides the leader schedule");
+          "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc");
     }
     try (RpcClient client = cluster.rpc();
         MasqueOptions.Outbound outbound = masque.open(messages)) {
@@ -123,7 +125,7 @@ public final class SendCommand implements Callable<Integer> {
                 identity.keypair(),
                 stepListener,
                 messages)) {
-      List<Signature> signatures = signatures(views);
+      List<Signature> signatures = firstSignatures(views);
       for (int i = 0; i < views.size(); i++) {
         Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
       }
@@ -143,7 +145,8 @@ public final class SendCommand implements Callable<Integer> {
     }
   }
 
-  private static List<Signature> signatures(List<TransactionView> views) {
+  /// Returns the first signature of each transaction, which identifies it.
+  private static List<Signature> firstSignatures(List<TransactionView> views) {
     return views.stream().map(view -> Signature.of(view.bytes(), view.signatureOffset(0))).toList();
   }
 
@@ -163,7 +166,7 @@ public final class SendCommand implements Callable<Integer> {
   private int sendWithRpc(
       List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
       throws UserException, RpcException {
-    List<Signature> signatures = signatures(views);
+    List<Signature> signatures = firstSignatures(views);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     LandingRules rules = cluster.rules();
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
@@ -189,7 +192,7 @@ public final class SendCommand implements Callable<Integer> {
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// Returns the statuses of the transactions that have already landed.
+  /// Returns the statuses of the transactions that have already landed, at any commitment level.
   private static Map<Signature, SignatureStatus> findLandedStatuses(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> landedStatuses = new HashMap<>();

@@ -69,6 +69,7 @@ public final class TransactionFiles {
           source.length() < MAX_EXCERPT_LENGTH
               ? source
               : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
+      // An argument with a dot or a leading slash was probably meant as a path.
       throw new UserException(
           (source.contains(".") || source.startsWith("/")) && source.length() < MAX_PATH_LENGTH
               ? excerpt + ": no such file"

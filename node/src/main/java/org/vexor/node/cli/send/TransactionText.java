@@ -21,9 +21,9 @@ final class TransactionText {
   /// encoding, a JSON byte array, which takes up to five characters per byte.
   private static final int MAX_TEXT_LENGTH = 32 * 1024;
 
-  /// The maximum line length of base64 or hex text that is wrapped over several lines. Every
-  /// complete encoded transaction is longer, so a longer first line suggests a list with one
-  /// transaction per line.
+  /// The usual maximum line length of base64 or hex text that is wrapped over several lines. Every
+  /// complete encoded transaction is longer, so the input is tried as a list with one transaction
+  /// per line only if its first line exceeds this length.
   private static final int MAX_WRAPPED_LENGTH = 128;
 
   /// Matches the start of a JSON array of strings.
@@ -134,8 +134,10 @@ final class TransactionText {
     return refusal == TransactionRefusal.NONE ? view.sanitize() : refusal;
   }
 
-  /// Returns `view`, unless one of its 64-byte signatures is all zeros, which is the placeholder
-  /// for a missing signature. The signatures are not verified.
+  /// Returns `view` if none of its signatures is missing. The signatures are not verified.
+  ///
+  /// @throws IllegalArgumentException if one of the 64-byte signatures is all zeros, which is the
+  ///   placeholder for a missing signature
   private static TransactionView requireSigned(TransactionView view) {
     for (int i = 0; i < view.signatureCount(); i++) {
       int offset = view.signatureOffset(i);

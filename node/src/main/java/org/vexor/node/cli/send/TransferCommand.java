@@ -114,6 +114,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throw new UserException("--to: " + e.getMessage(), e);
     }
     PrintWriter out = spec.commandLine().getOut();
+    // Each delivery step is printed only for a single transfer, and not with --json.
     HistoryListener stepListener =
         count == 1 && !json
             ? (signature, step, detail) -> {
@@ -148,7 +149,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
             .orElseThrow(
                 () ->
                     new UserException(
-                        "no fee payer: the Solana CLI has no default keypair; set --identity KEYPAIR"));
+                        "no fee payer: the Solana CLI's keypair file does not exist; set --identity KEYPAIR"));
     messages.println("fee payer: the Solana CLI's keypair " + file);
     return TransactionFiles.keypair("Solana CLI keypair", file);
   }
@@ -190,15 +191,15 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   private Transaction signTransfer(
-      TransactionSigner from, Pubkey to, Pubkey reference, Hash blockhash) {
+      TransactionSigner from, Pubkey recipient, Pubkey reference, Hash blockhash) {
     return Transaction.sign(
         new MessageBuilder(from.pubkey())
-            .add(SystemProgram.transfer(from.pubkey(), to, lamports, reference))
+            .add(SystemProgram.transfer(from.pubkey(), recipient, lamports, reference))
             .buildLegacy(blockhash),
         List.of(from));
   }
 
-  /// Waits for the outcomes of all transfers, prints them, and returns the exit code.
+  /// Waits for the outcomes of all transfers, prints the report, and returns the exit code.
   private int awaitAndReport(Landing landing, List<Signature> signatures, PrintWriter out)
       throws UserException {
     while (landing.unconfirmedCount() > 0) {

@@ -107,8 +107,8 @@ public final class BlockText {
                     certificate.isFast() ? "in one round" : "in two rounds"));
   }
 
-  /// Replaces each control character in untrusted text with `?`, so that the text is safe to print
-  /// to a terminal.
+  /// Replaces each character of the Unicode category C (control, format, unassigned and similar)
+  /// with `?`, so that untrusted text is safe to print to a terminal.
   private static String printable(String text) {
     return text.replaceAll("\\p{C}", "?");
   }

@@ -48,10 +48,10 @@ public final class CaptureFiles {
     }
   }
 
-  /// Loads all datagrams of a file into memory.
+  /// Loads all datagrams of a file into memory, and prints the warnings of [#warnIfTruncated].
   ///
   /// @throws UserException if the file is unreadable, its format is unknown, or its datagrams need
-  ///   more than half of the heap
+  ///   more than half of the maximum heap size
   static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;

@@ -44,7 +44,7 @@ public final class DecodeCommand implements Callable<Integer> {
       description = "Capture files; each is decoded separately")
   private List<Path> files;
 
-  @Option(names = "--json", description = "Print a JSON array with one object per slot")
+  @Option(names = "--json", description = "Print a JSON array with one object per block")
   private boolean json;
 
   @Option(
@@ -95,8 +95,8 @@ public final class DecodeCommand implements Callable<Integer> {
     return decoder.finish();
   }
 
-  /// Returns the block checks of this command: digests, proof of history and transaction
-  /// signatures.
+  /// Returns the block checks of this command: computing SHA-256 digests, and verifying the proof
+  /// of history and the transaction signatures.
   public static BlockChecks checks() {
     return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
         .withSignatures(new Ed25519Verifier());

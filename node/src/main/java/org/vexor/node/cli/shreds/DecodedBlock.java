@@ -18,8 +18,8 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
   /// The reason under which reports count shreds with an invalid leader signature.
   static final String BAD_SIGNATURE = "bad_signature";
 
-  /// Returns the block in the JSON format of `vexor run --events`, plus the count of invalid
-  /// signatures.
+  /// Returns the block in the JSON format of `vexor run --events`, plus the number of shreds with
+  /// an invalid signature, if there are any.
   public ObjectNode toJson() {
     ObjectNode json = BlockJson.of(block, leader);
     if (badSignatures > 0) {

@@ -10,8 +10,8 @@ import org.vexor.packet.PacketPort;
 
 /// Sends datagrams at a constant rate. Runs on the thread that owns the engine.
 public final class PacedSender {
-  /// How long to sleep when no datagram can be sent. It is short enough that the datagrams that
-  /// become due in this time fit a receive buffer.
+  /// How long to sleep when no datagram is due or the port accepts none. It is short, so that the
+  /// datagrams that become due in this time form only a small burst.
   private static final long SLEEP_NS = 200_000;
 
   /// How long the port may make no progress before sending is abandoned. The kernel normally
@@ -37,12 +37,11 @@ public final class PacedSender {
     this.sleeper = sleeper;
   }
 
-  /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized
-  /// datagrams as dropped.
+  /// Sends all datagrams, and waits until the port's queue is empty. Returns early if the port
+  /// makes no progress for five seconds. The port drops and counts oversized datagrams.
   ///
   /// @param datagramsPerSecond the rate; 0 is unlimited
-  /// @return the number of datagrams passed to the port, which may be less than all of them if the
-  ///   port stalled for five seconds
+  /// @return the number of datagrams that were queued on the port or dropped as oversized
   public int send(List<byte[]> datagrams, Endpoint destination, int datagramsPerSecond) {
     long startNs = clockNs.getAsLong();
     long lastProgressNs = startNs;

@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
-  /// The default rate in datagrams per second. It is well below the rate at which a socket buffer
-  /// of the default size overflows.
+  /// The default rate in datagrams per second. It is low enough for a receiver whose socket buffer
+  /// has the default size.
   private static final String DEFAULT_RATE = "10000";
 
   @Spec private CommandSpec spec;

@@ -31,6 +31,8 @@ public final class PacedLoad {
 
   /// Creates the load, and signs the first transfers in advance.
   ///
+  /// @param targets the servers to which every transfer is sent
+  /// @param count the number of transfers; at least 1
   /// @param rate transactions per second; 0 sends as fast as they are acknowledged
   public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {
     this.transfers = transfers;

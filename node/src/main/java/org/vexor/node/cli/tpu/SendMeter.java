@@ -11,7 +11,7 @@ import org.vexor.tpu.send.TpuTarget;
 public final class SendMeter implements SendListener {
   private static final int SIGNIFICANT_DIGITS = 3;
 
-  /// The highest value that the histograms can record. No send attempt takes this long.
+  /// The highest value that the histograms can record. Longer times are recorded as this value.
   private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Histogram queueingTimes = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);

@@ -84,7 +84,7 @@ final class TpuSendCommand implements Callable<Integer> {
       names = "--blockhash",
       paramLabel = "HASH",
       description =
-          "Recent blockhash of the transactions (default: none, so that no cluster executes them)")
+          "Recent blockhash of the transactions (default: all zeros, so that no cluster executes them)")
   private String blockhash = Hash.ZERO.toString();
 
   @Option(
@@ -161,7 +161,8 @@ final class TpuSendCommand implements Callable<Integer> {
   /// The sender's counters, and the seconds from the first to the last submission.
   private record SendResult(SenderCounters counters, double seconds) {}
 
-  /// Sends the load. The returned counters are final, because the sender is closed by then.
+  /// Sends the load. The result refers to the sender's live counters, which no longer change when
+  /// this method returns, because it closes the sender.
   private SendResult send(
       PacedLoad load,
       List<TpuTarget> targets,

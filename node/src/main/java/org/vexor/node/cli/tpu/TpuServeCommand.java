@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Run a TPU QUIC server with Agave's stake-weighted QoS.",
       "Example: vexor tpu serve --listen 127.0.0.1:8009",
-      "Counts and discards transactions, and prints a line per second while there is traffic. Runs until Ctrl-C or SIGTERM, or for --seconds."
+      "Counts and discards transactions, and prints a line for each second with traffic, or with --json for every second. Runs until Ctrl-C or SIGTERM, or for --seconds."
     },
     mixinStandardHelpOptions = true)
 final class TpuServeCommand implements Callable<Integer>, Validated {

@@ -18,8 +18,8 @@ import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 
 /// Generates distinct signed transfers between two accounts; each moves one lamport more than the
-/// previous one. A memo pads each transaction to the requested size. Transactions above 1,232 bytes
-/// use the version 1 format. Not thread-safe.
+/// previous one. If a size is requested, a memo pads each transaction to at most that size. For a
+/// requested size above 1,232 bytes, the version 1 transaction format is used. Not thread-safe.
 public final class TransferLoad {
   /// The maximum size of a legacy transaction (`PACKET_DATA_SIZE` of solana-packet).
   private static final int MAX_LEGACY_BYTES = 1_232;

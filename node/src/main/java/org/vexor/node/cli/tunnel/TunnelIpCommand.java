@@ -66,7 +66,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1500",
       description =
-          "Maximum MTU in bytes, at least 1280 (default: the tunnel's path MTU, up to 1500)")
+          "Upper limit in bytes of the interface's MTU, which follows the tunnel's path MTU; at least 1280 (default: 1500)")
   private int mtu;
 
   @Option(

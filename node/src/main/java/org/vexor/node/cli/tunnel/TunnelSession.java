@@ -59,7 +59,7 @@ final class TunnelSession {
   @Option(names = "--json", description = "Print events as JSON lines")
   private boolean json;
 
-  /// Runs a tunnel until it is stopped.
+  /// Runs a tunnel until it is stopped or `--seconds` have elapsed, and returns the exit code 0.
   ///
   /// @throws UserException if the configuration is invalid, or a port cannot be bound
   int run(TunnelMode.Factory modeFactory) throws UserException {
@@ -117,7 +117,7 @@ final class TunnelSession {
 
   private static MonitoringSources monitoringSources(
       Components components, Supplier<Map<String, Number>> metrics) throws UserException {
-    // The traffic topic is polled once per second (2 units of 500 ms).
+    // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
     return new MonitoringSources(
         MetricsOption.feed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
@@ -125,8 +125,9 @@ final class TunnelSession {
         () -> components.worse(State.DEGRADED));
   }
 
-  /// Prints an event as a JSON line if `--json` is set, and passes its text to [#printText].
-  /// Without `--json`, the text of an event about an oversized datagram always goes to the log.
+  /// Prints an event as a JSON line if `--json` is set, and passes the event's text to
+  /// [#printText]. As an exception, without `--json` the text of an event about an oversized
+  /// datagram goes to [#log] instead.
   private synchronized void print(TunnelEvents.Event event) {
     if (json) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event.name());

@@ -49,7 +49,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       paramLabel = "N",
       defaultValue = "1024",
       description =
-          "Maximum number of connections, and of UDP flows per client (default: ${DEFAULT-VALUE})")
+          "Maximum number of TCP connections, and of UDP flows per SOCKS UDP association (default: ${DEFAULT-VALUE})")
   private int tunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();

@@ -25,7 +25,7 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       names = "--route",
       paramLabel = "CIDR",
       description =
-          "Capture only this destination; repeatable (default: all that takes the default "
+          "Capture only this destination; repeatable (default: all traffic that takes the default "
               + "route)")
   private List<String> routes = List.of();
 

@@ -29,7 +29,8 @@ import org.vexor.votor.voter.VoteHistory;
 /// Sends one Alpenglow vote to the validator set, after recording it in the vote history. The vote
 /// is sent to each validator as soon as that validator is found in gossip and connected.
 public final class AlpenglowVoteSender {
-  /// The interval between copies of the vote, at which gossip and the connections are also checked.
+  /// The interval between copies of the vote. While the copies are being sent, gossip and the
+  /// connections are checked at the same interval.
   private static final long SEND_INTERVAL_NS = 150_000_000;
 
   /// How many times the vote is sent to each validator. A datagram may be lost, and a repeated vote
@@ -37,7 +38,7 @@ public final class AlpenglowVoteSender {
   private static final int COPIES = 3;
 
   /// How long the connection must stay open after the last copy for the vote to count as received.
-  /// A validator that rejects a vote closes the connection within this time.
+  /// A validator that rejects a vote is expected to close the connection within this time.
   private static final long REJECTION_WAIT_NS = 1_000_000_000L;
 
   /// The share of stake that a notarization or skip certificate needs. The sender's own stake
@@ -61,14 +62,14 @@ public final class AlpenglowVoteSender {
     /// @param why the reason, for display
     record Refused(String why) implements Outcome {}
 
-    /// The vote was recorded and sent.
+    /// The vote is in the vote history, and sending was attempted.
     ///
     /// @param reached the number of validators that kept their connection open after the vote was
     ///   sent
     /// @param peers the number of other validators in the epoch
     /// @param discovered the number of other validators that were found in gossip
     /// @param stakePercent the reached validators' percentage of the total stake
-    /// @param closed the number of validators that closed the connection, by reason
+    /// @param closed the number of unreached validators that closed a connection, by reason
     record Sent(
         int reached,
         int peers,
@@ -96,8 +97,9 @@ public final class AlpenglowVoteSender {
     this.ranks = ranks;
   }
 
-  /// Sends the vote. Returns when every validator has received it or has banned the sender, three
-  /// seconds after a quorum has received it, or shortly after the timeout, whichever comes first.
+  /// Sends the vote, unless it is refused. After sending has begun, returns when every other
+  /// validator has received the vote or has banned the sender, three seconds after a quorum has
+  /// received the vote, or shortly after the timeout, whichever comes first.
   ///
   /// @param addresses supplies the validators' Alpenglow addresses that are currently known from
   ///   gossip
@@ -153,7 +155,7 @@ public final class AlpenglowVoteSender {
     Admission admission = history.admit(vote);
     if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
       return new Outcome.Refused(
-          "double-vote protection (" + admission + "): the vote conflicts with an earlier one");
+          "double-vote protection (" + admission + "): the vote conflicts with an earlier one, or its slot is already finalized");
     }
     byte[] datagram =
         VotorDatagrams.write(vote, blsKey.sign(vote.payload(shredVersion)), shredVersion);
@@ -216,7 +218,7 @@ public final class AlpenglowVoteSender {
       VotorDialler dialler, Set<Pubkey> peers) {
     Map<VotorClose, Integer> closeCounts = new TreeMap<>();
     peers.forEach(
-        peer -> dialler.lastClose(peer).ifPresent(why -> closeCounts.merge(why, 1, Integer::sum)));
+        peer -> dialler.lastClose(peer).ifPresent(reason -> closeCounts.merge(reason, 1, Integer::sum)));
     return closeCounts;
   }
 
@@ -245,7 +247,8 @@ public final class AlpenglowVoteSender {
     return 100.0 * stake / ranks.totalStake();
   }
 
-  /// Returns the loopback address if all peers are on loopback, and otherwise the wildcard address.
+  /// Returns the loopback address if there are peers and all are on loopback, and otherwise the
+  /// IPv4 wildcard address.
   private static InetSocketAddress bindAddress(Map<Pubkey, InetSocketAddress> peers) {
     boolean isAllLoopback =
         !peers.isEmpty()

@@ -49,9 +49,9 @@ import picocli.CommandLine.Spec;
       "Send one vote, with double-vote protection.",
       "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
       "Vexor does not replay blocks, so you specify the vote. On Alpenglow, use --notarize, --finalize or --skip; the vote is sent to the whole validator set.",
-      "On Tower, use --like; the vote is sent to the next leaders over UDP, and the command waits until it lands.",
-      "Leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
-      "The vote history in --guard rejects a second vote for a slot and a vote for a lower slot."
+      "On Tower, use --like; the vote is sent to the next leaders, by default over UDP, and the command waits up to 60 seconds for it to land.",
+      "On Tower, leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
+      "On Alpenglow, the vote history in --guard rejects a vote that conflicts with an earlier one. On Tower, it rejects a second vote for a slot, and a vote for a lower slot or with a lower root."
     },
     exitCodeList = {"1:The vote was rejected or did not land"},
     mixinStandardHelpOptions = true)
@@ -65,7 +65,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       names = "--identity",
       paramLabel = "KEYPAIR",
       required = true,
-      description = "Keypair file of the validator identity, which pays the fee")
+      description = "Keypair file of the validator identity, which also pays the fee of a Tower vote")
   private Path identity = Path.of("");
 
   @Option(
@@ -93,19 +93,19 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
 
   @Option(
       names = "--no-vote-udp",
-      description = "Do not send the vote over UDP; requires --vote-quic or --vote-gossip")
+      description = "Tower: do not send the vote over UDP; requires --vote-quic or --vote-gossip")
   private boolean noUdp;
 
   @Option(
       names = "--vote-quic",
       description =
-          "Also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
+          "Tower: also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
   private boolean quic;
 
   @Option(
       names = "--vote-gossip",
       description =
-          "Also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
+          "Tower: also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
   private boolean gossip;
 
   @Option(
@@ -225,7 +225,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
         for (VoteDelivery delivery : sent.deliveries()) {
           out.println(
               "  "
-                  + (delivery.taken() ? "sent to " : "send queue full for ")
+                  + (delivery.taken() ? "sent to " : "could not send to ")
                   + delivery.leader()
                   + " at "
                   + delivery.address().getHostString()

@@ -37,8 +37,8 @@ import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
 /// Tests sending transactions through an RPC node whose validator repeatedly produces blocks that
-/// the cluster abandons (dead forks). The first node, which serves RPC, is scheduled every two
-/// seconds to be isolated during its next leader window.
+/// the cluster abandons (dead forks). The first node serves RPC. Every two seconds during the first
+/// minute, a fault is injected that isolates this node during its next leader window.
 final class DroppedForkTest {
   private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int BATCH_SIZE = 20;
@@ -106,8 +106,8 @@ final class DroppedForkTest {
     return chain;
   }
 
-  /// Sends transfers until at least [#MIN_TRANSFERS] have been sent and one of them has been in a
-  /// dead fork, or the wait for that has timed out. Every second transfer uses the blockhash at the
+  /// Sends transfers until at least [#MIN_TRANSFERS] have been sent, and then until one of them has
+  /// been in a dead fork or the timeout has expired. Half of the transfers use the blockhash at the
   /// processed commitment level, which may belong to a dead fork.
   private static List<Signature> sendTransfers(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());

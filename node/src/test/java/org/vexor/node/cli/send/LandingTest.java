@@ -150,11 +150,11 @@ final class LandingTest {
   void keepsSendingAndLogsDuringAnRpcOutage() throws Exception {
     Queue<String> warnings = new ConcurrentLinkedQueue<>();
     RpcServer failingServer = cluster.startRpcServer();
-    try (RpcClient senderRpc =
+    try (RpcClient senderClient =
             new RpcClient(
                 URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = startLanding(new ClusterRpc(senderRpc), warnings::add)) {
+        Landing landing = startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
       await(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
       await(() -> warnings.stream().anyMatch(line -> line.contains("estimated from the clock")));

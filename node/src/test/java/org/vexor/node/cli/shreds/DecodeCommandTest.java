@@ -42,8 +42,8 @@ final class DecodeCommandTest {
     return JSON.readTree(run.out());
   }
 
-  /// Asserts that `actual` has every value of `expected` at the same path. It may have further
-  /// fields.
+  /// Asserts that `actual` has every value of `expected` at the same path. Objects in `actual` may
+  /// have further fields, but arrays must have the same length.
   private static void assertContains(JsonNode expected, JsonNode actual, String jsonPath) {
     if (expected.isObject()) {
       expected

@@ -56,7 +56,7 @@ final class ReplayPlanTest {
   @Test
   void losesAboutTheGivenFraction() {
     int lost = ReplayPlan.create(CAPTURE, 0.3, false, 7).lost();
-    assertTrue(lost > 220 && lost < 380, "lost " + lost);
+    assertTrue(lost > 220 && lost < 380, "about 300 of 1000 must be lost: " + lost);
     assertEquals(1000, ReplayPlan.create(CAPTURE, 1, false, 7).lost());
   }
 

@@ -43,7 +43,7 @@ final class AlpenglowVoteSenderTest {
   private final Keypair senderIdentity = Keypair.generate();
   private final Keypair voter = Keypair.generate();
   private final Keypair peerIdentity = Keypair.generate();
-  private final RankMap ranks = ranks();
+  private final RankMap ranks = createValidatorSet();
   private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
   private final PortLoops loops =
       PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
@@ -55,7 +55,7 @@ final class AlpenglowVoteSenderTest {
           senderIdentity.publicKey()::equals,
           (_, datagram) -> received.add(datagram));
 
-  private RankMap ranks() {
+  private RankMap createValidatorSet() {
     List<RankedValidator> validators = new ArrayList<>();
     for (Keypair identity : List.of(senderIdentity, peerIdentity)) {
       validators.add(
