@@ -19,19 +19,20 @@ final class AlpenglowMethods {
   private AlpenglowMethods() {}
 
   /// Returns the result of `getVatActiveSetRankMap`: the validators of an epoch, with their ranks,
-  /// BLS keys and stakes. Its `value` is null if `slot` is not in the epoch of `ranks`.
+  /// BLS keys and stakes. Its `value` is null if the requested slot is not in the epoch of
+  /// `validatorSet`.
   ///
   /// @param slot the slot parameter of the request
-  /// @param contextSlot the slot to report in the `context` of the response
+  /// @param contextSlot the slot to report in the `context` of the result
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long contextSlot) {
-    ObjectNode response = JsonNodeFactory.instance.objectNode();
-    response.putObject("context").put("slot", contextSlot);
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    result.putObject("context").put("slot", contextSlot);
     if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, slot.asLong())) != ranks.epoch()) {
-      return response.putNull("value");
+      return result.putNull("value");
     }
-    ObjectNode result = response.putObject("value");
-    result.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
-    ArrayNode validators = result.putArray("validators");
+    ObjectNode value = result.putObject("value");
+    value.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
+    ArrayNode validators = value.putArray("validators");
     for (RankedValidator each : ranks.validators()) {
       validators
           .addObject()
@@ -41,7 +42,7 @@ final class AlpenglowMethods {
           .put("blsPubkeyCompressed", each.key().toString())
           .put("stake", each.stake());
     }
-    return response;
+    return result;
   }
 
   /// Returns the result of `getAgGenesisCert`: a certificate for the genesis block with an empty

@@ -16,7 +16,7 @@ import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
 /// Prints each localnet event as one JSON object per line, with the event type in the `event`
-/// field. Nodes are numbered from 1.
+/// field. The events identify nodes by 0-based indexes, but the output numbers them from 1.
 final class JsonLinesOutput implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;
 
@@ -115,6 +115,7 @@ final class JsonLinesOutput implements LocalnetOutput {
     print(newEvent("skipped").put("slot", slot).put("leader", leader + 1).put("why", reason));
   }
 
+  /// Prints that finalization has stalled or, if `durationNs` is 0, that it has resumed.
   @Override
   public void standstill(long durationNs, String reason) {
     print(newEvent("standstill").put("for_ms", durationNs / NS_PER_MS).put("why", reason));

@@ -13,7 +13,10 @@ final class LiveTable extends TextOutput {
   private final ArrayDeque<String> rows = new ArrayDeque<>();
   private int drawnLines;
   private long slots;
+
+  /// The number of slots whose block every reachable node has and, with Alpenglow, has finalized.
   private long completeSlots;
+
   private long transactions;
   private long recoveredShreds;
 
@@ -42,6 +45,7 @@ final class LiveTable extends TextOutput {
     addRowAndRedraw(LocalnetText.skippedByVotesLine(slot, leader, reason));
   }
 
+  /// Adds a row stating that finalization has stalled or, if `durationNs` is 0, has resumed.
   @Override
   public void standstill(long durationNs, String reason) {
     addRowAndRedraw(LocalnetText.standstillLine(durationNs, reason));

@@ -157,7 +157,8 @@ public final class LocalnetCommand implements Callable<Integer> {
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // Only run() closes the nodes, so call it here too. After stop(), it produces no blocks.
+      // Only Localnet.run() closes the nodes, so call it here too. After stop(), it produces no
+      // blocks.
       localnet.stop();
       LocalnetSummary _ = localnet.run();
       throw e;

@@ -66,6 +66,7 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
     delegate.passedOver(slot, leader, reason);
   }
 
+  /// Records why finalization has stalled. When it resumes, `reason` is empty.
   @Override
   public void standstill(long durationNs, String reason) {
     stallReason = reason;

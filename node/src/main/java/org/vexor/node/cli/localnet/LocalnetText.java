@@ -16,7 +16,8 @@ import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 
-/// Formats the human-readable output of `vexor localnet`. Nodes are numbered from 1.
+/// Formats the human-readable output of `vexor localnet`. The arguments identify nodes by 0-based
+/// indexes, but the output numbers them from 1.
 final class LocalnetText {
   private static final double NS_PER_MS = 1e6;
 
@@ -84,9 +85,9 @@ final class LocalnetText {
         elapsedNs / NS_PER_MS);
   }
 
-  /// Returns the column headings for [#slotLine]. `ms` is the time until the block was complete.
-  /// With Alpenglow, `final` and `last` are the median and the maximum of the nodes' finalization
-  /// times. All times are in milliseconds.
+  /// Returns the column headings for [#slotLine]. `ms` is the time from a block's first shred until
+  /// the last node completed the block. With Alpenglow, `final` and `last` are the median and the
+  /// maximum of the nodes' finalization times. All times are in milliseconds.
   static String header(Consensus consensus) {
     String header =
         String.format(
@@ -182,7 +183,7 @@ final class LocalnetText {
   ///
   /// @param plannedSlots the number of slots that the run was to last, or
   ///   [LocalnetOptions#MAX_SLOTS] if it was to run until stopped
-  static List<String> summary(LocalnetSummary summary, long plannedSlots) {
+  static List<String> summaryLines(LocalnetSummary summary, long plannedSlots) {
     List<String> lines = new ArrayList<>();
     lines.add("");
     lines.add(
@@ -204,10 +205,10 @@ final class LocalnetText {
     summary
         .incomplete()
         .forEach(
-            slot ->
+            report ->
                 lines.add(
                     String.format(
-                        Locale.ROOT, "  slot %d: %s", slot.slot(), describeProblems(slot))));
+                        Locale.ROOT, "  slot %d: %s", report.slot(), describeProblems(report))));
     lines.add(transactionsLine(summary));
     summary.client().ifPresent(client -> lines.addAll(quicClientLines(client)));
     ShredAccount shreds = summary.shreds();
@@ -306,7 +307,7 @@ final class LocalnetText {
       failures.add(
           "incomplete slots: "
               + summary.incomplete().stream()
-                  .map(slot -> String.valueOf(slot.slot()))
+                  .map(report -> String.valueOf(report.slot()))
                   .collect(Collectors.joining(", ")));
     }
     if (!summary.shreds().closes()) {

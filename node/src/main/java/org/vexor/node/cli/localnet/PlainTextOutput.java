@@ -22,6 +22,7 @@ final class PlainTextOutput extends TextOutput {
     out().flush();
   }
 
+  /// Prints that finalization has stalled or, if `durationNs` is 0, that it has resumed.
   @Override
   public void standstill(long durationNs, String reason) {
     out().println(LocalnetText.standstillLine(durationNs, reason));

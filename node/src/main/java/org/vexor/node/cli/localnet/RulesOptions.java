@@ -46,7 +46,7 @@ final class RulesOptions {
   @Option(
       names = "--repair",
       description =
-          "Validators request missing shreds from each other; implied by --kill-leader, --cut-off and --fork")
+          "Validators request missing shreds from each other (Alpenglow only); implied by --kill-leader, --cut-off and --fork")
   private boolean repairs;
 
   @Option(
@@ -147,7 +147,7 @@ final class RulesOptions {
         Arrays.stream(matcher.group(1).split(","))
             .map(number -> number.length() > 3 ? nodeCount : Integer.parseInt(number) - 1)
             .collect(Collectors.toSet());
-    if (nodeIndexes.stream().anyMatch(number -> number < 0 || number >= nodeCount)) {
+    if (nodeIndexes.stream().anyMatch(index -> index < 0 || index >= nodeCount)) {
       throw new UserException(
           option + " " + text + " is out of range: nodes are numbered 1 to " + nodeCount);
     }

@@ -7,8 +7,8 @@ import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
 
-/// The base class of the human-readable localnet outputs. It prints the banner and the summary;
-/// subclasses print the slots.
+/// The base class of the human-readable localnet outputs. It prints the start-up lines, the table
+/// header and the summary; subclasses print the slots.
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
   private int nodeCount;
@@ -55,7 +55,7 @@ abstract class TextOutput implements LocalnetOutput {
 
   @Override
   public void end(LocalnetSummary summary) {
-    LocalnetText.summary(summary, plannedSlots).forEach(out::println);
+    LocalnetText.summaryLines(summary, plannedSlots).forEach(out::println);
     out.flush();
   }
 }

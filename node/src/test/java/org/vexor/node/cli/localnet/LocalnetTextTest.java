@@ -14,7 +14,7 @@ final class LocalnetTextTest {
   /// slots.
   private static String lastSummaryLine(long blocks, long skipped) {
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
-    return LocalnetText.summary(
+    return LocalnetText.summaryLines(
             new LocalnetSummary(
                 2,
                 blocks,
