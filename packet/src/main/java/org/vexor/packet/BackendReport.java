@@ -13,7 +13,8 @@ import java.util.Optional;
 /// @param mode a backend-specific mode, such as `DatagramChannel` or `native, copy`
 /// @param device the network device that the backend is bound to, if any
 /// @param since when the backend became active
-/// @param attempts the backends that were tried, in order of preference, including the one in use
+/// @param attempts the backends that were tried or skipped, in order of preference, including the
+///   one in use
 /// @param kernelCounters statistics under the kernel's names, such as `rx_ring_full`; may be empty
 /// @param notes information for the operator
 public record BackendReport(
@@ -95,7 +96,7 @@ public record BackendReport(
 
   /// An attempt to open a backend.
   ///
-  /// @param outcome `in use`, or a description of the failure
+  /// @param outcome `in use`, or why the backend failed or was skipped
   /// @param remedy a suggested fix; empty on success or if none is known
   public record Attempt(Backend backend, String outcome, String remedy) {
     private static final String IN_USE = "in use";
@@ -111,7 +112,8 @@ public record BackendReport(
     }
   }
 
-  /// Formats the backend in use, followed by each failed attempt and note with its fix.
+  /// Formats the backend in use, followed by each unsuccessful attempt and each note, with any
+  /// suggested fixes.
   public String toText() {
     var text = new StringBuilder(backend.label()).append(" (").append(mode).append(')');
     device.ifPresent(nic -> text.append(" on ").append(nic.networkInterface()));

@@ -28,9 +28,10 @@ public interface Datagram {
   /// The source port.
   int sourcePort();
 
-  /// The upper half of the destination address, which is a local or a multicast address. Both
-  /// halves are 0 if the address is unknown. With JDK sockets that can happen for a multicast
-  /// address, and for an address that was recently added to the host.
+  /// The upper half of the destination address, such as a local or a multicast address. Both halves
+  /// are 0 if the address is unknown. With JDK sockets, that can happen on a port that is bound to
+  /// the wildcard address, for example for a multicast address or an address that was recently
+  /// added to the host.
   default long targetHigh() {
     return 0;
   }

@@ -4,7 +4,8 @@ package org.vexor.packet;
 public enum DropReason {
   /// The received datagram exceeded the port's maximum payload size.
   RECEIVE_TRUNCATED,
-  /// The kernel dropped the datagram because a receive buffer or ring was full.
+  /// A receive buffer, ring or queue was full, either in the kernel or in a tunnel or simulated
+  /// network.
   RECEIVE_BUFFER_FULL,
   /// No frame (receive buffer) was free for the datagram.
   RECEIVE_NO_FRAME,
@@ -16,10 +17,11 @@ public enum DropReason {
   RECEIVE_NOT_ALLOWED,
   /// The outgoing datagram exceeded the port's maximum payload size or the path MTU.
   SEND_TOO_LARGE,
-  /// There is no route to the destination, or its address family differs from the port's.
+  /// The destination is unreachable, for example because there is no route to it or its address
+  /// family differs from the port's.
   SEND_UNREACHABLE,
-  /// The kernel rejected the datagram for another reason, such as a firewall rule, a broadcast
-  /// address or a link that is down.
+  /// The kernel or a tunnel rejected the outgoing datagram for another reason, such as a firewall
+  /// rule, a broadcast address or a link that is down.
   SEND_REFUSED,
   /// The port was closed while the datagram was still in its send queue.
   PORT_CLOSED,

@@ -101,8 +101,8 @@ public record Endpoint(long high, long low, int port) {
   }
 
   /// Returns an endpoint with the same address and another port.
-  public Endpoint withPort(int other) {
-    return new Endpoint(high, low, other);
+  public Endpoint withPort(int newPort) {
+    return new Endpoint(high, low, newPort);
   }
 
   public InetAddress address() {

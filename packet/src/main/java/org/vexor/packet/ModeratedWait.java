@@ -9,13 +9,14 @@ import java.util.function.LongSupplier;
 /// wake-ups at high packet rates, as a NIC's interrupt moderation does.
 ///
 /// A wake-up costs more than receiving a packet. From 25,000 packets per second upward, the thread
-/// therefore pauses for 50 µs, plus the kernel's timer slack, instead of waking for the next
-/// packet. At lower rates it waits in [PacketEngine#await], which adds no latency. Not thread-safe.
+/// therefore pauses for up to 50 µs, plus the kernel's timer slack, instead of waking for the next
+/// packet. At lower rates, or if no packet arrived during the last pause, it waits in
+/// [PacketEngine#await], which returns as soon as a packet arrives. Not thread-safe.
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  /// The interval over which the packet rate is measured. It is long enough that a short burst,
-  /// such as a few hundred packets, does not count as a high rate.
+  /// The minimum interval over which the packet rate is measured. It is long enough that a short
+  /// burst, such as a few hundred packets, does not count as a high rate.
   private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// The rate counts as high if the average interval between packets is at most this long.

@@ -21,7 +21,8 @@ public interface PacketEngine extends AutoCloseable {
   ///   devices; 0 if idle
   int doWork();
 
-  /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires.
+  /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires. It may
+  /// also return earlier.
   void await(long timeoutNs);
 
   /// Makes the current or next [#await] return. Thread-safe.
@@ -53,7 +54,7 @@ public interface PacketEngine extends AutoCloseable {
   /// returned. Thread-safe.
   void release(long frame);
 
-  /// The backend in use, and why faster ones were not selected. Thread-safe.
+  /// The backend in use, and why any preferred backends were not selected. Thread-safe.
   BackendReport report();
 
   /// A snapshot of the open ports. Thread-safe.

@@ -33,7 +33,8 @@ public interface PacketPort extends AutoCloseable {
 
   /// Reserves space for one datagram of at most `lengthBytes`.
   ///
-  /// @return the offset of the payload in [#sendSegment], or [#FULL], [#TOO_LARGE], [#CLOSED]
+  /// @return the offset of the payload in [#sendSegment], or [#FULL], [#TOO_LARGE] or [#CLOSED]
+  /// @throws IllegalStateException if the previous reservation was neither committed nor cancelled
   long reserve(int lengthBytes);
 
   /// The segment that offsets from [#reserve] refer to. It does not change while the port is open.
@@ -71,10 +72,10 @@ public interface PacketPort extends AutoCloseable {
     return true;
   }
 
-  /// Submits the committed datagrams to the kernel. Those for which the kernel has no buffer space
-  /// stay queued.
+  /// Submits the committed datagrams to the kernel, or to the tunnel or simulated network. Those
+  /// for which there is no buffer space yet stay queued.
   ///
-  /// @return the number of datagrams that the kernel accepted
+  /// @return the number of datagrams that were accepted for sending
   int flush();
 
   /// The number of datagrams that are committed but not yet sent or dropped.

@@ -3,7 +3,7 @@ package org.vexor.packet;
 import org.vexor.linux.KernelException;
 
 /// Thrown when a port or an engine cannot be opened, or an operation on it fails. The message
-/// consists of [#outcome] and [#remedy].
+/// consists of [#outcome], followed by [#remedy] if that is not empty.
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

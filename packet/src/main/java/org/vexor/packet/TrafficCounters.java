@@ -137,8 +137,8 @@ public final class TrafficCounters {
     return sum;
   }
 
-  /// Returns the number of outgoing datagrams that were too large, had no route, or were rejected
-  /// by the kernel.
+  /// Returns the number of outgoing datagrams that were dropped as [DropReason#SEND_TOO_LARGE],
+  /// [DropReason#SEND_UNREACHABLE] or [DropReason#SEND_REFUSED].
   public long sendFailures() {
     return dropped(DropReason.SEND_TOO_LARGE)
         + dropped(DropReason.SEND_UNREACHABLE)

@@ -43,7 +43,8 @@ public abstract class PacketPortContract {
   /// Returns an address that the second host can bind, with port 0.
   protected abstract Endpoint farAddress();
 
-  /// Returns all addresses of the second host that the first can reach, with port 0.
+  /// Returns the addresses of the second host that the tests use, with port 0. The first host must
+  /// be able to reach each of them.
   protected List<Endpoint> farAddresses() {
     return List.of(farAddress());
   }
@@ -71,7 +72,7 @@ public abstract class PacketPortContract {
   @Test
   void deliversPayloadAndSource() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     byte[] payload = bytes(100, 1);
     assertTrue(send(sender, payload, receiver.localEndpoint()));
     drive(() -> received.size() == 1);
@@ -82,7 +83,7 @@ public abstract class PacketPortContract {
   @Test
   void preservesBoundariesFromEmptyToMaxPayload() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     int[] lengths = {0, 1, 2, 63, 64, 1203, 1228, 1232, sender.maxPayloadBytes()};
     for (int length : lengths) {
       assertTrue(send(sender, bytes(length, length), receiver.localEndpoint()));
@@ -95,7 +96,7 @@ public abstract class PacketPortContract {
 
   @Test
   void rejectsAndCountsOversizedPayload() {
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertEquals(PacketPort.TOO_LARGE, sender.reserve(sender.maxPayloadBytes() + 1));
     assertEquals(1, sender.counters().dropped(DropReason.SEND_TOO_LARGE));
     assertEquals(0, sender.queued());
@@ -104,7 +105,7 @@ public abstract class PacketPortContract {
   @Test
   void reportsFullQueueWithoutLosingDatagrams() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     int committed = 0;
     while (send(sender, bytes(64, committed), receiver.localEndpoint())) {
       committed++;
@@ -124,7 +125,7 @@ public abstract class PacketPortContract {
   @Test
   void cancelledReservationSendsNothing() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertTrue(sender.reserve(10) >= 0);
     sender.cancel();
     assertEquals(0, sender.queued());
@@ -135,7 +136,7 @@ public abstract class PacketPortContract {
 
   @Test
   void unbalancedReserveAndCommitThrow() {
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertTrue(sender.reserve(10) >= 0);
     assertThrows(IllegalStateException.class, () -> sender.reserve(10));
     sender.cancel();
@@ -146,7 +147,7 @@ public abstract class PacketPortContract {
   @Test
   void commitsLessThanReserved() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     long offset = sender.reserve(500);
     MemorySegment.copy(MemorySegment.ofArray(bytes(7, 7)), 0, sender.sendSegment(), offset, 7);
     Endpoint to = receiver.localEndpoint();
@@ -158,7 +159,7 @@ public abstract class PacketPortContract {
   @Test
   void countsSentAndReceivedTraffic() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     for (int i = 0; i < 20; i++) {
       assertTrue(send(sender, bytes(30 + i, i), receiver.localEndpoint()));
     }
@@ -256,7 +257,7 @@ public abstract class PacketPortContract {
     PacketPort denyingPort = far.open(options.withSenders(List.of(unrelatedSubnet)), this::collect);
     PacketPort allowingPort =
         far.open(options.withSenders(List.of(unrelatedSubnet, clientOnly)), this::collect);
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertTrue(send(sender, bytes(7, 1), denyingPort.localEndpoint()));
     assertTrue(send(sender, bytes(8, 2), allowingPort.localEndpoint()));
     drive(() -> received.size() == 1);
@@ -280,7 +281,7 @@ public abstract class PacketPortContract {
               }));
     }
     assertEquals(counts.length, far.ports().size());
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     for (int i = 0; i < counts.length; i++) {
       assertTrue(send(sender, bytes(i + 1, i), ports.get(i).localEndpoint()));
     }
@@ -304,7 +305,7 @@ public abstract class PacketPortContract {
               }
               collect(firstFarPort(), datagram);
             });
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     int total = 10 * OPTIONS.receiveFrames();
     for (int i = 0; i < total; i++) {
       int expected = i + 1;
@@ -341,7 +342,7 @@ public abstract class PacketPortContract {
               }
               collect(port, datagram);
             });
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     int total = 2 * OPTIONS.receiveFrames();
     for (int i = 0; i < total; i++) {
       int expected = i + 1;
@@ -367,7 +368,7 @@ public abstract class PacketPortContract {
               frame[0] = datagram.retain();
               collect(port, datagram);
             });
-    assertTrue(send(sender(), bytes(20, 0), receiver.localEndpoint()));
+    assertTrue(send(openSender(), bytes(20, 0), receiver.localEndpoint()));
     drive(() -> received.size() == 1);
     far.release(frame[0]);
     assertThrows(IllegalStateException.class, () -> far.release(frame[0]));
@@ -385,7 +386,7 @@ public abstract class PacketPortContract {
               }
               collect(port, datagram);
             });
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertTrue(send(sender, bytes(20, 0), receiver.localEndpoint()));
     assertThrows(IllegalArgumentException.class, () -> drive(() -> false));
     shouldThrow[0] = false;
@@ -407,14 +408,14 @@ public abstract class PacketPortContract {
     assertTrue(far.ports().isEmpty());
     PacketPort rebound = far.open(PortOptions.bind(endpoint), this::collect);
     assertEquals(endpoint, rebound.localEndpoint());
-    assertTrue(send(sender(), bytes(9, 9), endpoint));
+    assertTrue(send(openSender(), bytes(9, 9), endpoint));
     drive(() -> received.size() == 1);
   }
 
   @Test
   void closingAPortFlushesWhatWasCommitted() {
     PacketPort receiver = openReceiver();
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     assertTrue(send(sender, bytes(40, 4), receiver.localEndpoint()));
     sender.close();
     drive(() -> received.size() == 1);
@@ -430,7 +431,7 @@ public abstract class PacketPortContract {
               collect(port, datagram);
               port.close();
             });
-    PacketPort sender = sender();
+    PacketPort sender = openSender();
     for (int i = 0; i < 3; i++) {
       assertTrue(send(sender, bytes(40, i), receiver.localEndpoint()));
     }
@@ -473,7 +474,7 @@ public abstract class PacketPortContract {
   @Test
   void awaitEndsWhenADatagramArrives() {
     PacketPort receiver = openReceiver();
-    assertTrue(send(sender(), bytes(3, 3), receiver.localEndpoint()));
+    assertTrue(send(openSender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
     long startNs = System.nanoTime();
     while (received.isEmpty() && System.nanoTime() - startNs < TIMEOUT_NS) {
@@ -594,7 +595,7 @@ public abstract class PacketPortContract {
   }
 
   /// Opens a port on the near engine.
-  private PacketPort sender() {
+  private PacketPort openSender() {
     return near.open(PortOptions.bind(nearAddress()), this::collect);
   }
 

@@ -99,8 +99,8 @@ final class Receiver {
     return deliver();
   }
 
-  /// Receives and delivers the datagrams of a port until its socket is drained or [#MAX_PER_CYCLE]
-  /// is reached.
+  /// Receives and delivers the datagrams of a port until its socket is drained or reports an error,
+  /// the port is closed, or [#MAX_PER_CYCLE] is reached.
   ///
   /// @return the number of datagrams processed, including those that were dropped
   int receive(SocketPort socketPort) {
@@ -181,8 +181,8 @@ final class Receiver {
             receiveBatch.sourceHigh(message),
             receiveBatch.sourceLow(message),
             receiveBatch.sourcePort(message));
-        // Set the datagram's destination address. If the port cannot determine that address itself,
-        // it is read from the PKTINFO control message.
+        // Set the datagram's destination address. Unless the port is bound to a specific address,
+        // the destination is read from the PKTINFO control message.
         boolean hasPacketInfo =
             receivingPort.asksForTarget() && receiveBatch.readTarget(message, packetInfo);
         receivingPort.tellTarget(datagram, packetInfo, hasPacketInfo);
@@ -251,7 +251,7 @@ final class Receiver {
   }
 
   /// Handles a recvmmsg call that received nothing. An error that indicates a bug is thrown. Any
-  /// other error is passed to the port: it is either EAGAIN or a pending error from an earlier
+  /// other error is passed to the port. It is normally EAGAIN, or a pending error from an earlier
   /// send, which recvmmsg has cleared without losing a datagram.
   private static void handleError(int errno, SocketPort socketPort) {
     boolean isBug =

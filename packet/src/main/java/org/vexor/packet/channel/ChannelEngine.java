@@ -37,7 +37,7 @@ public final class ChannelEngine implements PacketEngine {
   private final ByteBuffer[] frameBuffers;
   private final List<ChannelPort> ports = new CopyOnWriteArrayList<>();
   private final TrafficCounters counters = new TrafficCounters();
-  private volatile boolean closed;
+  private volatile boolean isClosed;
 
   /// Creates an engine.
   ///
@@ -79,7 +79,7 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public PacketPort open(PortOptions portOptions, DatagramHandler handler) {
-    if (closed) {
+    if (isClosed) {
       throw new PortException("port " + portOptions.bind() + " not opened: the engine is closed");
     }
     var port =
@@ -109,7 +109,7 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public void await(long timeoutNs) {
-    if (closed) {
+    if (isClosed) {
       return;
     }
     try {
@@ -154,10 +154,10 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public void close() {
-    if (closed) {
+    if (isClosed) {
       return;
     }
-    closed = true;
+    isClosed = true;
     ports.forEach(ChannelPort::close);
     try {
       selector.close();

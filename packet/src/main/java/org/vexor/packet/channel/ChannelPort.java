@@ -47,7 +47,7 @@ final class ChannelPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters) {
-    this(engine, channels, portOptions, options, handler, counters, replyAddresses(channels));
+    this(engine, channels, portOptions, options, handler, counters, createReplyAddresses(channels));
   }
 
   private ChannelPort(
@@ -58,7 +58,7 @@ final class ChannelPort extends RingPort {
       DatagramHandler handler,
       TrafficCounters counters,
       AskedAddresses replyAddresses) {
-    super(ring(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
+    super(createRing(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
     this.replyAddresses = replyAddresses;
     this.engine = engine;
     this.portOptions = portOptions;
@@ -69,11 +69,11 @@ final class ChannelPort extends RingPort {
     this.datagram = new FrameDatagram(engine.frames(), engine.ledger());
   }
 
-  private static AskedAddresses replyAddresses(PortChannels channels) {
+  private static AskedAddresses createReplyAddresses(PortChannels channels) {
     return channels.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
-  private static SendRing ring(EngineOptions options, TrafficCounters counters) {
+  private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
     int slotBytes = ChannelEngine.frameBytes(options);
     MemorySegment memory =
         Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, Long.BYTES);
@@ -86,7 +86,8 @@ final class ChannelPort extends RingPort {
     return local;
   }
 
-  /// Receives until each channel is drained or has reached [#RECEIVE_LIMIT].
+  /// Receives from each channel until it is drained or has reached [#RECEIVE_LIMIT]. Stops early if
+  /// the port is closed or no receive buffer is free.
   ///
   /// @return the number of datagrams received, including those that were then dropped
   int receive() {
@@ -104,7 +105,7 @@ final class ChannelPort extends RingPort {
       drained &= received < RECEIVE_LIMIT;
     }
     // The primary channel (index 0) receives the datagrams to addresses that were added since the
-    // last scan of the host's addresses.
+    // last scan of the host's addresses, so traffic on it may call for a new scan.
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }
@@ -117,7 +118,7 @@ final class ChannelPort extends RingPort {
       return setting == PortSetting.UNFRAGMENTED && channels.unfragmented(value != 0);
     } catch (IOException e) {
       throw new PortException(
-          "cannot disable fragmentation on " + local + ": " + e.getMessage(), e);
+          "cannot set IP_DONTFRAGMENT on " + local + ": " + e.getMessage(), e);
     }
   }
 

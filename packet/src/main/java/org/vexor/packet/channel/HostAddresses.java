@@ -23,7 +23,8 @@ final class HostAddresses {
   private HostAddresses() {}
 
   /// Returns the local addresses that have the same address family as `bind`, each with the port of
-  /// `bind`. Link-local addresses are excluded.
+  /// `bind`. Link-local addresses are excluded. The result is empty if the addresses cannot be
+  /// listed.
   static Set<Endpoint> of(Endpoint bind) {
     Set<Endpoint> addresses = new HashSet<>();
     try (Stream<InetAddress> hostAddresses =
@@ -36,7 +37,7 @@ final class HostAddresses {
           .filter(address -> address.isIpv4() == bind.isIpv4())
           .forEach(addresses::add);
     } catch (IOException e) {
-      return addresses; // the addresses cannot be listed
+      return addresses;
     }
     return addresses;
   }

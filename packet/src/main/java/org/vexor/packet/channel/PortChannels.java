@@ -22,7 +22,7 @@ import org.vexor.packet.PortOptions;
 
 /// The `DatagramChannel`s of a port. The primary channel is bound to the requested address. If that
 /// is the wildcard address and SO_REUSEADDR was not requested, there is one more channel for each
-/// local address.
+/// address that [HostAddresses] lists, up to [#MAX_CHANNELS] in total.
 ///
 /// The JDK can neither report a datagram's destination address nor set its source address, but both
 /// are implied by a channel that is bound to a specific address. The kernel prefers such a channel,
@@ -45,7 +45,10 @@ final class PortChannels {
   private final Selector selector;
   private final BoundChannel primary;
   private final List<BoundChannel> boundChannels = new ArrayList<>();
-  private boolean unfragmented;
+
+  /// Whether the channels, including those opened later, set the Don't Fragment (DF) bit.
+  private boolean dontFragment;
+
   private long lastScanNs;
 
   private PortChannels(PortOptions options, Selector selector) throws IOException {
@@ -69,7 +72,7 @@ final class PortChannels {
               + options.bind()
               + ": "
               + e.getMessage()
-              + "; choose another port, or stop the process that uses it (ss -ulpn)",
+              + "; if it is in use, choose another port, or stop its process (ss -ulpn)",
           e);
     }
   }
@@ -88,7 +91,7 @@ final class PortChannels {
       if (reuseAddress) {
         channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       }
-      if (unfragmented) {
+      if (dontFragment) {
         channel.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, true);
       }
       channel.bind(bind.toSocketAddress());
@@ -104,13 +107,13 @@ final class PortChannels {
     }
   }
 
-  /// Joins a multicast group on every multicast-capable interface, because [PortOptions] does not
-  /// name an interface.
+  /// Joins a multicast group on every multicast-capable interface that is up, because [PortOptions]
+  /// does not name an interface.
   private static void join(DatagramChannel channel, InetAddress group) throws IOException {
     int joined = 0;
-    for (NetworkInterface candidate : NetworkInterface.networkInterfaces().toList()) {
-      if (hasMulticast(candidate)) {
-        var _ = channel.join(group, candidate);
+    for (NetworkInterface networkInterface : NetworkInterface.networkInterfaces().toList()) {
+      if (hasMulticast(networkInterface)) {
+        var _ = channel.join(group, networkInterface);
         joined++;
       }
     }
@@ -119,9 +122,9 @@ final class PortChannels {
     }
   }
 
-  private static boolean hasMulticast(NetworkInterface candidate) {
+  private static boolean hasMulticast(NetworkInterface networkInterface) {
     try {
-      return candidate.isUp() && candidate.supportsMulticast();
+      return networkInterface.isUp() && networkInterface.supportsMulticast();
     } catch (SocketException e) {
       return false; // the interface has been removed
     }
@@ -176,7 +179,7 @@ final class PortChannels {
     for (BoundChannel stale :
         boundChannels.stream()
             .skip(1)
-            .filter(candidate -> !missing.remove(candidate.local))
+            .filter(bound -> !missing.remove(bound.local))
             .toList()) {
       boundChannels.remove(stale);
       close(stale.channel);
@@ -184,7 +187,8 @@ final class PortChannels {
     if (missing.isEmpty()) {
       return;
     }
-    // SO_REUSEADDR is set only while binding, so that no other socket can share the port.
+    // SO_REUSEADDR is set only while binding, so that other sockets cannot use that option to share
+    // the port afterwards.
     setReuseAddress(true);
     missing.stream()
         .limit(MAX_CHANNELS - boundChannels.size())
@@ -204,12 +208,12 @@ final class PortChannels {
   }
 
   private void setReuseAddress(boolean enabled) {
-    for (BoundChannel candidate : boundChannels) {
+    for (BoundChannel bound : boundChannels) {
       try {
-        candidate.channel.setOption(StandardSocketOptions.SO_REUSEADDR, enabled);
+        bound.channel.setOption(StandardSocketOptions.SO_REUSEADDR, enabled);
       } catch (IOException e) {
         throw new PortException(
-            "port " + candidate.local + " cannot be shared: " + e.getMessage(), e);
+            "cannot set SO_REUSEADDR on " + bound.local + ": " + e.getMessage(), e);
       }
     }
   }
@@ -222,15 +226,15 @@ final class PortChannels {
     if (!primary.channel.supportedOptions().contains(option)) {
       return false;
     }
-    for (BoundChannel candidate : boundChannels) {
-      candidate.channel.setOption(option, enabled);
+    for (BoundChannel bound : boundChannels) {
+      bound.channel.setOption(option, enabled);
     }
-    unfragmented = enabled;
+    dontFragment = enabled;
     return true;
   }
 
   void close() {
-    boundChannels.forEach(candidate -> close(candidate.channel));
+    boundChannels.forEach(bound -> close(bound.channel));
   }
 
   private void close(DatagramChannel channel) {

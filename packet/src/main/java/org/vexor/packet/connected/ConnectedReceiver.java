@@ -47,8 +47,8 @@ final class ConnectedReceiver {
     return view.duplicate().clear();
   }
 
-  /// Receives a socket's datagrams and passes them to its handler, until the socket is drained or
-  /// [#MAX_PER_CYCLE] is reached.
+  /// Receives a socket's datagrams and passes them to its handler, until the socket is drained,
+  /// reports an error or is closed, or [#MAX_PER_CYCLE] is reached.
   ///
   /// @return the number of datagrams delivered
   int receive(ConnectedSocket socket) {

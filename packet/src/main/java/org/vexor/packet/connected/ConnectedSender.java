@@ -31,8 +31,8 @@ final class ConnectedSender {
   /// The same limit for IPv6, whose header is 20 bytes longer.
   private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
-  /// GSO is disabled after this many consecutive failures, which indicate that the device or the
-  /// kernel does not support it.
+  /// GSO is disabled once [#gsoFailures] reaches this number, which indicates that the device or
+  /// the kernel does not support it.
   private static final int MAX_GSO_FAILURES = 8;
 
   private final Staging staging;
@@ -48,7 +48,10 @@ final class ConnectedSender {
   /// The number of datagrams in each message of the batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
 
+  /// The number of GSO messages that failed as unsupported since the last one that was sent.
   private int gsoFailures;
+
+  /// The number of messages in the batch.
   private int messageCount;
 
   ConnectedSender(Staging staging, TrafficCounters counters) {
@@ -56,7 +59,7 @@ final class ConnectedSender {
     this.counters = counters;
   }
 
-  /// Sends all staged datagrams of `socket`.
+  /// Sends the staged datagrams of `socket`, and counts those that cannot be sent as dropped.
   ///
   /// @return the number that the kernel accepted
   int send(ConnectedSocket socket) {

@@ -49,7 +49,7 @@ public final class ConnectedSockets implements AutoCloseable {
   /// The number of open sockets.
   private final AtomicInteger openCount = new AtomicInteger();
 
-  private boolean closed;
+  private boolean isClosed;
 
   /// Creates an empty set of sockets.
   ///
@@ -58,9 +58,10 @@ public final class ConnectedSockets implements AutoCloseable {
 
   /// Opens a socket on an ephemeral port and connects it to `peer`.
   ///
-  /// @throws PortException if there is no route to the peer or no free file descriptor
+  /// @throws PortException if this set is closed or a system call fails, for example without a
+  ///   route to the peer or a free file descriptor
   public ConnectedSocket open(Endpoint peer, PeerHandler handler) {
-    if (closed) {
+    if (isClosed) {
       throw new PortException("cannot open a socket to " + peer + ": the engine is closed");
     }
     UdpSocket socket = null;
@@ -143,7 +144,7 @@ public final class ConnectedSockets implements AutoCloseable {
     return true;
   }
 
-  /// Sends all staged datagrams.
+  /// Sends the staged datagrams, and counts those that cannot be sent as dropped.
   ///
   /// @return the number of datagrams that the kernel accepted
   public int flush() {
@@ -161,9 +162,10 @@ public final class ConnectedSockets implements AutoCloseable {
     return sent;
   }
 
-  /// Receives from each ready socket, up to a limit per socket.
+  /// Receives from the sockets that are ready. Both the number of sockets and the number of
+  /// datagrams per socket are limited in each call.
   ///
-  /// @return the number of datagrams received
+  /// @return the number of datagrams delivered
   public int receive() {
     if (openCount.getPlain() == 0) {
       return 0;
@@ -195,8 +197,8 @@ public final class ConnectedSockets implements AutoCloseable {
   /// Closes all sockets and the epoll instance.
   @Override
   public void close() {
-    if (!closed) {
-      closed = true;
+    if (!isClosed) {
+      isClosed = true;
       for (ConnectedSocket socket : sockets) {
         if (socket != null) {
           socket.close();

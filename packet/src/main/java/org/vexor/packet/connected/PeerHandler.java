@@ -3,7 +3,7 @@ package org.vexor.packet.connected;
 import java.nio.ByteBuffer;
 
 /// Receives the datagrams and errors of a connected socket. It is called on the engine's thread,
-/// from `doWork` or `flush`, and may send on or close any socket.
+/// while [ConnectedSockets] receives or flushes, and may send on or close any socket.
 public interface PeerHandler {
   /// Handles a datagram.
   ///
@@ -15,9 +15,9 @@ public interface PeerHandler {
   /// unless the socket has been closed.
   default void batchEnd(ConnectedSocket socket) {}
 
-  /// Called when the kernel reports a socket error, which usually means that an earlier datagram
-  /// was not delivered: ECONNREFUSED for a closed port, EHOSTUNREACH or similar for a missing
-  /// route.
+  /// Called when the kernel reports a socket error that usually means that an earlier datagram was
+  /// not delivered: ECONNREFUSED for a closed port, EHOSTUNREACH or similar for a missing route.
+  /// Other send errors are only counted as drops.
   ///
   /// @param errno a constant of [org.vexor.linux.Errno]
   void failed(ConnectedSocket socket, int errno);

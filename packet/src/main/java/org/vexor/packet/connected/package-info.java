@@ -10,11 +10,11 @@
 /// ```
 ///
 /// A [org.vexor.packet.PacketPort] has its own buffers and is polled in every duty cycle, which
-/// suits a few ports. These sockets share their buffers, so an idle one costs only kernel memory.
+/// suits a few ports. These sockets share their buffers, so an idle one needs very little memory.
 /// They always use the kernel's stack, even if AF_XDP serves the engine's ports.
 ///
-/// Every staged datagram is sent or counted as dropped before `flush` returns. Each socket error is
-/// reported once. Datagrams are never fragmented (DF).
+/// Every staged datagram is sent or counted as dropped before `flush` returns. Datagrams
+/// are never fragmented (DF).
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.connected;

@@ -44,10 +44,10 @@ final class DeviceFindings {
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
     findings.add(link());
-    findings.add(driver());
+    findings.add(checkDriver());
     findings.add(program());
     findings.add(mtu());
-    findings.add(queues());
+    findings.add(checkQueues());
     findings.add(rss());
     findings.add(offloads());
     vlan().ifPresent(findings::add);
@@ -90,7 +90,7 @@ final class DeviceFindings {
             Remedy.advice("check the cable and the link partner"));
   }
 
-  private Finding driver() {
+  private Finding checkDriver() {
     String driver =
         device
             .driver()
@@ -98,7 +98,7 @@ final class DeviceFindings {
             .orElse("unknown driver");
     if (device.link().mac() < 0) {
       return finding(
-          "driver", State.OK, driver + ": no Ethernet headers", "received through kernel sockets");
+          "driver", State.OK, driver + ": no Ethernet headers", "its datagrams arrive through kernel sockets");
     }
     if (device.features().isEmpty()) {
       return finding(
@@ -126,7 +126,7 @@ final class DeviceFindings {
           "driver", State.OK, observation, "AF_XDP in generic mode, because " + policy.evidence());
     }
     return features.hasNativeXdp() && features.hasRedirect()
-        ? finding("driver", State.OK, observation, "AF_XDP in native mode")
+        ? finding("driver", State.OK, observation, "the driver allows AF_XDP in native mode")
         : finding(
             "driver",
             State.WARN,
@@ -153,7 +153,7 @@ final class DeviceFindings {
                     Remedy.advice(unsupported.remedy())))
         .orElseGet(
             () ->
-                finding("xdp_program", State.OK, "none attached", "Vexor can attach its program"));
+                finding("xdp_program", State.OK, "none attached", "the XDP hook is free for Vexor's program"));
   }
 
   private Finding mtu() {
@@ -175,10 +175,10 @@ final class DeviceFindings {
                     "ip link set dev " + quotedName + " mtu 1500",
                     "ip link set dev " + quotedName + " mtu " + device.link().mtu())
                 .disruptive("all hosts on the network segment must use the same MTU"))
-        : finding("mtu", State.OK, observation, "fits");
+        : finding("mtu", State.OK, observation, "not known to restrict the XDP mode");
   }
 
-  private Finding queues() {
+  private Finding checkQueues() {
     int queues = device.receiveQueues();
     String observation =
         queues
@@ -187,8 +187,8 @@ final class DeviceFindings {
                 .channels()
                 .map(channels -> " of " + Math.max(queues, maxQueues(channels)))
                 .orElse("");
-    List<Integer> all = IntStream.range(0, Math.max(1, queues)).boxed().toList();
-    Optional<Probe.Unsupported> queueConflict = probe.queues(device, all).obstacle();
+    List<Integer> queueIds = IntStream.range(0, Math.max(1, queues)).boxed().toList();
+    Optional<Probe.Unsupported> queueConflict = probe.queues(device, queueIds).obstacle();
     if (queueConflict.isPresent()) {
       return finding(
           "queues",
@@ -225,12 +225,12 @@ final class DeviceFindings {
               ? "packets may arrive on any queue"
               : "one queue, so RSS does not apply");
     }
-    String queues =
+    String queueList =
         device.rssQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
     return finding(
         "rss",
         State.OK,
-        "RSS spreads over queues " + queues,
+        "RSS spreads over queues " + queueList,
         "each of these queues needs an AF_XDP socket");
   }
 
@@ -244,13 +244,13 @@ final class DeviceFindings {
     }
     if (enabled.isEmpty()) {
       return finding(
-          "offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
+          "offloads", State.OK, "rx-udp-gro-forwarding and rx-lro are off", "XDP sees individual datagrams");
     }
     return finding(
         "offloads",
         State.WARN,
         String.join(" and ", enabled) + " on",
-        "datagrams are coalesced before XDP sees them, and LRO prevents native XDP",
+        "datagrams may be coalesced before XDP sees them, and LRO prevents native XDP",
         Remedy.command(ethtoolCommand(enabled, "off"), ethtoolCommand(enabled, "on")));
   }
 

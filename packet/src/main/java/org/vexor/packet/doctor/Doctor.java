@@ -18,7 +18,7 @@ import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
-/// namespace support the fastest backends. The checks change nothing, and take tens of
+/// namespace support the fastest backends. The checks change nothing, and usually take tens of
 /// milliseconds. Linux only.
 public final class Doctor {
   private final Surroundings environment;
@@ -27,7 +27,8 @@ public final class Doctor {
     this.environment = environment;
   }
 
-  /// Checks everything that affects backend selection.
+  /// Checks the process, the host and its interfaces, and predicts which backends are available.
+  /// The firewall rules are checked only if the bind address has a port other than 0.
   ///
   /// @param selection the selection criteria. If they name no interface, the non-loopback
   ///   interfaces that are up are checked, or those that are down if none is up
@@ -134,7 +135,6 @@ public final class Doctor {
         Remedy.advice("choose one of: " + names(links)));
   }
 
-  /// Checks one interface.
   private List<Finding> device(Link link) {
     try {
       return new DeviceFindings(

@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks whether any firewall rules match a UDP port. AF_XDP would bypass such rules.
+/// Checks whether any firewall rules list a UDP destination port. AF_XDP would bypass such rules.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String BYPASS_WARNING =
@@ -11,16 +11,18 @@ final class FirewallFindings {
 
   private FirewallFindings() {}
 
-  /// Returns a warning if a rule matches `port`. An empty `rules` means that the rules could not be
-  /// read, which makes the result unknown.
+  /// Returns a finding about the rules that list `port`, which is a warning if there are any.
+  ///
+  /// @param rules the host's rules, or empty if they could not be read; the state is then
+  ///   [State#UNKNOWN]
   static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
       return Finding.of(
-          TOPIC, State.UNKNOWN, "this user cannot read the firewall rules", BYPASS_WARNING);
+          TOPIC, State.UNKNOWN, "cannot read the firewall rules (requires CAP_NET_ADMIN, and nft or iptables-save)", BYPASS_WARNING);
     }
     List<String> matchingRules = rules.get().naming(port);
     if (matchingRules.isEmpty()) {
-      return Finding.of(TOPIC, State.OK, "no rule matches UDP port " + port, BYPASS_WARNING);
+      return Finding.of(TOPIC, State.OK, "no rule lists UDP port " + port, BYPASS_WARNING);
     }
     return Finding.of(
         TOPIC,

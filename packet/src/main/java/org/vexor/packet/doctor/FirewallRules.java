@@ -34,9 +34,9 @@ public record FirewallRules(String text) {
   private static final Pattern DROP_OR_REJECT = Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b");
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
-  /// Reads the rules of this process's network namespace, which takes a few milliseconds. Returns
-  /// empty if neither tool is installed or the tool fails, for example because the process lacks
-  /// CAP_NET_ADMIN.
+  /// Reads the rules of this process's network namespace with `nft` or, if that is not installed,
+  /// with `iptables-save`. This usually takes a few milliseconds. Returns empty if neither tool is
+  /// installed or the tool fails, for example because the process lacks CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
     for (List<String> tool : LIST_COMMANDS) {
       for (String directory : TOOL_DIRECTORIES) {
@@ -82,12 +82,13 @@ public record FirewallRules(String text) {
     }
   }
 
-  /// Returns the rules that match a UDP destination port, each as a line of [#text].
+  /// Returns the rules that list this UDP destination port by number or in a range, each as a line
+  /// of [#text]. Rules without a port, named sets and default policies are not considered.
   public List<String> naming(int port) {
     return text.lines().map(String::strip).filter(line -> matchesPort(line, port)).toList();
   }
 
-  /// Returns the rules that drop or reject datagrams to a UDP port.
+  /// Returns those rules of [#naming] that drop or reject datagrams.
   public List<String> refusing(int port) {
     return naming(port).stream().filter(line -> DROP_OR_REJECT.matcher(line).find()).toList();
   }

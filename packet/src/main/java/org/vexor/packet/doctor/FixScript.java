@@ -3,14 +3,14 @@ package org.vexor.packet.doctor;
 import java.util.Optional;
 
 /// Generates a POSIX shell script, to be run as root, from the fixes of a [Diagnosis]. Each command
-/// is preceded by its finding and its undo command. The script is idempotent. Commands that may
-/// interrupt traffic are commented out.
+/// is preceded by its finding and, if it has one, its undo command. The script is idempotent.
+/// Commands that may disrupt traffic or other services are commented out.
 public final class FixScript {
   private static final String HEADER =
       """
       #!/bin/sh
       # Fixes suggested by 'vexor doctor'. Review them, then run as root: sh fix.sh
-      # The 'undo' line above each command reverts it. Commands that may interrupt
+      # An 'undo' line above a command reverts it. Commands that may interrupt
       # traffic are commented out: remove the # to apply them.
 
       if [ "$(id -u)" -ne 0 ]; then
@@ -22,7 +22,9 @@ public final class FixScript {
 
   private FixScript() {}
 
-  /// Returns the text of a script that fixes the warnings and problems of `diagnosis`.
+  /// Returns the text of a script for the warnings and problems of `diagnosis`. For each of them,
+  /// it contains the first fix that is a command for root. If there is none, the first fix of
+  /// another kind, if any, appears as a comment.
   public static String of(Diagnosis diagnosis) {
     StringBuilder script = new StringBuilder(HEADER);
     diagnosis.findings().stream()

@@ -46,7 +46,7 @@ final class KernelFindings {
     // Tests whether recvmmsg and sendmmsg work.
     Probe batches = environment.batches().move();
     List<Finding> findings = new ArrayList<>();
-    findings.add(version());
+    findings.add(checkVersion());
     findings.add(fromProbe("af_xdp_socket", "an AF_XDP socket", socket));
     findings.add(fromProbe("bpf_program", "an XDP program", program));
     findings.add(fromProbe("io_uring", "io_uring multishot receive", uring));
@@ -62,10 +62,10 @@ final class KernelFindings {
 
   /// Runs only the checks that also apply to a validator client, such as Agave, that uses AF_XDP.
   List<Finding> forValidatorClients() {
-    return List.of(version(), lockdown(), jit());
+    return List.of(checkVersion(), lockdown(), jit());
   }
 
-  private Finding version() {
+  private Finding checkVersion() {
     Optional<KernelVersion> kernel = environment.privileges().kernel();
     if (kernel.isEmpty()) {
       return Finding.of(
@@ -82,7 +82,7 @@ final class KernelFindings {
           Remedy.advice("run Linux 6.1 or newer"));
     }
     return version.isAtLeast(MULTISHOT_VERSION[0], MULTISHOT_VERSION[1])
-        ? Finding.of("kernel", State.OK, observation, "supports all backends")
+        ? Finding.of("kernel", State.OK, observation, "recent enough for all backends")
         : Finding.of(
             "kernel",
             State.WARN,
@@ -99,7 +99,7 @@ final class KernelFindings {
               topic,
               State.OK,
               feature + " works" + (details.isEmpty() ? "" : " (" + details + ")"),
-              "tried");
+              "verified by a test");
       case Probe.Unsupported(Cause cause, String reason, String remedy) ->
           new Finding(
               topic,
@@ -132,7 +132,7 @@ final class KernelFindings {
                   "seccomp",
                   State.OK,
                   "a seccomp filter is active",
-                  "it allows all tested system calls; a blocked call fails with EPERM or ENOSYS")
+                  "no test failed because of it; a blocked call fails with EPERM or ENOSYS")
               : new Finding(
                   "seccomp",
                   Optional.empty(),
@@ -141,7 +141,7 @@ final class KernelFindings {
                       + blocked.stream()
                           .map(Probe.Unsupported::why)
                           .collect(Collectors.joining("; ")),
-                  "the kernel supports the call, but the filter blocks it",
+                  "features that need a blocked call are unavailable",
                   List.of(Remedy.advice(blocked.getFirst().remedy())));
       case UNKNOWN ->
           Finding.of(

@@ -86,8 +86,9 @@ final class PrivilegeFindings {
         remedies());
   }
 
-  /// Returns the ways to obtain the missing capabilities, best first. The best one, if it is
-  /// available, does not change how the program is started.
+  /// Returns the applicable ways to obtain the capabilities for AF_XDP, best first: a helper
+  /// executable that Vexor's launcher scripts use automatically, a command prefix, and the settings
+  /// of a service or container.
   List<Remedy> remedies() {
     List<Remedy> fixes = new ArrayList<>();
     capabilityRemedy

@@ -60,15 +60,14 @@ public record Remedy(
     return new Remedy(kind, text, asRoot, undo, disturbs, note);
   }
 
-  /// Returns a copy that is marked as possibly interrupting traffic, with a note that explains the
-  /// risk.
+  /// Returns a copy in which [#disturbs] is set, with a note that explains the risk.
   Remedy disruptive(String note) {
     return new Remedy(kind, text, asRoot, undo, true, note);
   }
 
   /// Returns the command line that the current user can paste into a shell, wrapped in `sudo` or
   /// `su` if necessary. If this fix is a prefix, it is followed by the placeholder `COMMAND`, which
-  /// stands for the command that starts the program.
+  /// stands for the command that starts the program. Advice is returned unchanged.
   public String paste(AsRoot root) {
     String line = kind == Kind.PREFIX ? text + " COMMAND" : text;
     return asRoot ? root.line(line) : line;

@@ -8,7 +8,7 @@ public enum State {
   OK,
   /// The checked item works, but could be faster or safer.
   WARN,
-  /// The checked item prevents the use of a better backend or transport.
+  /// The checked item prevents the use of at least one backend or transport.
   PROBLEM,
   /// The check could not be performed.
   UNKNOWN;

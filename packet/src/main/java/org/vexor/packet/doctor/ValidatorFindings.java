@@ -28,9 +28,9 @@ final class ValidatorFindings {
   /// Runs all checks that apply to the validator client.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
-    findings.add(driver());
+    findings.add(checkDriver());
     findings.add(program());
-    findings.add(queues());
+    findings.add(checkQueues());
     if (validator == Validator.FIREDANCER) {
       findings.add(channels());
       findings.add(offloads());
@@ -44,7 +44,7 @@ final class ValidatorFindings {
     return Finding.on(interfaceName, topic, state, observation, meaning, remedies);
   }
 
-  private Finding driver() {
+  private Finding checkDriver() {
     String driver = device.driver().map(info -> info.driver()).orElse("unknown driver");
     if (device.link().kind().equals("bond")) {
       return validator == Validator.AGAVE
@@ -124,10 +124,10 @@ final class ValidatorFindings {
                     + device.program().get().programId()));
   }
 
-  private Finding queues() {
+  private Finding checkQueues() {
     if (device.takenQueues().isEmpty()) {
       return finding(
-          "queues", State.OK, "no queue has an AF_XDP socket", "all queues are available");
+          "queues", State.OK, "no AF_XDP socket is reported on any queue", "no conflict detected (such sockets are reported only from Linux 6.14)");
     }
     String boundQueues =
         device.takenQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
@@ -162,11 +162,11 @@ final class ValidatorFindings {
             "offloads",
             State.WARN,
             "rx-udp-gro-forwarding on",
-            "datagrams are coalesced before the validator's XDP program sees them",
+            "datagrams may be coalesced before the validator's XDP program sees them",
             Remedy.command(
                 "ethtool -K " + quotedName + " rx-udp-gro-forwarding off",
                 "ethtool -K " + quotedName + " rx-udp-gro-forwarding on"))
         : finding(
-            "offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
+            "offloads", State.OK, "rx-udp-gro-forwarding off", "XDP sees individual datagrams");
   }
 }

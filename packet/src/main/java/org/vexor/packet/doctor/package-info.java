@@ -8,8 +8,8 @@
 ///
 /// It can also check the host against the requirements of a Solana [Validator] client.
 ///
-/// The checks change nothing and need no privileges; one that is not permitted yields
-/// [State#UNKNOWN]. The predicted backend comes from the same code that opens an engine.
+/// The checks change nothing and can run without privileges. One that cannot read the information
+/// that it needs yields [State#UNKNOWN].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.doctor;

@@ -32,7 +32,7 @@ final class MemoryEngine implements PacketEngine {
   /// this engine's ports, or when [#wakeup] is called.
   private final Semaphore arrivals = new Semaphore(0);
 
-  private volatile boolean closed;
+  private volatile boolean isClosed;
 
   MemoryEngine(MemoryNetwork network, EngineOptions options) {
     this.network = network;
@@ -45,7 +45,7 @@ final class MemoryEngine implements PacketEngine {
 
   @Override
   public PacketPort open(PortOptions portOptions, DatagramHandler handler) {
-    if (closed) {
+    if (isClosed) {
       throw new PortException("port " + portOptions.bind() + " not opened: the engine is closed");
     }
     var port = new MemoryPort(this, options, portOptions, handler, new TrafficCounters(counters));
@@ -113,8 +113,8 @@ final class MemoryEngine implements PacketEngine {
 
   @Override
   public void close() {
-    if (!closed) {
-      closed = true;
+    if (!isClosed) {
+      isClosed = true;
       ports.forEach(MemoryPort::close);
     }
   }

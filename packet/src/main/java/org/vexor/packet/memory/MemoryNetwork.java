@@ -13,7 +13,8 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
 /// A simulated IP network. Each engine that [#engine] creates is a host on it, and may bind any
-/// unused address. Thread-safe.
+/// unused address. A port receives only the datagrams that are sent to exactly its address, so
+/// there are no wildcard ports. Thread-safe.
 public final class MemoryNetwork {
   private static final int FIRST_EPHEMERAL_PORT = 49_152;
 
@@ -21,7 +22,10 @@ public final class MemoryNetwork {
   private final SplittableRandom random;
   private final LongSupplier clockNs;
   private Impairment impairment = Impairment.NONE;
+
+  /// The sequence number of the next datagram, which orders datagrams with the same due time.
   private long sequence;
+
   private long duplicates;
 
   /// Creates a network without loss, duplication or delay.

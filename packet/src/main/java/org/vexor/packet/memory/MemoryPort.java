@@ -42,7 +42,7 @@ final class MemoryPort extends RingPort {
       PortOptions portOptions,
       DatagramHandler handler,
       TrafficCounters counters) {
-    super(ring(options, counters), counters, options.maxPayloadBytes());
+    super(createRing(options, counters), counters, options.maxPayloadBytes());
     this.engine = engine;
     this.portOptions = portOptions;
     this.handler = handler;
@@ -50,7 +50,7 @@ final class MemoryPort extends RingPort {
     this.local = engine.network().bind(this, portOptions.bind());
   }
 
-  private static SendRing ring(EngineOptions options, TrafficCounters counters) {
+  private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
     int slotBytes = options.maxPayloadBytes();
     MemorySegment memory = Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes);
     return new SendRing(memory, options.sendFrames(), slotBytes, 0, slotBytes, counters);

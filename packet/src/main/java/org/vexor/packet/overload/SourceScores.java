@@ -23,32 +23,34 @@ final class SourceScores {
 
   /// Returns the score of a source.
   int of(long source) {
-    return score(slot(source), source);
+    return scoreInSlot(findSlot(source), source);
   }
 
   /// Raises the score of a source after a useful packet. The result is between 1 and [#MAX_SCORE].
   void raise(long source) {
-    int slot = slot(source);
-    scores[slot] = (byte) Math.clamp(score(slot, source) + 1L, 1, MAX_SCORE);
+    int slot = findSlot(source);
+    scores[slot] = (byte) Math.clamp(scoreInSlot(slot, source) + 1L, 1, MAX_SCORE);
     keys[slot] = source;
   }
 
-  /// Lowers the score of a source by [#PENALTY] after a bad packet, to no less than -1.
+  /// Lowers the score of a source by [#PENALTY] after a bad packet, to no less than -1. Does
+  /// nothing if the source is not in the cache and adding it would evict a source with a positive
+  /// score.
   void lower(long source) {
-    int slot = slot(source);
+    int slot = findSlot(source);
     if (keys[slot] == source || scores[slot] <= 0) {
-      scores[slot] = (byte) Math.max(-1, score(slot, source) - PENALTY);
+      scores[slot] = (byte) Math.max(-1, scoreInSlot(slot, source) - PENALTY);
       keys[slot] = source;
     }
   }
 
-  private int score(int slot, long source) {
+  private int scoreInSlot(int slot, long source) {
     return keys[slot] == source ? scores[slot] : 0;
   }
 
-  /// Returns the slot that holds the source. If there is none, returns the slot to replace: an
-  /// empty one if possible, otherwise the one with the lowest score.
-  private int slot(long source) {
+  /// Returns the slot that holds the source. If there is none, returns the slot to replace: one
+  /// with the score 0, which counts as empty, or else the one with the lowest score.
+  private int findSlot(long source) {
     int first = SourceKey.index(source ^ seed, SET_BITS) * WAYS;
     int victim = first;
     for (int slot = first; slot < first + WAYS; slot++) {

@@ -30,7 +30,7 @@ public final class VerificationBudget {
   private final long nsPerToken;
   private final SourceScores scores;
 
-  /// The bucket that was checked last, which [#wasted] charges.
+  /// The bucket that [#hasToken] checked last, which [#wasted] charges.
   private int lastCheckedBucket;
 
   /// Creates a budget with full buckets.
@@ -79,8 +79,9 @@ public final class VerificationBudget {
     scores.raise(source);
   }
 
-  /// Records that the most recently admitted packet wasted `checks` signature checks. Takes that
-  /// many tokens from the bucket that admitted it, and lowers the score of its source.
+  /// Records that an admitted packet wasted `checks` signature checks. Takes that many tokens from
+  /// the bucket that admitted it, and lowers the score of its source. Call it before the next call
+  /// of [#admits] or [#admitsPriority].
   public void wasted(long source, int checks) {
     emptyAtNs[lastCheckedBucket] += checks * nsPerToken;
     scores.lower(source);

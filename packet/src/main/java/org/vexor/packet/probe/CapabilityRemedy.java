@@ -59,7 +59,8 @@ public final class CapabilityRemedy {
         .toList();
   }
 
-  /// Returns the launcher script that started this JVM, or empty if Vexor is embedded as a library.
+  /// Returns the launcher script that started this JVM, or empty if there is none, as when Vexor is
+  /// embedded as a library.
   public static Optional<Path> script() {
     return Optional.ofNullable(System.getProperty("vexor.script")).map(Path::of);
   }
@@ -79,7 +80,7 @@ public final class CapabilityRemedy {
     String helper = HELPER_PATH_PREFIX + privileges.uid();
     return Optional.of(
         "install -D -o %d -m 0500 /usr/bin/setpriv %s && setcap %s+p %s"
-            .formatted(privileges.uid(), helper, names(wanted(), ""), helper));
+            .formatted(privileges.uid(), helper, joinNames(wanted(), ""), helper));
   }
 
   /// Updates the text of a fix that was suggested earlier. If the fix is to install the helper, and
@@ -111,7 +112,7 @@ public final class CapabilityRemedy {
     if (!outOfReach().isEmpty()) {
       return Optional.empty();
     }
-    String names = names(wanted(), "+");
+    String names = joinNames(wanted(), "+");
     return Optional.of(
         "setpriv --reuid=%d --regid=%d --init-groups --inh-caps=%s --ambient-caps=%s"
             .formatted(privileges.uid(), gid, names, names));
@@ -151,7 +152,7 @@ public final class CapabilityRemedy {
 
   /// Joins capability names with commas: as `cap_bpf` for setcap if `sign` is empty, and otherwise
   /// as `+bpf` for setpriv.
-  private static String names(Set<Capability> capabilities, String sign) {
+  private static String joinNames(Set<Capability> capabilities, String sign) {
     return capabilities.stream()
         .map(
             capability ->

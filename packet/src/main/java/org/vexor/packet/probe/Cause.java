@@ -8,9 +8,10 @@ public enum Cause {
   CAPABILITY,
   /// The process's capabilities apply only inside its user namespace.
   USER_NAMESPACE,
-  /// RLIMIT_MEMLOCK is too low.
+  /// RLIMIT_MEMLOCK is too low, or the kernel could not allocate the memory.
   LOCKED_MEMORY,
-  /// The kernel is too old, or was built without the feature.
+  /// The kernel is too old or was built without the feature. This is also the cause of errors that
+  /// fit no other.
   KERNEL,
   /// A seccomp filter blocks the system call.
   SECCOMP,

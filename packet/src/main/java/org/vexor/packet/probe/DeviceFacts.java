@@ -30,8 +30,8 @@ import org.vexor.linux.netlink.NetdevQueues;
 /// @param rssQueues the queues in the RSS indirection table; empty if no table is reported
 /// @param takenQueues the queues that any AF_XDP socket is bound to; empty before Linux 6.14
 /// @param program the attached XDP program, whichever process owns it
-/// @param programName the name of that program; empty if there is no program, or the process lacks
-///   CAP_SYS_ADMIN
+/// @param programName the name of that program; empty if there is no program or its name cannot be
+///   read, as without CAP_SYS_ADMIN
 /// @param vlans the VLAN interfaces on top of this one
 /// @param node the device's NUMA node, or -1 if it is unknown
 public record DeviceFacts(
@@ -71,18 +71,18 @@ public record DeviceFacts(
           NetdevFeatures.of(link.index()),
           ethtool.offloads(name),
           Arrays.stream(ethtool.indirection(name)).distinct().sorted().boxed().toList(),
-          takenQueues(link.index()),
+          readTakenQueues(link.index()),
           program,
-          program.map(xdp -> programName(xdp, files)).orElse(""),
-          vlans(name, files),
-          node(link, files));
+          program.map(xdp -> readProgramName(xdp, files)).orElse(""),
+          readVlans(name, files),
+          readNumaNode(link, files));
     }
   }
 
   /// Returns the queues to which an AF_XDP socket is bound. The kernel releases the queue of a
   /// closed socket asynchronously, so this retries for up to [#RELEASE_TIMEOUT_NS] while any queue
   /// is in use.
-  private static List<Integer> takenQueues(int interfaceIndex) {
+  private static List<Integer> readTakenQueues(int interfaceIndex) {
     long deadline = System.nanoTime() + RELEASE_TIMEOUT_NS;
     List<Integer> boundQueues = NetdevQueues.withAfXdp(interfaceIndex);
     while (!boundQueues.isEmpty() && System.nanoTime() - deadline < 0) {
@@ -92,7 +92,7 @@ public record DeviceFacts(
     return boundQueues;
   }
 
-  private static String programName(AttachedXdp program, HostFiles files) {
+  private static String readProgramName(AttachedXdp program, HostFiles files) {
     Privileges privileges = Privileges.here(files);
     return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF).isPresent()
         ? ""
@@ -101,7 +101,7 @@ public record DeviceFacts(
 
   /// Returns the VLAN interfaces on top of an interface. The kernel lists them in lines such as
   /// `eth0.5 | 5 | eth0`: name, VLAN ID and parent.
-  private static List<String> vlans(String name, HostFiles files) {
+  private static List<String> readVlans(String name, HostFiles files) {
     return files
         .read(VLAN_CONFIG_FILE)
         .value()
@@ -116,7 +116,7 @@ public record DeviceFacts(
   /// Returns the NUMA node of an interface, or -1. sysfs shows the network namespace in which it
   /// was mounted, so the interface index is compared to confirm that sysfs describes the same
   /// interface.
-  private static int node(Link link, HostFiles files) {
+  private static int readNumaNode(Link link, HostFiles files) {
     String directory = "sys/class/net/" + link.name() + "/";
     boolean isSameInterface =
         files.read(directory + "ifindex").equals(new Reading.Value(Integer.toString(link.index())));
@@ -133,7 +133,8 @@ public record DeviceFacts(
     return driver.map(DriverInfo::driver).orElse("");
   }
 
-  /// Returns the number of active receive queues.
+  /// Returns the number of active receive queues or, if the driver does not report it, the number
+  /// that the link has allocated.
   public int receiveQueues() {
     return channels.map(Channels::receiveQueues).filter(count -> count > 0).orElse(link.rxQueues());
   }

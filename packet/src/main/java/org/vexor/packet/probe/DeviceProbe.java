@@ -26,8 +26,8 @@ public final class DeviceProbe {
   }
 
   /// Predicts whether an XDP program would attach and receive packets. If so, the result names the
-  /// mode, `native` or `generic`. A link that is down or has no carrier is reported as unsupported,
-  /// although the program could attach to it.
+  /// mode: `native` if [#nativeMode] confirms support for it, and otherwise `generic`. A link that
+  /// is down or has no carrier is reported as unsupported, although the program could attach to it.
   public Probe attach(DeviceFacts device) {
     String name = device.link().name();
     if (device.program().isPresent()) {
@@ -50,7 +50,8 @@ public final class DeviceProbe {
         : new Probe.Supported("generic");
   }
 
-  /// Checks that no AF_XDP socket is bound to the given queues.
+  /// Checks that no AF_XDP socket is bound to the given queues. The check always passes on kernels
+  /// that do not report such sockets (before Linux 6.14).
   public Probe queues(DeviceFacts device, List<Integer> requestedQueues) {
     List<Integer> conflictingQueues =
         device.takenQueues().stream().filter(requestedQueues::contains).toList();

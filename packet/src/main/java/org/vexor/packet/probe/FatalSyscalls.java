@@ -11,20 +11,21 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.Syscall;
 
-/// The system calls for which this process's seccomp filter kills the process instead of returning
-/// an error, as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`.
+/// The system calls, among [SyscallProbeProcess#CALLS], for which this process's seccomp filter
+/// kills the process instead of returning an error, as systemd's `SystemCallFilter=` does without
+/// `SystemCallErrorNumber=`.
 ///
 /// A process cannot test this on itself. If a filter is active, a child process makes the calls
 /// with harmless arguments. Each time a call kills it, a new child continues with the remaining
-/// calls. The test takes a fraction of a second and runs only once.
+/// calls. The test usually takes a fraction of a second, and runs only once.
 final class FatalSyscalls {
   private static final FatalSyscalls NONE = new FatalSyscalls(Set.of());
   private static final long TIMEOUT_SECONDS = 5;
 
-  private final Set<Syscall> calls;
+  private final Set<Syscall> fatalCalls;
 
-  private FatalSyscalls(Set<Syscall> calls) {
-    this.calls = calls;
+  private FatalSyscalls(Set<Syscall> fatalCalls) {
+    this.fatalCalls = fatalCalls;
   }
 
   /// Computes the result on first use and caches it. The result stays valid because a seccomp
@@ -42,7 +43,7 @@ final class FatalSyscalls {
   /// none is fatal.
   Optional<Probe.Unsupported> firstFatal(Privileges privileges, Syscall... candidates) {
     for (Syscall call : candidates) {
-      if (calls.contains(call)) {
+      if (fatalCalls.contains(call)) {
         String name = call.kernelName();
         return Optional.of(
             new Probe.Unsupported(
@@ -69,7 +70,7 @@ final class FatalSyscalls {
   }
 
   /// Runs a child process that makes `calls` in order. Returns the call that killed it, or empty if
-  /// it survived or could not be run.
+  /// it survived, timed out or could not be run.
   private static Optional<Syscall> findFatalCall(List<Syscall> calls) {
     List<String> command =
         new ArrayList<>(

@@ -55,7 +55,7 @@ public record Privileges(
     }
   }
 
-  /// Returns the capabilities that the process lacks for these operations.
+  /// Returns the specific capability of each of these operations that the process may not perform.
   List<Capability> missing(Need... needs) {
     List<Capability> missing = new ArrayList<>();
     for (Need need : needs) {
@@ -67,7 +67,7 @@ public record Privileges(
   }
 
   /// Returns the capabilities that the process lacks for AF_XDP, in the order in which they are
-  /// needed.
+  /// needed. CAP_IPC_LOCK is not considered; see [#mayLock].
   public List<Capability> missingForXdp() {
     return missing(Need.RAW_SOCKETS, Need.NETWORK_ADMINISTRATION, Need.BPF);
   }

@@ -36,9 +36,9 @@ public final class UringSupport {
 
   /// Tests io_uring by opening a ring and receiving a datagram with it.
   public Probe receive() {
-    Optional<Probe.Unsupported> deadly = deadly();
-    if (deadly.isPresent()) {
-      return deadly.get();
+    Optional<Probe.Unsupported> fatalCall = deadly();
+    if (fatalCall.isPresent()) {
+      return fatalCall.get();
     }
     // A minimal ring, with 4 submission and 8 completion entries.
     try (IoUring _ = IoUring.open(4, 8)) {

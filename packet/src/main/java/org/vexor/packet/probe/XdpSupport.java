@@ -10,8 +10,8 @@ import org.vexor.linux.xdp.program.XdpFilter;
 /// Probes whether this process may use AF_XDP, by opening a socket and loading the XDP program.
 /// Nothing is bound or attached.
 public final class XdpSupport {
-  /// The options of the test socket. They need so little locked memory that RLIMIT_MEMLOCK cannot
-  /// be the cause of a failure.
+  /// The options of the test socket. They need very little locked memory, so that the test also
+  /// passes under a low RLIMIT_MEMLOCK.
   private static final XdpSocketOptions MINIMAL_OPTIONS =
       new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
@@ -42,9 +42,9 @@ public final class XdpSupport {
 
   /// Tests whether the BPF maps and the XDP program can be loaded, and unloads them again.
   public Probe program() {
-    Optional<Probe.Unsupported> deadly = deadly();
-    if (deadly.isPresent()) {
-      return deadly.get();
+    Optional<Probe.Unsupported> fatalCall = deadly();
+    if (fatalCall.isPresent()) {
+      return fatalCall.get();
     }
     try (XdpFilter _ = XdpFilter.load(1, MINIMAL_OPTIONS.frameBytes(), false)) {
       return new Probe.Supported("");

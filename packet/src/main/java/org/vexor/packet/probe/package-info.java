@@ -1,10 +1,10 @@
 /// Probes which backends this process can use, without lasting side effects: no XDP program is
 /// attached and no setting is changed. Start with [Surroundings] and [DeviceProbe].
 ///
-/// The probes need no privileges. An EPERM is classified by the process's capabilities, so a
-/// missing capability is never reported as an old kernel. A check that is not permitted yields
-/// [Probe.Unknown]. Under a seccomp filter, a child process first finds out which system calls
-/// would kill this process.
+/// The probes can run without privileges. An EPERM is classified by the process's capabilities, so
+/// that a missing capability is not mistaken for an old kernel. A probe that cannot determine
+/// whether a feature is supported yields [Probe.Unknown]. Under a seccomp filter, a child process
+/// first finds out which system calls would kill this process.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.probe;

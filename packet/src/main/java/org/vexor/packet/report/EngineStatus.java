@@ -58,14 +58,14 @@ public record EngineStatus(
         rates.lastMinute());
   }
 
-  /// Returns the AF_XDP device, or empty while kernel sockets are in use. That includes a temporary
-  /// fallback while the device is unavailable.
+  /// Returns the AF_XDP device, or empty unless AF_XDP is the backend in use. It is also empty
+  /// during a temporary fallback to kernel sockets.
   public Optional<Device> deviceInUse() {
     return backend.backend() == Backend.AF_XDP ? backend.device() : Optional.empty();
   }
 
-  /// Returns the failed attempts to open a backend, excluding those of backends that are less
-  /// preferred than the one in use.
+  /// Returns the attempts to open a backend that failed or were skipped, excluding those of
+  /// backends that are less preferred than the one in use.
   public List<Attempt> obstacles() {
     return backend.attempts().stream()
         .filter(attempt -> !attempt.isInUse() && !isLessPreferred(attempt.backend()))
@@ -76,8 +76,8 @@ public record EngineStatus(
     return other.compareTo(backend.backend()) > 0;
   }
 
-  /// Formats the ports, the backend, and the failed attempts and notes with their fixes, for an
-  /// operator. Traffic and drops are not included.
+  /// Formats the ports, the backend, the [#obstacles] and the notes, with any suggested fixes, for
+  /// an operator. Traffic and drops are not included.
   public String toText() {
     var text = new StringBuilder();
     appendLine(

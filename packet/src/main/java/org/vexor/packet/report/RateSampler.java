@@ -98,7 +98,8 @@ public final class RateSampler {
     return latestRates.second();
   }
 
-  /// Returns the rates over up to 60 seconds, or empty if there is only one sample. Thread-safe.
+  /// Returns the rates over the last 60 sampling intervals, which is about a minute, or over all
+  /// intervals if there are fewer. Returns empty if there is only one sample. Thread-safe.
   public Optional<Rates> lastMinute() {
     return latestRates.minute();
   }

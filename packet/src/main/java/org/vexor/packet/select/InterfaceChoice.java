@@ -11,7 +11,7 @@ import org.vexor.linux.netlink.RouteKind;
 import org.vexor.packet.Endpoint;
 
 /// The result of choosing the network interface for AF_XDP. That is the interface that the user
-/// named or, without a name, the only plausible one for the bind address.
+/// named or, without a name, the one on which packets to the bind address are expected to arrive.
 sealed interface InterfaceChoice {
   /// An interface was chosen.
   ///
@@ -24,15 +24,16 @@ sealed interface InterfaceChoice {
   /// @param remedy a suggested fix, or empty
   record None(String outcome, String remedy) implements InterfaceChoice {}
 
-  /// An IPv4 documentation address (RFC 5737). It has no specific route, so looking it up finds the
-  /// default route.
+  /// An IPv4 documentation address (RFC 5737). It normally has no specific route, so looking it up
+  /// finds the default route.
   Endpoint ROUTE_PROBE_V4 = Endpoint.parse("192.0.2.1:9");
 
   /// An IPv6 documentation address (RFC 3849), for finding the default IPv6 route.
   Endpoint ROUTE_PROBE_V6 = Endpoint.parse("[2001:db8::1]:9");
 
-  /// Chooses an interface from the kernel's links, addresses and routes. If several interfaces are
-  /// plausible, it chooses none.
+  /// Chooses an interface from the kernel's links, addresses and routes. For the wildcard address
+  /// it chooses the interface of the default route or, without such a route, the Ethernet interface
+  /// that is up if there is exactly one.
   static InterfaceChoice of(
       NetworkSnapshot network, Endpoint bind, Optional<String> requestedName) {
     Endpoint probeAddress = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;
@@ -90,7 +91,7 @@ sealed interface InterfaceChoice {
           if (hasAddress && defaultRouteLink.isPresent() && isLoopbackOrDummy(link)) {
             return requireEthernet(
                 defaultRouteLink.get(),
-                "it has the default route, and " + host + " is not on an Ethernet interface");
+                "it has the default route, and " + host + " is on a loopback or dummy interface");
           }
           if (hasAddress) {
             return requireEthernet(link, "it has the address " + host);
@@ -110,7 +111,7 @@ sealed interface InterfaceChoice {
     List<Link> usableLinks =
         links.stream().filter(link -> isEthernet(link) && link.isRunning()).toList();
     if (usableLinks.size() == 1) {
-      return requireEthernet(usableLinks.getFirst(), "the only interface that is up");
+      return requireEthernet(usableLinks.getFirst(), "the only Ethernet interface that is up");
     }
     return new None(
         "the port is bound to all addresses, and there is no default "

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 ///
 /// @param evidence the name of its executable, and the process or systemd unit in which that name
 ///   was found
-/// @param needsProgram whether it attaches its own XDP program, as Firedancer always does and Agave
-///   does in zero-copy mode; otherwise it needs only queue 0
+/// @param needsProgram whether its command line shows that it attaches its own XDP program, as
+///   Firedancer does, and Agave in zero-copy mode; otherwise it is assumed to need only queue 0
 record LocalValidator(String evidence, boolean needsProgram) {
   private static final Pattern VALIDATOR_EXECUTABLE =
       Pattern.compile(

@@ -42,7 +42,7 @@ public final class PacketEngines {
   ///
   /// @param wrapping the decorator. It is called for every socket engine that is opened during
   ///   selection, and the returned engine uses the result of the last call
-  /// @throws org.vexor.packet.PortException if the requested backend is unavailable
+  /// @throws org.vexor.packet.PortException if no backend that `selection` allows is available
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
     return new FallbackChain(linuxCandidates(wrapping)).open(selection);
   }
@@ -82,7 +82,7 @@ public final class PacketEngines {
   }
 
   /// Predicts the availability of each backend that `selection` allows, fastest first and without
-  /// side effects. [#open] would use the first one that is a [Prospect.Open].
+  /// side effects. [#open] is expected to use the first one that is a [Prospect.Open].
   public static List<Prospect> prospects(Selection selection) {
     return fallbackChain().prospects(selection);
   }

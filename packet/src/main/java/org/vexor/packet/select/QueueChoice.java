@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /// Specifies which receive queues of a network interface AF_XDP uses.
 public sealed interface QueueChoice {
-  /// Every queue, except those that another program's AF_XDP socket is bound to, or that a
-  /// validator on this host may need.
+  /// Every queue, except those that another program's AF_XDP socket is bound to. Queue 0 is also
+  /// left out if a validator on this host may need it.
   record Auto() implements QueueChoice {}
 
   /// Every queue, so that no flow is missed.
@@ -30,8 +30,9 @@ public sealed interface QueueChoice {
     }
   }
 
-  /// Parses `auto`, `all`, a count such as `2`, or a list of IDs and ranges such as `0,2,4-7`. To
-  /// select a single queue other than the first, use a range: `3-3`.
+  /// Parses `auto`, `all`, a count such as `2`, or a list of IDs and ranges such as `0,2,4-7`. A
+  /// single number is always a count, so `0` is invalid. To select one queue by its ID, use a range
+  /// such as `3-3`.
   ///
   /// @throws IllegalArgumentException if the text is malformed
   static QueueChoice parse(String text) {

@@ -21,6 +21,8 @@ final class QueueSharing {
   private QueueSharing() {}
 
   /// Returns the queues among `allQueues` that Vexor may use on this device.
+  ///
+  /// @throws PortException if a validator needs the interface's XDP hook or its only queue
   static List<Integer> available(List<Integer> allQueues, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
     boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();

@@ -115,7 +115,7 @@ final class XdpCandidate implements Candidate {
         .withConfirmation(selection.confirmSeconds());
   }
 
-  /// Returns how many of these queues are currently active, but at least 1.
+  /// Returns how many of these queues are active once the XDP program is attached, but at least 1.
   private static int activeCount(List<Integer> queues, DeviceFacts device) {
     NicLayout nic = NicLayout.read(device.link().name());
     return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
@@ -125,15 +125,15 @@ final class XdpCandidate implements Candidate {
   /// Returns the engine options with enough frames for a burst on each queue.
   private static EngineOptions engineOptions(
       Selection selection, List<Integer> queueIds, DeviceFacts device) {
-    int queues = activeCount(queueIds, device);
+    int activeQueues = activeCount(queueIds, device);
     EngineOptions requested = selection.engine();
-    int frames = Math.min(queues * MIN_RING_ENTRIES, MAX_FRAMES);
+    int frames = Math.min(activeQueues * MIN_RING_ENTRIES, MAX_FRAMES);
     return requested.withFrames(
         Math.max(requested.receiveFrames(), frames), requested.sendFrames());
   }
 
-  /// Divides the selected queues among at most `engineCount` selections, one for each engine.
-  /// Returns an empty list if no interface can be chosen.
+  /// Divides the selected queues that are currently active among at most `engineCount` selections,
+  /// one for each engine. Returns an empty list if no interface can be chosen.
   static List<Selection> split(Selection selection, int engineCount) {
     if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
@@ -219,8 +219,8 @@ final class XdpCandidate implements Candidate {
     throw lastFailure;
   }
 
-  /// Returns the size of a receive ring, between [#MIN_RING_ENTRIES] and [#MAX_RING_ENTRIES]. It is
-  /// about half of a queue's frames, so that the other half can wait in the fill ring.
+  /// Returns the size of a receive ring: about half of a queue's frames, so that the other half can
+  /// wait in the fill ring, but at least [#MIN_RING_ENTRIES] and at most [#MAX_RING_ENTRIES].
   static int ringEntries(int framesPerQueue) {
     return Math.clamp(
         Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);

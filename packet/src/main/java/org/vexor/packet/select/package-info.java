@@ -1,9 +1,10 @@
 /// Backend selection with fallback: AF_XDP, then io_uring, recvmmsg and `DatagramChannel`. The
 /// entry point is [PacketEngines].
 ///
-/// Automatic selection always opens an engine. An explicitly requested backend either opens or
-/// fails, without fallback. If several interfaces are plausible for AF_XDP, none is chosen.
-/// Predicting the result ([Prospect]) and opening an engine share their code, so the two agree.
+/// Automatic selection opens the first backend that works. If a backend is requested explicitly, no
+/// other is selected in its place; recvmmsg and `DatagramChannel` both count as the UDP backend.
+/// AF_XDP is not used if the choice of its interface is ambiguous. The result can be predicted
+/// without opening an engine ([Prospect]).
 @NullMarked
 @API(status = API.Status.STABLE)
 package org.vexor.packet.select;

@@ -29,13 +29,13 @@ final class MemoryNetworkTest {
   @Test
   void isDeterministicForSeed() {
     Impairment lossy = Impairment.NONE.withLoss(0.2).withDuplication(0.1).withDelay(1000, 50_000);
-    assertEquals(run(3, lossy), run(3, lossy));
-    assertNotEquals(run(3, lossy), run(4, lossy));
+    assertEquals(simulate(3, lossy), simulate(3, lossy));
+    assertNotEquals(simulate(3, lossy), simulate(4, lossy));
   }
 
   @Test
   void countersReconcileUnderLossDuplicationAndReordering() {
-    Run run = run(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
+    Run run = simulate(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
     assertEquals(
         DATAGRAM_COUNT + run.duplicates(),
         run.arrivalOrder().size() + run.lost() + run.queueFullDrops());
@@ -48,7 +48,7 @@ final class MemoryNetworkTest {
 
   @Test
   void countsDropsWhenQueueIsFull() {
-    Run run = run(5, Impairment.NONE.withDelay(1_000_000_000, 0).withQueue(10));
+    Run run = simulate(5, Impairment.NONE.withDelay(1_000_000_000, 0).withQueue(10));
     assertEquals(10, run.arrivalOrder().size());
     assertEquals(DATAGRAM_COUNT - 10, run.queueFullDrops());
   }
@@ -104,7 +104,7 @@ final class MemoryNetworkTest {
 
   /// Sends [#DATAGRAM_COUNT] numbered datagrams, one per simulated microsecond, and then delivers
   /// those that are still in flight.
-  private static Run run(long seed, Impairment impairment) {
+  private static Run simulate(long seed, Impairment impairment) {
     long[] nowNs = {0};
     var arrivalOrder = new ArrayList<Integer>();
     var network = new MemoryNetwork(seed, () -> nowNs[0]);

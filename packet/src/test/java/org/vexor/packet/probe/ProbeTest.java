@@ -29,7 +29,7 @@ final class ProbeTest {
 
   /// Returns the privileges of a process of user 1000 with the given capability mask, an 8 MiB
   /// locked memory limit and Linux 6.1.
-  private static Privileges process(long effective, Seccomp seccomp, ContainerSigns container) {
+  private static Privileges privileges(long effective, Seccomp seccomp, ContainerSigns container) {
     return new Privileges(
         new ProcessStatus(effective, effective, NO_CAPABILITIES, ALL_CAPABILITIES, seccomp, false),
         1000,
@@ -60,7 +60,7 @@ final class ProbeTest {
   @Test
   void attributesEpermToMissingCapability() {
     Probe.Unsupported unsupported =
-        classify(process(NO_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)
+        classify(privileges(NO_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)
             .obstacle()
             .orElseThrow();
     assertEquals(Cause.CAPABILITY, unsupported.cause());
@@ -76,36 +76,36 @@ final class ProbeTest {
   void classifiesFailuresDespiteCapabilities() {
     assertEquals(
         Cause.SECCOMP,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
     assertEquals(
         Cause.SECCOMP,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
     // systemd's RestrictAddressFamilies= returns the same error as a kernel without the family.
     assertEquals(
         Cause.SECCOMP,
         cause(
-            classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+            classify(privileges(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
         Cause.KERNEL,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
         Cause.KERNEL,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
     assertEquals(
         Cause.SECURITY_MODULE,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
     ContainerSigns userNamespace = new ContainerSigns(List.of(), Optional.of(true));
     assertEquals(
         Cause.USER_NAMESPACE,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, userNamespace), Errno.EPERM)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, userNamespace), Errno.EPERM)));
     assertEquals(
         Cause.LOCKED_MEMORY,
-        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
+        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
   }
 
   @Test
   void reportsLastVerifierLineAsKernelProblem() {
-    Privileges process = process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
+    Privileges process = privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     Probe.Unsupported unsupported =
         new ErrorClassifier(process, remedy(process, true))
             .classify(new KernelException("bpf", Errno.EACCES, "p (verifier: 1: a\n2: bad)", ""))
@@ -119,21 +119,22 @@ final class ProbeTest {
 
   @Test
   void capSysAdminSubstitutesForNarrowerCapabilities() {
+    // Bit 21 is CAP_SYS_ADMIN, and bit 13 is CAP_NET_RAW.
     long sysAdminAndNetRaw = 1L << 21 | 1L << 13;
-    assertEquals(List.of(), process(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
+    assertEquals(List.of(), privileges(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
     // Bit 12 is CAP_NET_ADMIN.
     assertEquals(
         List.of(Capability.CAP_NET_RAW, Capability.CAP_BPF),
-        process(1L << 12, Seccomp.OFF, NO_CONTAINER).missingForXdp());
+        privileges(1L << 12, Seccomp.OFF, NO_CONTAINER).missingForXdp());
   }
 
   @Test
   void appliesMemlockLimitUnlessCapIpcLock() {
-    assertTrue(process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
-    assertEquals(false, process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
+    assertTrue(privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
+    assertEquals(false, privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
     // Bit 14 is CAP_IPC_LOCK.
-    assertTrue(process(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
-    Privileges user = process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
+    assertTrue(privileges(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
+    Privileges user = privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     Probe.Unsupported lowLimit =
         new XdpSupport(user, remedy(user, true)).memory(40 << 20).obstacle().orElseThrow();
     assertEquals(Cause.LOCKED_MEMORY, lowLimit.cause());
@@ -145,7 +146,7 @@ final class ProbeTest {
 
   @Test
   void neverSuggestsSetcapToEmbeddingProgram() {
-    Privileges user = process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
+    Privileges user = privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     assertEquals(Optional.empty(), remedy(user, false).setcap());
     assertEquals(
         Optional.of(

@@ -24,8 +24,8 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
 final class TopologiesTest {
-  /// The number of requests per address. If the requests arrive through kernel sockets instead of
-  /// AF_XDP, this is enough for the engine's report to include a note about that.
+  /// The number of requests per address. It exceeds the 100 datagrams that must arrive through
+  /// kernel sockets before the engine's report can include a note about them.
   private static final int REQUESTS = 150;
 
   private static final int BATCH_SIZE = 50;
@@ -113,6 +113,8 @@ final class TopologiesTest {
         "v0.5",
         "10.78.0.1",
         "10.77.0.1"),
+    /// An active-backup bond on the left host. On the right host, `bond0` is a bridge that acts as
+    /// the switch, so that either link can be the active one.
     BOND_ACTIVE_BACKUP(
         TWO_LINKS_SETUP
             + BOND.replace("HOST", "left").replace("MODE", "active-backup")
@@ -280,7 +282,7 @@ final class TopologiesTest {
 
     /// Returns the address that the client binds: 10.90.0.1, which is reachable only through a
     /// gateway, if the topology defines that address, and otherwise the wildcard.
-    String client() {
+    String clientAddress() {
       return setup.contains("10.90.0.1") ? "10.90.0.1" : "0.0.0.0";
     }
   }
@@ -296,9 +298,9 @@ final class TopologiesTest {
       topology.addresses().forEach(lab::warmUp);
       // Test one server address at a time.
       for (String serverAddress : topology.addresses()) {
-        long kernelDatagrams = kernelDatagrams(hosts.left());
+        long kernelDatagramsBefore = kernelDatagrams(hosts.left());
         long receivedBefore = port.counters().received();
-        PacketPort client = lab.client(topology.client(), serverAddress);
+        PacketPort client = lab.client(topology.clientAddress(), serverAddress);
         for (int i = 0; i < REQUESTS; i += BATCH_SIZE) {
           lab.roundTrip(client, serverAddress, BATCH_SIZE);
         }
@@ -308,10 +310,10 @@ final class TopologiesTest {
         boolean encapsulated =
             topology == Topology.VXLAN && serverAddress.equals(topology.addresses().getFirst());
         long viaKernelSockets =
-            kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
+            kernelDatagrams(hosts.left()) - kernelDatagramsBefore - (encapsulated ? REQUESTS : 0);
         if (viaKernelSockets > 0) {
-          // Send more requests, because the report's note about kernel sockets appears only if most
-          // datagrams arrive through them.
+          // Send more requests. The report's note about kernel sockets appears only if the majority
+          // of recent datagrams, including those to other addresses, arrived through them.
           lab.roundTrip(client, serverAddress, BATCH_SIZE);
         }
         assertReportMatchesKernel(lab, topology, viaKernelSockets);
@@ -320,16 +322,19 @@ final class TopologiesTest {
     }
   }
 
-  /// Checks that the report agrees with the kernel's UDP counters.
+  /// Checks that the report names the expected interface and agrees with the kernel's UDP counters.
+  ///
+  /// @param viaKernelSockets the number of requests to the current address that arrived through
+  ///   kernel sockets
   private static void assertReportMatchesKernel(
-      EchoLab lab, Topology topology, long kernelDatagrams) {
+      EchoLab lab, Topology topology, long viaKernelSockets) {
     BackendReport report = lab.testedEngine().report();
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
     assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);
     assertTrue(
-        kernelDatagrams == 0 || kernelDatagrams >= REQUESTS,
-        () -> kernelDatagrams + " datagrams arrived through kernel sockets; expected none or all");
-    if (kernelDatagrams > 0) {
+        viaKernelSockets == 0 || viaKernelSockets >= REQUESTS,
+        () -> viaKernelSockets + " datagrams arrived through kernel sockets; expected none or all");
+    if (viaKernelSockets > 0) {
       lab.drive(
           () -> hasKernelTrafficNote(lab.testedEngine().report()),
           "a report note about kernel socket traffic");
@@ -342,7 +347,8 @@ final class TopologiesTest {
     return report.notes().toString().contains("arrive through kernel sockets");
   }
 
-  /// Returns the number of UDP datagrams that the host's kernel has received.
+  /// Returns the number of UDP datagrams that the host's kernel has delivered to sockets
+  /// (InDatagrams).
   private static long kernelDatagrams(VirtualHosts.Host host) {
     Matcher counts = Pattern.compile("(?m)^Udp: (\\d+)").matcher(host.run("cat", "/proc/net/snmp"));
     assertTrue(counts.find());
