@@ -33,7 +33,7 @@ public final class AskedAddresses {
   }
 
   /// Records that a peer sent a datagram to the local address whose upper and lower halves are
-  /// `high` and `low`.
+  /// `high` and `low`. This replaces any entry at the same index, and does nothing on [#NONE].
   public void note(long peerHigh, long peerLow, int peerPort, long high, long low) {
     if (entries.length == 0) {
       return;

@@ -25,13 +25,18 @@ public final class ByteRing {
   private final int capacity;
   private final int mask;
 
-  /// The total number of bytes that producers have claimed. The next field is the total that the
-  /// consumer has read. Both are masked to get an offset.
+  /// The total number of bytes that producers have claimed. It is masked to get an offset.
   private final AtomicLong writePosition = new AtomicLong();
 
+  /// The total number of bytes that the consumer has read. It is masked to get an offset.
   private final AtomicLong readPosition = new AtomicLong();
+
+  /// Whether the consumer is in [#await].
   private volatile boolean sleeping;
+
+  /// Whether [#wakeup] was called since the last [#await] returned.
   private volatile boolean woken;
+
   private volatile @Nullable Thread consumer;
 
   /// Receives messages on the consumer's thread.
@@ -71,17 +76,17 @@ public final class ByteRing {
     }
     int slotBytes = HEADER_BYTES + (length + 7 & -8);
     while (true) {
-      long at = writePosition.get();
-      int bytesToEnd = capacity - (int) (at & mask);
+      long position = writePosition.get();
+      int bytesToEnd = capacity - (int) (position & mask);
       int padding = bytesToEnd < slotBytes ? bytesToEnd : 0;
-      if (at + padding + slotBytes - readPosition.get() > capacity) {
+      if (position + padding + slotBytes - readPosition.get() > capacity) {
         return FULL;
       }
-      if (writePosition.compareAndSet(at, at + padding + slotBytes)) {
+      if (writePosition.compareAndSet(position, position + padding + slotBytes)) {
         if (padding > 0) {
-          LENGTH.setRelease(memory, at & mask, -padding);
+          LENGTH.setRelease(memory, position & mask, -padding);
         }
-        return (int) (at + padding & mask) + HEADER_BYTES;
+        return (int) (position + padding & mask) + HEADER_BYTES;
       }
     }
   }
@@ -141,8 +146,8 @@ public final class ByteRing {
     signal();
   }
 
-  /// Waits for [#signal], [#wakeup] or the timeout. Returns at once if the ring is not empty. Only
-  /// the consumer's thread may call this.
+  /// Waits for [#signal], [#wakeup] or the timeout. Returns at once if the ring is not empty, or if
+  /// [#wakeup] was called since the last wait. Only the consumer's thread may call this.
   public void await(long timeoutNs) {
     consumer = Thread.currentThread();
     sleeping = true;

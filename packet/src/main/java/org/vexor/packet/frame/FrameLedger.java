@@ -51,7 +51,7 @@ public final class FrameLedger {
   public FrameLedger(int frames, int reserve) {
     if (frames < 1 || reserve < 0 || reserve >= frames) {
       throw new IllegalArgumentException(
-          "the reserve (" + reserve + ") must be less than the frame count (" + frames + ")");
+          "the reserve (" + reserve + ") must be at least 0 and below the frame count " + frames);
     }
     this.freeFrames = new int[frames];
     this.refCounts = new AtomicIntegerArray(frames);
@@ -104,7 +104,7 @@ public final class FrameLedger {
 
   /// Decrements the reference count of a retained frame. Thread-safe.
   ///
-  /// @throws IllegalStateException if the frame is not retained
+  /// @throws IllegalStateException if the reference count is already 0
   public void release(int frame) {
     int remaining = refCounts.decrementAndGet(frame);
     if (remaining == 0) {

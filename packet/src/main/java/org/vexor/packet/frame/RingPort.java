@@ -24,9 +24,10 @@ public abstract class RingPort implements PacketPort {
     this(ring, counters, maxPayloadBytes, AskedAddresses.NONE);
   }
 
-  /// Creates a port that remembers which local address each peer sent to.
+  /// Creates a port that looks up the default source address of each outgoing datagram in a cache.
   ///
-  /// @param replyAddresses supplies the source addresses of replies
+  /// @param replyAddresses the local address that each recent peer sent to. The subclass fills this
+  ///   cache as it receives datagrams
   protected RingPort(
       SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses replyAddresses) {
     this.replyAddresses = replyAddresses;

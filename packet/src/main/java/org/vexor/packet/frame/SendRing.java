@@ -29,6 +29,8 @@ public final class SendRing {
   private final TrafficCounters counters;
   private int head;
   private int count;
+
+  /// Whether a reservation is waiting for [#commit] or [#cancel].
   private boolean reserved;
 
   /// Creates an empty ring in the given memory.

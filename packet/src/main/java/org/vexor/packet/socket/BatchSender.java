@@ -11,11 +11,11 @@ import org.vexor.packet.frame.SendRing;
 
 /// Sends the datagrams of a [SendRing] with sendmmsg(2), directly from the ring's memory.
 ///
-/// Up to 64 consecutive datagrams with the same length and destination (the last may be shorter)
-/// are sent as one GSO message (UDP_SEGMENT), which traverses the kernel's stack once. If that
-/// fails, they are retried individually. A datagram that cannot be sent is dropped, and counted
-/// under the [DropReason] that corresponds to the errno. If the socket buffer is full, the
-/// remaining datagrams stay in the ring.
+/// Up to 64 consecutive datagrams with the same length and addresses (the last may be shorter) are
+/// sent as one GSO message (UDP_SEGMENT), which traverses the kernel's stack once. If the kernel
+/// rejects that message, its datagrams are retried individually. A datagram that cannot be sent is
+/// dropped and counted under a [DropReason]. After a transient error, such as a full socket buffer,
+/// the remaining datagrams stay in the ring.
 ///
 /// Not thread-safe. Does not allocate.
 public final class BatchSender {
@@ -28,14 +28,16 @@ public final class BatchSender {
   /// one IPv4 datagram.
   private static final int MAX_GSO_BYTES = 65_000;
 
-  /// The largest IPv4 payload that is sent with GSO. The next constant is the same limit for IPv6.
-  /// Both fit an Ethernet MTU of 1500; larger segments fail on most paths.
+  /// The largest IPv4 payload that is sent with GSO. It fits an Ethernet MTU of 1500; larger
+  /// segments fail on most paths.
   private static final int MAX_SEGMENT_BYTES_V4 = 1472;
 
+  /// The largest IPv6 payload that is sent with GSO, for the same MTU.
   private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
-  /// GSO is disabled after this many consecutive failures with EIO or EINVAL, which indicate that
-  /// the device or the kernel does not support it.
+  /// GSO is disabled after this many GSO messages have failed with EIO or EINVAL without a
+  /// successful one in between. These errors indicate that the device or the kernel does not
+  /// support GSO.
   private static final int MAX_GSO_FAILURES = 8;
 
   private final BoundSocket socket;
@@ -54,13 +56,16 @@ public final class BatchSender {
   private int noGsoCount;
 
   private int gsoFailures;
+
+  /// The result of the next call of [#takePendingError].
   private boolean sawPendingError;
 
   /// Whether IP_RECVERR is set, so that a send can fail with the pending error of any earlier
   /// datagram.
   private boolean recvErrEnabled;
 
-  /// Whether the datagram at the head of the ring has already been retried.
+  /// Whether the first message is being retried after an error that may belong to an earlier
+  /// datagram.
   private boolean retried;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
@@ -102,14 +107,14 @@ public final class BatchSender {
     return result;
   }
 
-  /// Records whether IP_RECVERR is set. If it is, a failed send is retried once, because the error
-  /// may belong to an earlier datagram.
+  /// Records whether IP_RECVERR is set. If it is, a send that fails with a non-transient error is
+  /// retried once, because the error may belong to an earlier datagram.
   void recvErrEnabled(boolean enabled) {
     recvErrEnabled = enabled;
   }
 
-  /// Builds messages for the datagrams at the head of the ring, stopping at the first datagram with
-  /// an unusable destination.
+  /// Builds messages for up to [#BATCH_SIZE] datagrams at the head of the ring, stopping at the
+  /// first datagram with an unusable destination.
   ///
   /// @return the number of messages
   private int prepareMessages() {
@@ -149,7 +154,7 @@ public final class BatchSender {
   }
 
   /// Returns how many datagrams from the queue position `index` up to `end` (exclusive) can be sent
-  /// as one GSO message.
+  /// as one message. The result is 1 if GSO cannot be used.
   private int gsoRunLength(int index, int end) {
     int firstSlot = ring.slot(index);
     int length = ring.length(firstSlot);

@@ -27,7 +27,7 @@ public final class BoundSocket implements AutoCloseable {
   /// Opens and binds a socket. IPv6 sockets are IPv6-only, so that both families can bind the same
   /// port.
   ///
-  /// @throws PortException with a suggested fix if a system call fails
+  /// @throws PortException if a system call fails. It suggests a fix if one is known
   public static BoundSocket open(PortOptions options) {
     Endpoint bind = options.bind();
     AddressFamily family = bind.isIpv4() ? AddressFamily.INET : AddressFamily.INET6;
@@ -60,7 +60,7 @@ public final class BoundSocket implements AutoCloseable {
       }
       socket.bind(bind.high(), bind.low(), bind.port());
       if (bind.isMulticast()) {
-        join(socket, bind);
+        joinBoundGroup(socket, bind);
       }
       var local = new Endpoint(socket.localHigh(), socket.localLow(), socket.localPort());
       return new BoundSocket(socket, local);
@@ -80,7 +80,7 @@ public final class BoundSocket implements AutoCloseable {
 
   /// Joins the multicast group that the socket is bound to, because binding to a group address is
   /// not enough to receive from it. The kernel selects the interface from its route to the group.
-  private static void join(UdpSocket socket, Endpoint group) {
+  private static void joinBoundGroup(UdpSocket socket, Endpoint group) {
     try {
       socket.joinMulticast(group.high(), group.low(), 0);
     } catch (KernelException e) {

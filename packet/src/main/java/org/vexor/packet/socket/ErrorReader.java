@@ -14,9 +14,8 @@ final class ErrorReader {
   /// hosts rate-limit their ICMP errors.
   private static final int BATCH_SIZE = 16;
 
-  /// How many bytes to keep of the original payload that an ICMP error quotes. An ICMP error is at
-  /// most 576 bytes (RFC 1812 §4.3.2.3), and the start of the payload is enough to identify the
-  /// datagram.
+  /// How many bytes to keep of the original payload that an ICMP error quotes. The start of the
+  /// payload is enough to identify the datagram.
   private static final int QUOTED_BYTES = 128;
 
   /// The maximum number of system calls per [#read], so that spoofed ICMP errors cannot starve the
@@ -26,8 +25,8 @@ final class ErrorReader {
   private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, QUOTED_BYTES);
   private final ByteBuffer quotedPayload = batch.payload().asByteBuffer().asReadOnlyBuffer();
 
-  /// Reads the queued errors of `port`, and passes each port unreachable error to
-  /// [DatagramHandler#onUndelivered].
+  /// Reads the queued errors of `port` with at most [#MAX_CALLS] system calls, and passes each port
+  /// unreachable error to [DatagramHandler#onUndelivered].
   void read(SocketPort port, DatagramHandler handler) {
     int errorCount = BATCH_SIZE;
     for (int call = 0; call < MAX_CALLS && errorCount == BATCH_SIZE && port.isOpen(); call++) {

@@ -14,8 +14,13 @@ import org.vexor.linux.process.PollSet;
 public final class Sleeper implements AutoCloseable {
   private final EventFd event = new EventFd();
   private PollSet watchedFiles = pollSet(List.of());
+
+  /// Whether the owner is between [#begin] and [#end].
   private volatile boolean sleeping;
+
+  /// Whether [#wakeup] was called since the last wait ended.
   private volatile boolean woken;
+
   private boolean closed;
 
   /// Returns the eventfd that ends a wait when it is signaled. It is closed with this object.
@@ -23,7 +28,8 @@ public final class Sleeper implements AutoCloseable {
     return event;
   }
 
-  /// Replaces the set of descriptors to wait for. This method allocates memory.
+  /// Replaces the set of descriptors to wait for, and resets each [#interest] to its default. This
+  /// method allocates memory.
   public void watch(List<FileDescriptor> files) {
     watchedFiles.close();
     watchedFiles = pollSet(files);

@@ -25,8 +25,8 @@ public interface SocketEngine extends PacketEngine {
     return open(options, handler, new TrafficCounters[0]);
   }
 
-  /// Sets additional descriptors that end [#await] when they are readable. The caller keeps
-  /// ownership of the descriptors, and must call this method without a descriptor before closing
-  /// it. Not thread-safe, and allocates memory.
+  /// Replaces the list of additional descriptors that end [#await] when they are readable. The
+  /// caller keeps ownership of the descriptors. Before it closes one, it must call this method
+  /// again with a list that omits that descriptor. Not thread-safe, and allocates memory.
   void alsoAwait(List<FileDescriptor> descriptors);
 }

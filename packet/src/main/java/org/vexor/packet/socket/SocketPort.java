@@ -24,7 +24,7 @@ public final class SocketPort extends RingPort {
   private final BatchSender sender;
   private final AskedAddresses replyAddresses;
   private final boolean hasSpecificAddress;
-  private final PortOptions options;
+  private final PortOptions portOptions;
   private Optional<ErrorReader> errorReader = Optional.empty();
   private boolean usesGro;
 
@@ -35,7 +35,7 @@ public final class SocketPort extends RingPort {
       DatagramHandler handler,
       TrafficCounters counters,
       Consumer<SocketPort> onClose) {
-    this(socket, portOptions, options, handler, counters, onClose, replyAddresses(socket));
+    this(socket, portOptions, options, handler, counters, onClose, createReplyAddresses(socket));
   }
 
   private SocketPort(
@@ -49,7 +49,7 @@ public final class SocketPort extends RingPort {
     super(
         SendRing.allocate(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
     this.replyAddresses = replyAddresses;
-    this.options = portOptions;
+    this.portOptions = portOptions;
     hasSpecificAddress = !socket.local().isAnyLocal();
     this.socket = socket;
     this.handler = handler;
@@ -57,14 +57,15 @@ public final class SocketPort extends RingPort {
     sender = new BatchSender(socket, ring(), counters);
   }
 
-  private static AskedAddresses replyAddresses(BoundSocket socket) {
+  private static AskedAddresses createReplyAddresses(BoundSocket socket) {
     return socket.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
-  /// Sets the destination address of a received datagram, and remembers it as the source address
-  /// for replies. The datagram's source must already be set.
+  /// Sets the destination address of a received datagram, or zeros if it is unknown. On a wildcard
+  /// port, a destination that is one of the host's own addresses is also remembered as the source
+  /// address for replies. The datagram's source must already be set.
   ///
-  /// @param info the PKTINFO control message
+  /// @param info the PKTINFO control message, which only a wildcard port needs
   /// @param hasPacketInfo whether the kernel supplied that message; if not, `info` is ignored
   public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean hasPacketInfo) {
     if (hasSpecificAddress) {
@@ -86,7 +87,7 @@ public final class SocketPort extends RingPort {
 
   /// Returns whether datagrams from this source are allowed, and counts a drop if they are not.
   public boolean admits(long high, long low) {
-    boolean admitted = options.admits(high, low);
+    boolean admitted = portOptions.admits(high, low);
     if (!admitted) {
       counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
     }

@@ -22,14 +22,17 @@ import org.vexor.packet.TrafficCounters;
 public final class SocketPorts implements AutoCloseable {
   private static final SocketPort[] NO_PORTS = {};
 
-  /// While idle, the clock is read only every 16th cycle, because reading it costs as much as the
-  /// rest of an idle cycle.
+  /// [#idle] reads the clock only on every 16th call, because reading it costs as much as the rest
+  /// of an idle duty cycle.
   private static final int IDLE_CYCLE_MASK = 15;
 
   private static final long DROP_POLL_INTERVAL_NS = 100_000_000L;
 
   private final EngineOptions options;
+
+  /// Whether [#await] returns when a socket is readable.
   private final boolean awaitInput;
+
   private final Sleeper sleeper = new Sleeper();
   private final TrafficCounters counters = new TrafficCounters();
   private List<FileDescriptor> extraDescriptors = List.of();
@@ -217,7 +220,7 @@ public final class SocketPorts implements AutoCloseable {
     return closed;
   }
 
-  /// Closes all ports.
+  /// Closes all ports and the wakeup eventfd. Idempotent.
   @Override
   public void close() {
     if (!closed) {

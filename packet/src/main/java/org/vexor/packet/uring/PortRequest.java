@@ -8,7 +8,7 @@ final class PortRequest {
   private final long id;
   private boolean armed;
 
-  /// Creates a request that is not yet active in the kernel.
+  /// Creates a request that is not yet armed.
   ///
   /// @param id the request's `user_data`, which is never reused
   PortRequest(SocketPort port, long id) {
@@ -24,12 +24,13 @@ final class PortRequest {
     return id;
   }
 
-  /// Returns whether the request is active in the kernel.
-  boolean armed() {
+  /// Returns whether the request is armed: it has been queued on the io_uring, and its final
+  /// completion has not been handled yet.
+  boolean isArmed() {
     return armed;
   }
 
-  void armed(boolean value) {
+  void setArmed(boolean value) {
     armed = value;
   }
 }

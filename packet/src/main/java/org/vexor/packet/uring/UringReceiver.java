@@ -17,12 +17,12 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams through io_uring for all ports of an engine, with one multishot recvmsg
-/// request per port. A request is *armed* while it is active in the kernel. To *enter* the ring is
-/// to call io_uring_enter.
+/// request per port. A request is *armed* from its submission until its final completion. To
+/// *enter* the ring is to call io_uring_enter.
 final class UringReceiver {
-  /// The size of the buffer ring. The kernel consumes buffers only during io_uring_enter, so this
-  /// limits the datagrams per duty cycle, while a burst waits in the socket's buffer. A small ring
-  /// stays in the CPU cache.
+  /// The maximum size of the buffer ring. The kernel consumes buffers only during io_uring_enter,
+  /// so this limits the datagrams per call, while a burst waits in the socket's buffer. A small
+  /// ring stays in the CPU cache.
   private static final int PROVIDED_BUFFERS = 256;
 
   /// The size of the completion queue: one entry per provided buffer, and as many again for
@@ -39,7 +39,7 @@ final class UringReceiver {
   /// from 0.
   private static final long WAKEUP_REQUEST_ID = -1;
 
-  private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
+  private final MultishotReceive multishot = new MultishotReceive(Arena.ofAuto());
   private final EventFd wakeupEvent;
   private final ProvidedBuffers buffers;
   private final FrameDatagram datagram;
@@ -47,9 +47,16 @@ final class UringReceiver {
   private final List<PortRequest> requests = new ArrayList<>();
   private IoUring ring;
   private long nextRequestId;
+
+  /// The index in [#requests] that the last lookup found, which is tried first.
   private int lastFoundIndex;
+
+  /// False if a request may need to be armed.
   private boolean allArmed = true;
+
   private boolean closed;
+
+  /// Whether the poll request on the wakeup eventfd is armed.
   private boolean wakeupPollArmed;
 
   /// Opens the ring and its buffers.
@@ -85,12 +92,13 @@ final class UringReceiver {
     allArmed = false;
   }
 
-  /// Cancels the request of a port that is being closed, and counts its undelivered datagrams as
-  /// dropped.
+  /// Removes the request of a port that is being closed, and counts its undelivered datagrams as
+  /// dropped. The request is also cancelled in the kernel, unless the ring belongs to another
+  /// thread.
   void remove(SocketPort port) {
     PortRequest request = requests.stream().filter(r -> r.port() == port).findFirst().orElseThrow();
     requests.remove(request);
-    if (request.armed() && enter()) {
+    if (request.isArmed() && enter()) {
       int _ = ring.cancel(request.id());
       boolean _ = enter();
     }
@@ -107,14 +115,14 @@ final class UringReceiver {
 
   /// Calls io_uring_enter as needed, and delivers the received datagrams.
   ///
-  /// @return the number of datagrams received, including those that were dropped
+  /// @return the number of datagrams received for open ports, including those that were dropped
   int receive() {
     buffers.ledger().reclaim();
     int work = 0;
     boolean hasMoreWork = true;
     while (hasMoreWork && work < MAX_PER_CYCLE) {
       prepare();
-      int delivered = deliver();
+      int delivered = handleCompletions();
       work += delivered;
       hasMoreWork = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
     }
@@ -153,8 +161,9 @@ final class UringReceiver {
     int _ = ring.enter(1, timeoutNs);
   }
 
-  /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work. Recreates
-  /// the ring if it belongs to another thread.
+  /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work. If
+  /// entering fails because the ring belongs to another thread, the ring is recreated once its
+  /// completions have been handled.
   private void prepare() {
     ring.enable();
     boolean hasBuffers = buffers.refill();
@@ -172,10 +181,10 @@ final class UringReceiver {
     // the buffer ring is exhausted.
     for (int i = 0; i < requests.size(); i++) {
       PortRequest request = requests.get(i);
-      if (!request.armed()) {
+      if (!request.isArmed()) {
         boolean queued =
-            receive.arm(ring, request.port().number(), buffers.bufferRing(), request.id());
-        request.armed(queued);
+            multishot.arm(ring, request.port().number(), buffers.bufferRing(), request.id());
+        request.setArmed(queued);
         allArmed &= queued;
       }
     }
@@ -201,14 +210,15 @@ final class UringReceiver {
     ring = newRing;
     buffers.moveTo(newRing);
     newRing.signal(wakeupEvent);
-    requests.forEach(request -> request.armed(false));
+    requests.forEach(request -> request.setArmed(false));
     allArmed = false;
     wakeupPollArmed = false;
     newRing.enable();
   }
 
-  /// Handles the available completions, and returns the number of datagrams among them.
-  private int deliver() {
+  /// Handles up to [#MAX_PER_CYCLE] available completions, and returns how many of them carried a
+  /// datagram for an open port.
+  private int handleCompletions() {
     int available = Math.min(ring.available(), MAX_PER_CYCLE);
     long receivedNs = available > 0 ? System.nanoTime() : 0;
     int work = 0;
@@ -236,7 +246,8 @@ final class UringReceiver {
     }
     int index = indexOfRequest(requestId);
     if (index < 0) {
-      // The port is closed, and remove() has already counted this datagram as dropped.
+      // The port is closed. If the completion carries a datagram, discard it; remove() counts such
+      // drops.
       if (frame >= 0) {
         buffers.ledger().give(frame);
       }
@@ -244,7 +255,7 @@ final class UringReceiver {
     }
     PortRequest request = requests.get(index);
     if ((flags & IoUring.CQE_F_MORE) == 0) {
-      request.armed(false);
+      request.setArmed(false);
       allArmed = false;
     }
     if (frame < 0) {

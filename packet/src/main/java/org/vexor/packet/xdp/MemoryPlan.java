@@ -31,7 +31,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     // frame would hold only 1024 bytes.
     boolean zeroCopy = xdpOptions.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
-        options.receiveFrames() + (zeroCopy ? hostFrames(xdpOptions) : 0),
+        options.receiveFrames() + (zeroCopy ? totalHostFrames(xdpOptions) : 0),
         // Allocate enough transmit frames for a port to fill its send queue while the TX ring is
         // full of other ports' frames.
         xdpOptions.transmitEntries() + 2 * options.sendFrames(),
@@ -40,7 +40,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// Returns the number of frames, over all queues, that stay with the driver in zero-copy mode so
   /// that it can still receive the host's other traffic.
-  private static int hostFrames(XdpOptions xdpOptions) {
+  private static int totalHostFrames(XdpOptions xdpOptions) {
     NicLayout nic = NicLayout.read(xdpOptions.networkInterface());
     return nic.inUse(xdpOptions.queues()) * nic.hostFrames(xdpOptions.mode());
   }
@@ -63,8 +63,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         Math.min(
             Integer.highestOneBit(2 * (xdpOptions.fillEntries() + hostFrames) - 1),
             Integer.highestOneBit(frames() - 1));
-    // Keep the fill ring about a quarter empty. If it were full, adding a frame would each time
-    // require reading the kernel's consumer index.
+    // Aim to leave a quarter of the fill ring empty, unless the RX ring needs more frames. If the
+    // fill ring were full, each added frame would require reading the kernel's consumer index.
     int targetFilledFrames =
         Math.max(
                 fillRingEntries - fillRingEntries / 4,

@@ -23,8 +23,8 @@ import org.vexor.packet.xdp.device.XdpQueue;
 final class QueueDriver {
   private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
-  /// The number of seconds without a transmit completion after which the NIC driver is considered
-  /// hung. A NIC reset takes only one or two seconds.
+  /// The NIC driver is considered hung if packets are in flight and none completes for this many
+  /// seconds. A NIC reset takes only one or two seconds.
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
@@ -32,7 +32,10 @@ final class QueueDriver {
   private final TrafficCounters counters;
   private XdpStatistics countedStatistics = ZERO;
   private int activeAttachment;
+
+  /// Whether [#poll] found a stale session that [#giveUpIfStale] has not handed back yet.
   private boolean stale;
+
   private long completedAtLastTick;
   private FilterDrops countedDrops = FilterDrops.NONE;
   private TrafficCounters filterDropCounters;
@@ -151,18 +154,19 @@ final class QueueDriver {
 
   /// Counts the drops of the AF_XDP socket and of the XDP program since the last call.
   ///
-  /// @param current the queue's cumulative socket statistics
-  void countDrops(XdpStatistics current) {
-    addDrops(DropReason.RECEIVE_BUFFER_FULL, current.rxRingFull() - countedStatistics.rxRingFull());
-    long dropped = current.rxDropped() - countedStatistics.rxDropped();
+  /// @param statistics the queue's cumulative socket statistics
+  void countDrops(XdpStatistics statistics) {
+    addDrops(
+        DropReason.RECEIVE_BUFFER_FULL, statistics.rxRingFull() - countedStatistics.rxRingFull());
+    long dropped = statistics.rxDropped() - countedStatistics.rxDropped();
     // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
     long noFrameDrops =
         device.asked() == DeviceMode.ZERO_COPY
             ? 0
-            : current.fillRingEmpty() - countedStatistics.fillRingEmpty();
+            : statistics.fillRingEmpty() - countedStatistics.fillRingEmpty();
     addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);
     addDrops(DropReason.RECEIVE_TRUNCATED, dropped - noFrameDrops);
-    countedStatistics = current;
+    countedStatistics = statistics;
 
     FilterDrops drops = queue.drops();
     addDrops(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());

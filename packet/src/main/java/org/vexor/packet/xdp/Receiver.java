@@ -16,8 +16,8 @@ final class Receiver {
   /// The maximum number of packets per batch. The ring indexes are published once per batch.
   private static final int BATCH_SIZE = 64;
 
-  /// Reading from a queue stops after this many packets in one duty cycle, so that the other queues
-  /// are served too.
+  /// No further batch is read from a queue once this many packets have been read from it in one
+  /// duty cycle, so that the other queues are served too.
   private static final int MAX_PER_CYCLE = 256;
 
   private final MemorySegment frames;
@@ -26,7 +26,7 @@ final class Receiver {
   private final FrameDatagram datagram;
   private final int maxPayloadBytes;
   private final TrafficCounters engineCounters;
-  private final QueueRings.Arrival dispatch = this::dispatch;
+  private final QueueRings.Arrival packetHandler = this::dispatch;
   private long receivedNs;
   private int interfaceIndex;
 
@@ -56,10 +56,10 @@ final class Receiver {
     parser.verify(ChecksumPolicy.verifies(driver, device));
   }
 
-  /// Receives until the ring is empty or [#MAX_PER_CYCLE] is reached. If a handler throws, the
-  /// remaining packets stay on the ring.
+  /// Refills the fill ring, and then receives until the RX ring is empty or [#MAX_PER_CYCLE] is
+  /// reached. If a handler throws, the remaining packets stay on the RX ring.
   ///
-  /// @return the number of packets taken from the ring
+  /// @return the number of packets taken from the RX ring
   int receive(QueueRings rings) {
     // Return the previous cycle's frames to the fill ring only now, so that this work does not
     // delay the replies of that cycle. The fill ring has enough entries for many cycles.
@@ -68,7 +68,7 @@ final class Receiver {
     while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
       receivedNs = System.nanoTime();
       try {
-        work += rings.receive(BATCH_SIZE, dispatch);
+        work += rings.receive(BATCH_SIZE, packetHandler);
       } finally {
         for (XdpPort port : ports.all()) {
           port.publishCounts();
@@ -99,7 +99,7 @@ final class Receiver {
       port.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
       return;
     }
-    port.received(payloadBytes);
+    port.countReceived(payloadBytes);
     datagram.payload(frame, parser.payloadOffset(), payloadBytes, receivedNs);
     datagram.source(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort());
     datagram.target(parser.targetHigh(), parser.targetLow(), interfaceIndex);

@@ -140,7 +140,7 @@ final class SendQueue {
     count -= datagramCount;
   }
 
-  /// Drops all queued datagrams as [DropReason#PORT_CLOSED].
+  /// Cancels the current reservation, and drops all queued datagrams as [DropReason#PORT_CLOSED].
   void dropAll() {
     cancel();
     for (int i = 0; i < count; i++) {

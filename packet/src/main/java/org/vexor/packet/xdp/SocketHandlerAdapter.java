@@ -20,6 +20,9 @@ final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   private final DatagramHandler handler;
   private final SocketTrafficMonitor trafficMonitor;
   private Optional<XdpPort> xdpPort = Optional.empty();
+
+  /// The socket engine's datagram that is being delivered. The initial value is only a non-null
+  /// placeholder.
   private Datagram currentDatagram = this;
 
   SocketHandlerAdapter(DatagramHandler handler, SocketTrafficMonitor trafficMonitor) {

@@ -14,7 +14,8 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 final class SocketTrafficMonitor {
   /// The reason why a datagram did not arrive through AF_XDP.
   private enum Reason {
-    /// The datagram's destination address belongs to the loopback, a bridge or another interface.
+    /// The destination is not an address of the interface or of its master (bond or bridge). For
+    /// example, it is an address of the loopback interface.
     ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
     INTERFACE(
         "they arrive on an interface other than %s", "select that interface with --interface"),
@@ -32,16 +33,17 @@ final class SocketTrafficMonitor {
     }
   }
 
-  /// A second counts as faulty if at least this many datagrams arrive through kernel sockets for no
-  /// known reason, and none through AF_XDP. This is also the minimum number of recent socket
-  /// datagrams for a [#note].
+  /// A second counts as faulty if AF_XDP is active on all queues and receives nothing, while at
+  /// least this many datagrams arrive through kernel sockets for no known reason. This is also the
+  /// minimum number of recent socket datagrams, whatever their reason, for a [#note].
   private static final int MIN_UNEXPLAINED_PER_SECOND = 100;
 
   /// The number of consecutive faulty seconds after which a fault is reported. It is longer than a
   /// NIC reset takes.
   private static final int FAULT_SECONDS = 4;
 
-  /// The half-life of the recent datagram counts on which the operator's [#note] is based.
+  /// The interval at which the recent datagram counts, on which the [#note] is based, are aged. The
+  /// socket counts are halved, and the AF_XDP count keeps only the interval that just ended.
   private static final int HALF_LIFE_SECONDS = 30;
 
   private final TrafficCounters totalCounters;
@@ -59,11 +61,13 @@ final class SocketTrafficMonitor {
   private int faultySeconds;
   private int seconds;
 
-  /// The upper half of the last destination address that was counted as [Reason#ADDRESS], which the
-  /// note gives as an example. The next field is the lower half.
+  /// The upper half of the last destination address that was counted as [Reason#ADDRESS]. The note
+  /// gives that address as an example.
   private long sampleHigh;
 
+  /// The lower half of that address.
   private long sampleLow;
+
   private volatile Optional<Note> note = Optional.empty();
 
   /// Creates a monitor for one engine.
@@ -143,8 +147,8 @@ final class SocketTrafficMonitor {
     }
   }
 
-  /// Returns a note with the most frequent reason if the majority of the recent datagrams arrived
-  /// through kernel sockets.
+  /// Returns a note with the most frequent reason if AF_XDP is active, but the majority of the
+  /// recent datagrams, and at least [#MIN_UNEXPLAINED_PER_SECOND], arrived through kernel sockets.
   private Optional<Note> buildNote(long xdpCount) {
     Reason dominant = Reason.NONE;
     long socketDatagrams = 0;
@@ -187,8 +191,9 @@ final class SocketTrafficMonitor {
     return countsByReason[reason.ordinal()] - decayedCounts[reason.ordinal()];
   }
 
-  /// Returns the note that explains to the operator why most datagrams bypass AF_XDP, or empty if
-  /// they do not. Thread-safe.
+  /// Returns the note, as of the last [#tick], that explains to the operator why most datagrams
+  /// arrive through kernel sockets although AF_XDP is active. It is empty if that is not the case,
+  /// or if there is little traffic. Thread-safe.
   Optional<Note> note() {
     return note;
   }

@@ -13,9 +13,10 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.packet.xdp.route.Destination;
 import org.vexor.packet.xdp.route.Destinations;
 
-/// Sends the ports' committed datagrams: through the TX ring of the engine's first queue if their
-/// headers can be built, and otherwise through the port's kernel socket. Not thread-safe. Does not
-/// allocate.
+/// Sends the ports' committed datagrams. A datagram goes through the TX ring of the engine's first
+/// queue if AF_XDP is active, its next hop is resolved, it fits the MTU, and no older datagram is
+/// queued on the port's kernel socket. The kernel socket sends all others, and those of a port that
+/// cannot use AF_XDP. Not thread-safe. Does not allocate.
 final class Transmitter {
   /// If fewer transmit frames than this are free, [#replenish] reclaims completed ones.
   private static final int MIN_FREE_FRAMES = 32;
@@ -35,9 +36,9 @@ final class Transmitter {
   }
 
   /// Sets the current device state.
-  void setDevice(DeviceState current) {
-    device = current;
-    destinations.use(current.network(), current.link());
+  void setDevice(DeviceState newState) {
+    device = newState;
+    destinations.use(newState.network(), newState.link());
   }
 
   /// Reclaims the frames of completed transmissions if few transmit frames are free.
@@ -167,9 +168,10 @@ final class Transmitter {
     return sent;
   }
 
-  /// Copies a datagram to the kernel socket's send queue.
+  /// Copies a datagram to the kernel socket's send queue, and frees its frame. The datagram is
+  /// discarded if the socket is closed or rejects its size.
   ///
-  /// @return false if that queue is full
+  /// @return false if the socket's send queue is full, in which case the datagram keeps its frame
   private boolean copyToSocket(SendQueue pending, int slot, PacketPort socket) {
     int length = pending.length(slot);
     long offset = socket.reserve(length);
@@ -209,9 +211,9 @@ final class Transmitter {
     while (stillPending > 0) {
       int errno = -session.kick();
       int _ = rings.complete();
-      int current = rings.pending();
-      boolean shouldRetry = errno == Errno.EAGAIN && current < stillPending;
-      stillPending = current;
+      int pendingNow = rings.pending();
+      boolean shouldRetry = errno == Errno.EAGAIN && pendingNow < stillPending;
+      stillPending = pendingNow;
       if (!shouldRetry) {
         break;
       }
@@ -228,7 +230,7 @@ final class Transmitter {
     }
   }
 
-  /// Returns whether the TX ring holds frames that need another [#kick].
+  /// Returns whether AF_XDP is active and the TX ring holds frames that need another [#kick].
   boolean hasPending() {
     return device.carrying()
         && isBound()

@@ -32,17 +32,17 @@ import org.vexor.packet.xdp.route.Destinations;
 ///
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its UMEM.
 public final class XdpEngine implements PacketEngine {
-  /// The SSH port is never redirected to AF_XDP, so that the operator cannot be locked out.
+  /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
 
   /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries.
   private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The seconds between such requests. It is less than the device's neighbor refresh period.
+  /// The seconds between neighbor refresh requests; less than the device's refresh period.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
-  /// The minimum interval between polls of the kernel sockets while AF_XDP is active. At this rate
-  /// polling takes about 1% of the thread's time. The interval grows while the sockets are idle.
+  /// The initial interval between polls of idle kernel sockets while AF_XDP is active; it grows
+  /// while they stay idle. At this rate polling takes about 1% of the thread's time.
   private static final long MIN_SOCKET_POLL_NS = 50_000;
 
   private static final long MAX_SOCKET_POLL_NS = 500_000;
@@ -120,8 +120,8 @@ public final class XdpEngine implements PacketEngine {
   ///
   /// @param socketEngine the socket engine. On success, this engine owns and closes it
   /// @param options the buffer sizes. The receive frames are shared by all queues
-  /// @throws PortException with the cause and a fix if AF_XDP is unavailable. Nothing stays open,
-  ///   and `socketEngine` is unchanged
+  /// @throws PortException if AF_XDP is unavailable, with the cause and, if one is known, a fix.
+  ///   The caller then still owns `socketEngine`, and nothing else stays open
   public static XdpEngine open(XdpOptions xdp, SocketEngine socketEngine, EngineOptions options) {
     return open(xdp, socketEngine, options, Clock.systemUTC());
   }
@@ -271,7 +271,7 @@ public final class XdpEngine implements PacketEngine {
         .toArray(QueueDriver[]::new);
   }
 
-  /// Polls the kernel sockets, at a limited rate while AF_XDP is active, to save system calls.
+  /// Polls the kernel sockets. While AF_XDP is active, idle ones are polled at a limited rate.
   private int pollSockets() {
     long now = System.nanoTime();
     if (deviceState.carrying()
@@ -326,7 +326,7 @@ public final class XdpEngine implements PacketEngine {
     socketEngine.await(retry ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
   }
 
-  /// Returns whether a session's RX ring has a packet, after waking the NIC driver if necessary.
+  /// Returns whether a bound session's RX ring has a packet, after waking the NIC driver if needed.
   private static boolean hasPacket(Optional<QueueSession> session) {
     if (session.isEmpty() || session.get().state() != QueueSession.State.BOUND) {
       return false;

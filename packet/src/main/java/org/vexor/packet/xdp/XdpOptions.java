@@ -35,7 +35,8 @@ public record XdpOptions(
   public XdpOptions {
     queues = List.copyOf(queues);
     if (queues.isEmpty() || queues.stream().distinct().count() != queues.size()) {
-      throw new IllegalArgumentException("an engine needs at least one valid queue, got " + queues);
+      throw new IllegalArgumentException(
+          "an engine needs at least one queue, and no duplicates; got " + queues);
     }
     requirePowerOfTwo("receiveEntries", receiveEntries);
     requirePowerOfTwo("fillEntries", fillEntries);

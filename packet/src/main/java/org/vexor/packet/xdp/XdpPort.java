@@ -36,7 +36,7 @@ final class XdpPort implements PacketPort {
   private boolean canUseXdp;
 
   /// The number of datagrams received since the last [#publishCounts].
-  private int received;
+  private int unpublishedDatagrams;
 
   private long receivedBytes;
   private volatile boolean open = true;
@@ -82,6 +82,7 @@ final class XdpPort implements PacketPort {
   }
 
   /// Remembers the local address that a peer sent a datagram to, as the source address for replies.
+  /// Does nothing if this port is bound to a specific address.
   void rememberReplyAddress(Datagram datagram) {
     if (hasSpecificAddress) {
       return;
@@ -95,17 +96,17 @@ final class XdpPort implements PacketPort {
   }
 
   /// Adds a received datagram to the counts that [#publishCounts] publishes later.
-  void received(int bytes) {
-    received++;
+  void countReceived(int bytes) {
+    unpublishedDatagrams++;
     receivedBytes += bytes;
   }
 
   /// Adds the accumulated counts to the port's counters. It is called once per batch rather than
   /// per datagram, because writing a cache line that other threads read is slow.
   void publishCounts() {
-    if (received > 0) {
-      counters.received(received, receivedBytes);
-      received = 0;
+    if (unpublishedDatagrams > 0) {
+      counters.received(unpublishedDatagrams, receivedBytes);
+      unpublishedDatagrams = 0;
       receivedBytes = 0;
     }
   }
@@ -135,7 +136,7 @@ final class XdpPort implements PacketPort {
     return canUseXdp;
   }
 
-  /// Returns whether the port has the given address family.
+  /// Returns whether the port's address family is IPv4 if `ipv4` is true, or IPv6 if it is false.
   boolean hasFamily(boolean ipv4) {
     return ipv4 == local.isIpv4();
   }

@@ -37,7 +37,7 @@ final class XdpReport {
                     .toList(),
                 device.asked().label(),
                 state.mode()));
-    Map<String, Long> counters = counters(queues);
+    Map<String, Long> counters = sumStatistics(queues);
     if (state.carrying()) {
       return new BackendReport(
           Backend.AF_XDP,
@@ -56,7 +56,7 @@ final class XdpReport {
   }
 
   /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.
-  private static Map<String, Long> counters(List<XdpQueue> queues) {
+  private static Map<String, Long> sumStatistics(List<XdpQueue> queues) {
     Map<String, Long> totals = new LinkedHashMap<>();
     for (XdpQueue queue : queues) {
       XdpStatistics statistics = queue.statistics();

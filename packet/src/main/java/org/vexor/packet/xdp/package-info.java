@@ -13,9 +13,11 @@
 /// traffic of other queues, and sends datagrams whose route or MAC address is unknown or that
 /// exceed the MTU. If AF_XDP fails, that socket carries all traffic, so no port is reopened.
 ///
-/// Both paths share their counters and preserve order per destination. The packet path does not
-/// allocate, lock or log. Subpackages: `header` (packet headers), `route` (next hops) and `device`
-/// (the interface, its rings and its control thread).
+/// Both paths share their counters, and sending preserves the order per destination. The packet
+/// path does not allocate, lock or log.
+///
+/// Subpackages: `header` (packet headers), `route` (next hops) and `device` (the interface, its
+/// rings and its control thread).
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.xdp;

@@ -31,7 +31,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       PacketPort sender = open(engine, (_, _) -> {});
       exchangeOne(engine, sender, receiver, received, 1);
       var handoff = new SynchronousQueue<Integer>();
-      Thread second =
+      Thread otherThread =
           new Thread(
               () -> {
                 try {
@@ -43,12 +43,12 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                   Thread.currentThread().interrupt();
                 }
               });
-      second.start();
+      otherThread.start();
       assertEquals(2, handoff.take());
       exchangeOne(engine, sender, receiver, received, 3);
       receiver.close();
       assertEquals(3, handoff.take());
-      second.join();
+      otherThread.join();
       assertEquals(3, receiver.counters().received());
     }
   }
@@ -164,14 +164,14 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               () -> {
                 try {
                   while (true) {
-                    long[] frame = retainedFrames.take();
-                    if (frame.length == 0) {
+                    long[] entry = retainedFrames.take();
+                    if (entry.length == 0) {
                       return;
                     }
-                    if (frameMemory[0].get(INT, frame[1]) != frame[2]) {
+                    if (frameMemory[0].get(INT, entry[1]) != entry[2]) {
                       corruptedCount[0]++;
                     }
-                    engine.release(frame[0]);
+                    engine.release(entry[0]);
                   }
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
@@ -268,7 +268,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       var received = new long[1];
       PacketPort receiver = open(engine, (_, datagram) -> received[0] += datagram.length());
       PacketPort sender = open(engine, (_, _) -> {});
-      // Datagrams are batched, so there is at most one system call per eight datagrams.
+      // The limit allows a fixed 5,000 bytes, plus the bytes that the JDK allocates for one system
+      // call per eight datagrams, which are batched.
       Allocations.assertAtMost(
           () -> 5_000 + 50_000 / 8 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(() -> exchange(engine, sender, receiver, 50_000)));
@@ -287,7 +288,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               engine.await(1);
             }
           };
-      // A cycle makes at most four system calls.
+      // The limit allows a fixed 2,000 bytes, plus the bytes that the JDK allocates for four system
+      // calls per cycle.
       Allocations.assertAtMost(
           () -> 2_000 + 4 * 2_000 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(cycles));

@@ -24,7 +24,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
 
-/// Tests the socket options of kernel socket ports.
+/// Tests the socket options and the multicast membership of kernel socket ports.
 final class SocketPortTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(16, 16);

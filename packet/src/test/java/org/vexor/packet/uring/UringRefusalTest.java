@@ -26,6 +26,7 @@ final class UringRefusalTest {
   private static final int SECCOMP_RET_ALLOW = 0x7fff_0000;
   private static final int SECCOMP_RET_ERRNO = 0x0005_0000;
 
+  /// The errnos are EPERM (1) and ENOSYS (38).
   @ParameterizedTest
   @CsvSource({"1, io_uring_disabled=0", "38, CONFIG_IO_URING"})
   void blockedSetupReportsFixAndLeaksNothing(int errno, String remedy) {

@@ -85,10 +85,10 @@ final class XdpCoexistenceTest {
     try (XdpLab lab = new XdpLab(mode);
         RawSender rawSender = new RawSender(lab.hosts().right())) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 7400);
-      byte[] frame = frame(lab, xdpPort, "plain");
+      byte[] frame = buildFrame(lab, xdpPort, "plain");
       rawSender.send(frame);
       lab.await(() -> lab.received().contains("plain"), "the untagged frame is received");
-      rawSender.send(tagged(frame(lab, xdpPort, "tagged")));
+      rawSender.send(withVlanTag(buildFrame(lab, xdpPort, "tagged")));
       lab.await(() -> lab.received().contains("tagged"), "the VLAN-tagged frame is received");
       // The XDP program does not validate lengths and checksums; the parser does. Byte 38 is part
       // of the UDP length, and byte 24 is part of the IPv4 header checksum.
@@ -106,7 +106,9 @@ final class XdpCoexistenceTest {
     }
   }
 
-  private static byte[] tagged(byte[] frame) {
+  /// Returns a copy of a frame with an 802.1Q tag (type 0x8100, VLAN 5) inserted after the 12 bytes
+  /// of MAC addresses.
+  private static byte[] withVlanTag(byte[] frame) {
     byte[] tagged = new byte[frame.length + 4];
     System.arraycopy(frame, 0, tagged, 0, 12);
     tagged[12] = (byte) 0x81;
@@ -115,7 +117,9 @@ final class XdpCoexistenceTest {
     return tagged;
   }
 
-  private static byte[] frame(XdpLab lab, PacketPort to, String text) {
+  /// Builds an Ethernet frame with an IPv4 UDP datagram from the right host to a port of the left
+  /// host.
+  private static byte[] buildFrame(XdpLab lab, PacketPort to, String text) {
     MemorySegment memory = Arena.ofAuto().allocate(256);
     byte[] payload = text.getBytes(StandardCharsets.US_ASCII);
     MemorySegment.copy(

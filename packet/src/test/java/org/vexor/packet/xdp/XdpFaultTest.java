@@ -211,7 +211,7 @@ final class XdpFaultTest {
           XdpLab.inNamespace(lab.hosts().left(), () -> lab.open(resumedEngine, "0.0.0.0", 0));
       lab.await(
           () -> {
-            // Use many source ports, so that RSS sends some flows to the second queue.
+            // Use a new source port each time, so that some flows hash to the second queue.
             PacketPort flowPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
             lab.exchange(
                 flowPort,

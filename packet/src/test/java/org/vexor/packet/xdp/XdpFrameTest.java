@@ -92,7 +92,7 @@ final class XdpFrameTest {
       lab.await(
           () -> xdpPort.counters().received() == 20 && xdpPort.queued() == 0,
           "20 datagrams are received and the send queue is empty");
-      XdpLab.send(xdpPort, "never sent", peerPort.localEndpoint());
+      XdpLab.send(xdpPort, "queued at close", peerPort.localEndpoint());
       assertNotEquals(PacketPort.FULL, xdpPort.reserve(10));
       assertNotEquals(0, lab.xdp().memory().outstanding());
     }
@@ -108,7 +108,7 @@ final class XdpFrameTest {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     try (lab) {
       // The handle, payload offset and payload length of the one retained frame.
-      var retainedFrames = new long[] {Datagram.NOT_RETAINED, 0, 0};
+      var retainedFrame = new long[] {Datagram.NOT_RETAINED, 0, 0};
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort xdpPort =
           XdpLab.inNamespace(
@@ -118,15 +118,15 @@ final class XdpFrameTest {
                       .open(
                           PortOptions.bind(XdpLab.endpoint("0.0.0.0", 0)),
                           (_, datagram) -> {
-                            if (retainedFrames[0] == Datagram.NOT_RETAINED) {
-                              retainedFrames[0] = datagram.retain();
-                              retainedFrames[1] = datagram.offset();
-                              retainedFrames[2] = datagram.length();
+                            if (retainedFrame[0] == Datagram.NOT_RETAINED) {
+                              retainedFrame[0] = datagram.retain();
+                              retainedFrame[1] = datagram.offset();
+                              retainedFrame[2] = datagram.length();
                             }
                           }));
       MemorySegment segment = xdpPort.sendSegment();
       XdpLab.send(peerPort, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
-      lab.await(() -> retainedFrames[0] != Datagram.NOT_RETAINED, "a frame is retained");
+      lab.await(() -> retainedFrame[0] != Datagram.NOT_RETAINED, "a frame is retained");
       long offset = xdpPort.reserve(20);
       lab.hosts().cut();
       lab.await(
@@ -147,9 +147,9 @@ final class XdpFrameTest {
           () -> lab.received().contains("across"),
           "the datagram in the reserved frame is received");
       byte[] bytes =
-          segment.asSlice(retainedFrames[1], retainedFrames[2]).toArray(ValueLayout.JAVA_BYTE);
+          segment.asSlice(retainedFrame[1], retainedFrame[2]).toArray(ValueLayout.JAVA_BYTE);
       assertEquals("keep me", new String(bytes, java.nio.charset.StandardCharsets.US_ASCII));
-      lab.xdp().release(retainedFrames[0]);
+      lab.xdp().release(retainedFrame[0]);
     }
     assertEquals(0, lab.xdp().memory().outstanding());
   }
@@ -219,7 +219,8 @@ final class XdpFrameTest {
               sendBurst(lab, peerPort, to);
             }
           };
-      // Each of the 1,000 bursts makes at most ten system calls.
+      // The limit allows a fixed 5,000 bytes, plus the bytes that the JDK allocates for ten system
+      // calls in each of the 1,000 bursts.
       Allocations.assertAtMost(
           () -> 5_000 + 10 * 1_000 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(bursts));

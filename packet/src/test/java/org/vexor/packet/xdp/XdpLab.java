@@ -22,8 +22,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// A test fixture of two virtual hosts (network namespaces). The left host runs an AF_XDP engine.
-/// The right host, the peer, runs a kernel socket engine, so its kernel validates every packet that
-/// the left host sends.
+/// The right host, the peer, runs a kernel socket engine, so its kernel validates the headers that
+/// the AF_XDP engine writes.
 ///
 /// The ports that this fixture opens record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {
@@ -120,6 +120,7 @@ final class XdpLab implements AutoCloseable {
     return inNamespace(hosts.right(), () -> open(peer, address, port));
   }
 
+  /// Opens a port of any engine, in the network namespace of the calling thread.
   PacketPort open(PacketEngine engine, String address, int port) {
     Endpoint bind = endpoint(address, port);
     return engine.open(PortOptions.bind(bind), this::collect);
@@ -188,7 +189,8 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
-  /// Sends a text and polls the engines until it is received.
+  /// Sends a text and polls the engines until it is received. The text must differ from all that
+  /// were received before, or this returns at once.
   void exchange(PacketPort from, String text, Endpoint to) {
     send(from, text, to);
     await(() -> received.contains(text), text);

@@ -23,7 +23,7 @@ import org.vexor.testkit.net.VirtualHosts;
 final class XdpQueuesTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;
 
-  private static PacketEngine engine(VirtualHosts hosts) {
+  private static PacketEngine openEngine(VirtualHosts hosts) {
     Selection selection =
         Selection.automatic(Endpoint.parse("0.0.0.0:0"))
             .withWanted(Wanted.AF_XDP)
@@ -36,19 +36,19 @@ final class XdpQueuesTest {
     var linkOptions = VirtualHosts.Options.standard().withQueues(4);
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", linkOptions)) {
       hosts.left().run("ethtool", "-L", "v0", "rx", "1", "tx", "1");
-      try (PacketEngine underTest = engine(hosts)) {
-        assertEquals(List.of(0), underTest.report().device().orElseThrow().queues());
+      try (PacketEngine xdpEngine = openEngine(hosts)) {
+        assertEquals(List.of(0), xdpEngine.report().device().orElseThrow().queues());
         hosts.left().run("ethtool", "-L", "v0", "rx", "4", "tx", "4");
         long deadline = System.nanoTime() + TIMEOUT_NS;
         List<Integer> allQueues = List.of(0, 1, 2, 3);
         boolean usesAllQueues = false;
         while (!usesAllQueues && System.nanoTime() - deadline < 0) {
-          int _ = underTest.doWork();
+          int _ = xdpEngine.doWork();
           usesAllQueues =
-              underTest.report().backend() == Backend.AF_XDP
-                  && underTest.report().device().orElseThrow().queues().equals(allQueues);
+              xdpEngine.report().backend() == Backend.AF_XDP
+                  && xdpEngine.report().device().orElseThrow().queues().equals(allQueues);
         }
-        assertTrue(usesAllQueues, () -> underTest.report().toText());
+        assertTrue(usesAllQueues, () -> xdpEngine.report().toText());
       }
     }
   }
@@ -79,10 +79,10 @@ final class XdpQueuesTest {
             VirtualHosts.Options.standard().withMtu(9000),
             options -> options,
             XdpLab.ENGINE_OPTIONS)) {
-      PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
-      lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), underTest.localEndpoint());
+      PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), xdpPort.localEndpoint());
       assertEquals("native, copy", lab.xdp().report().mode());
-      assertEquals(0, XdpLab.socketCounters(underTest).received());
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
     }
   }
 
@@ -93,13 +93,13 @@ final class XdpQueuesTest {
             VirtualHosts.Options.standard().withQueues(4),
             options -> options,
             XdpLab.ENGINE_OPTIONS)) {
-      PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
-      assertTrue(underTest.requireShreds(1));
+      PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      assertTrue(xdpPort.requireShreds(1));
       for (int flow = 0; flow < 16; flow++) {
-        XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", underTest.localEndpoint());
+        XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", xdpPort.localEndpoint());
       }
       lab.await(
-          () -> underTest.counters().filteredTooShort() == 16,
+          () -> xdpPort.counters().filteredTooShort() == 16,
           "all 16 datagrams are counted as too short");
       assertEquals(List.of(), lab.received());
     }

@@ -135,9 +135,9 @@ final class XdpRefusalTest {
               PortException.class,
               () -> open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC)).close());
       assertMessageContains(queueError, "queue 0", "different queues");
-      PortException mode =
+      PortException modeError =
           assertThrows(PortException.class, () -> open(XdpLab.smallRingOptions()).close());
-      assertMessageContains(mode, "attached in mode generic");
+      assertMessageContains(modeError, "attached in mode generic");
       assertTrue(first.report().toText().startsWith("AF_XDP"));
     }
   }

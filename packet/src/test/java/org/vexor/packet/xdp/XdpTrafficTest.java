@@ -15,8 +15,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests which datagrams use AF_XDP and which use kernel sockets. The peer's kernel verifies every
-/// checksum.
+/// Tests which datagrams use AF_XDP and which use kernel sockets. The peer's kernel verifies the
+/// checksums of the frames that are sent through AF_XDP.
 @RequiresRoot
 final class XdpTrafficTest {
   @ParameterizedTest
@@ -125,7 +125,7 @@ final class XdpTrafficTest {
   void dispatchesByAddressWhenAddressIsAdded() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       String first = lab.hosts().left().ipv4();
-      String second = "10.77.0.9";
+      String secondAddress = "10.77.0.9";
       PacketPort wildcardPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort boundPort = lab.openXdpPort(first, 7000);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
@@ -139,8 +139,9 @@ final class XdpTrafficTest {
         // A datagram to the same port number on another address must reach the socket that is bound
         // there.
         PacketPort otherEnginePort =
-            XdpLab.inNamespace(lab.hosts().left(), () -> lab.open(otherEngine, second, 7000));
-        lab.exchange(peerPort, "other, second", lab.endpointOf(second, otherEnginePort));
+            XdpLab.inNamespace(
+                lab.hosts().left(), () -> lab.open(otherEngine, secondAddress, 7000));
+        lab.exchange(peerPort, "other, second", lab.endpointOf(secondAddress, otherEnginePort));
         assertEquals(1, otherEnginePort.counters().received());
         lab.await(
             () -> {
@@ -150,7 +151,7 @@ final class XdpTrafficTest {
               lab.exchange(
                   peerPort,
                   "wildcard, second " + System.nanoTime(),
-                  lab.endpointOf(second, wildcardPort));
+                  lab.endpointOf(secondAddress, wildcardPort));
               return wildcardPort.counters().received()
                       - XdpLab.socketCounters(wildcardPort).received()
                   > viaXdp;
@@ -163,22 +164,22 @@ final class XdpTrafficTest {
 
   @Test
   void servesSeveralQueuesAndPorts() {
-    try (XdpLab lab = queues(List.of(0, 1))) {
-      PacketPort[] xdpPort = new PacketPort[4];
-      for (int i = 0; i < xdpPort.length; i++) {
-        xdpPort[i] = lab.openXdpPort("0.0.0.0", 0);
+    try (XdpLab lab = labWithQueues(List.of(0, 1))) {
+      PacketPort[] xdpPorts = new PacketPort[4];
+      for (int i = 0; i < xdpPorts.length; i++) {
+        xdpPorts[i] = lab.openXdpPort("0.0.0.0", 0);
       }
       for (int flow = 0; flow < 16; flow++) {
         PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-        for (int i = 0; i < xdpPort.length; i++) {
+        for (int i = 0; i < xdpPorts.length; i++) {
           String text = "flow " + flow + " to " + i;
-          lab.exchange(peerPort, text, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort[i]));
-          lab.exchange(xdpPort[i], "reply to " + text, peerPort.localEndpoint());
+          lab.exchange(peerPort, text, lab.endpointOf(lab.hosts().left().ipv4(), xdpPorts[i]));
+          lab.exchange(xdpPorts[i], "reply to " + text, peerPort.localEndpoint());
         }
       }
       assertEquals(
           0, lab.socketEngine().counters().received(), "datagrams received by kernel sockets");
-      for (PacketPort port : xdpPort) {
+      for (PacketPort port : xdpPorts) {
         assertEquals(16, port.counters().received());
       }
     }
@@ -186,8 +187,8 @@ final class XdpTrafficTest {
 
   @Test
   void enginesShareInterfaceAndPortByQueue() {
-    try (XdpLab lab = queues(List.of(0))) {
-      XdpEngine second =
+    try (XdpLab lab = labWithQueues(List.of(0))) {
+      XdpEngine secondEngine =
           lab.register(
               XdpLab.inNamespace(
                   lab.hosts().left(),
@@ -199,7 +200,7 @@ final class XdpTrafficTest {
                           new BatchEngine(XdpLab.ENGINE_OPTIONS),
                           XdpLab.ENGINE_OPTIONS)));
       PacketPort firstSharedPort = lab.openSharedXdpPort(lab.xdp(), "0.0.0.0", 7100);
-      PacketPort secondSharedPort = lab.openSharedXdpPort(second, "0.0.0.0", 7100);
+      PacketPort secondSharedPort = lab.openSharedXdpPort(secondEngine, "0.0.0.0", 7100);
       PacketPort unsharedPort = lab.openXdpPort("0.0.0.0", 7200);
       int flows = 24;
       for (int flow = 0; flow < flows; flow++) {
@@ -216,13 +217,13 @@ final class XdpTrafficTest {
           XdpLab.socketCounters(firstSharedPort).received()
               + XdpLab.socketCounters(secondSharedPort).received());
       assertEquals(flows, unsharedPort.counters().received());
-      // These datagrams arrived on the second engine's queue. That engine does not have the port,
-      // so they were passed to the kernel socket.
+      // Some flows arrived on the second engine's queue. That engine does not have the unshared
+      // port, so their datagrams to that port were passed to its kernel socket.
       long socketDatagrams = XdpLab.socketCounters(unsharedPort).received();
       assertTrue(
           socketDatagrams > 0 && socketDatagrams < flows,
           socketDatagrams + " of " + flows + " arrived through the socket");
-      second.close();
+      secondEngine.close();
       lab.exchange(
           lab.openPeerPort(lab.hosts().right().ipv4(), 0),
           "after",
@@ -233,7 +234,7 @@ final class XdpTrafficTest {
 
   /// Creates a fixture whose interface has two queues, of which the AF_XDP engine uses the given
   /// ones.
-  private static XdpLab queues(List<Integer> queues) {
+  private static XdpLab labWithQueues(List<Integer> queues) {
     return new XdpLab(
         VirtualHosts.Options.standard().withQueues(2),
         options -> options.withMode(DeviceMode.NATIVE).withQueues(queues),

@@ -25,7 +25,7 @@ final class Attachment implements AutoCloseable {
   private int queueCount;
   private final int programId;
   private boolean zeroCopy;
-  private Optional<XdpLink> link = Optional.empty();
+  private Optional<XdpLink> xdpLink = Optional.empty();
 
   private Attachment(
       int number, int interfaceIndex, int queueCount, ModePlan plan, XdpFilter filter) {
@@ -57,13 +57,13 @@ final class Attachment implements AutoCloseable {
   /// Attaches or reattaches the program.
   void attach() {
     detach();
-    link = Optional.of(filter.attach(interfaceIndex, plan.attach()));
+    xdpLink = Optional.of(filter.attach(interfaceIndex, plan.attach()));
   }
 
   /// Detaches the program, so that all traffic goes to the kernel.
   void detach() {
-    link.ifPresent(XdpLink::close);
-    link = Optional.empty();
+    xdpLink.ifPresent(XdpLink::close);
+    xdpLink = Optional.empty();
   }
 
   /// Queries whether the program is still attached. The kernel sends no notification when it is
@@ -101,12 +101,12 @@ final class Attachment implements AutoCloseable {
     var queuesByNumber = new TreeMap<Integer, XdpQueue>();
     members.forEach(
         member -> member.queues().forEach(queue -> queuesByNumber.put(queue.number(), queue)));
-    for (int queue = 0; queue < queueCount && !queuesByNumber.isEmpty(); queue++) {
-      FilterDrops total = filter.drops(queue);
+    for (int queueId = 0; queueId < queueCount && !queuesByNumber.isEmpty(); queueId++) {
+      FilterDrops total = filter.drops(queueId);
       queuesByNumber
-          .getOrDefault(queue, queuesByNumber.firstEntry().getValue())
-          .addDrops(total.minus(reportedDrops.getOrDefault(queue, FilterDrops.NONE)));
-      reportedDrops.put(queue, total);
+          .getOrDefault(queueId, queuesByNumber.firstEntry().getValue())
+          .addDrops(total.minus(reportedDrops.getOrDefault(queueId, FilterDrops.NONE)));
+      reportedDrops.put(queueId, total);
     }
   }
 

@@ -8,8 +8,8 @@ final class Backoff {
   private static final long INITIAL_DELAY_NS = 50_000_000L;
   private static final long MAX_DELAY_NS = 5_000_000_000L;
 
-  /// A failure that occurs this long after the last attempt was due resets the delay to its initial
-  /// value.
+  /// A failure that occurs more than this long after the last attempt was due resets the delay to
+  /// its initial value.
   private static final long RESET_AFTER_NS = 30_000_000_000L;
 
   private long delayNs = INITIAL_DELAY_NS;

@@ -4,11 +4,11 @@ import java.util.Set;
 
 /// Decides whether to verify the UDP checksums of packets that arrive through AF_XDP.
 ///
-/// XDP does not get the result of the NIC's checksum verification, so it has to be repeated in
-/// software. That is not always possible: virtual devices (veth, tap, virtio) deliver valid packets
-/// whose checksum has not been computed yet (CHECKSUM_PARTIAL). Checksums are therefore verified in
-/// only two cases: for hardware drivers, and in generic mode, where the XDP program recognizes such
-/// packets and passes them to the kernel.
+/// XDP does not get the result of the NIC's checksum verification, so the verification has to be
+/// repeated in software. That is not always possible: virtual devices (veth, tap, virtio) deliver
+/// valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Checksums are
+/// therefore verified in only two cases: for known hardware drivers, and in generic mode, where the
+/// XDP program recognizes such packets and passes them to the kernel.
 public final class ChecksumPolicy {
   private static final Set<String> HARDWARE_DRIVERS =
       Set.of(

@@ -11,7 +11,11 @@ final class DeviceHealthCheck {
   private final String interfaceName;
   private final int confirmSeconds;
   private final long confirmDeadlineNs;
+
+  /// Whether [#confirm] was called, or no confirmation is required.
   private volatile boolean confirmed;
+
+  /// The reason of a stall that [#check] has not returned yet, or an empty string.
   private volatile String stallReason = "";
 
   /// The reason that was passed to [#disable(String)], or an empty string if AF_XDP is not
@@ -20,9 +24,9 @@ final class DeviceHealthCheck {
 
   /// Creates the check for an interface.
   ///
-  /// @param interfaceName the interface name
-  /// @param confirmSeconds AF_XDP is disabled unless [#confirm] is called within this time, which
-  ///   protects the operator from losing access to the host; 0 disables the timeout
+  /// @param confirmSeconds if [#confirm] is not called within this time, AF_XDP is disabled until
+  ///   it is called, which protects the operator from losing access to the host; 0 disables the
+  ///   timeout
   DeviceHealthCheck(String interfaceName, int confirmSeconds) {
     this.interfaceName = interfaceName;
     this.confirmSeconds = confirmSeconds;
@@ -41,16 +45,16 @@ final class DeviceHealthCheck {
     disableReason = reason;
   }
 
-  /// Reports that traffic has stalled. The next check then requests that the XDP program and the
-  /// sockets be recreated. Thread-safe.
+  /// Reports that traffic has stalled. The next [#check] that finds a loaded XDP program and no
+  /// more serious problem requests that the program and the sockets be recreated. Thread-safe.
   void reportStall(String reason) {
     stallReason = reason;
   }
 
-  /// Returns the device's current problem, which has the kind `NONE` if the device is healthy.
-  /// Control thread only.
+  /// Returns the device's current problem, which has the kind `NONE` if the device is healthy. A
+  /// reported stall is returned only once. The caller must hold the lock of the [Supervisor].
   ///
-  /// @param queues the number of active receive queues
+  /// @param activeQueueCount the number of active receive queues
   /// @param attachment the loaded XDP program, if any
   DeviceProblem check(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
     if (!confirmed && System.nanoTime() - confirmDeadlineNs >= 0) {
@@ -101,7 +105,8 @@ final class DeviceHealthCheck {
         return DeviceProblem.none();
       }
     } catch (KernelException e) {
-      // The interface has just been removed. The next network snapshot will show the removal.
+      // The query failed, usually because the interface has just been removed. The next network
+      // snapshot will then show the removal.
       return DeviceProblem.fromError(DeviceProblem.Kind.PAUSED, e);
     }
     return new DeviceProblem(

@@ -16,9 +16,10 @@ import org.vexor.linux.netlink.OwnAddress;
 ///   other generations must be closed
 /// @param allQueues whether this process's engines cover every receive queue
 /// @param carrying whether AF_XDP is active
-/// @param mode the XDP mode, such as `native, copy`
-/// @param since when AF_XDP last became active or inactive, or the reason for its inactivity
-///   changed
+/// @param mode the XDP mode in which AF_XDP was last active, such as `native, copy`. Before the
+///   first activation it is the requested mode
+/// @param since when AF_XDP last became active or inactive. While it is inactive, a new problem of
+///   the interface also updates this time, but a failed recovery attempt does not
 /// @param outcome why AF_XDP is inactive, or empty
 /// @param remedy a suggested fix, or empty
 public record DeviceState(

@@ -11,9 +11,9 @@ record Member(List<XdpQueue> queues, Runnable wake) {
     queues = List.copyOf(queues);
   }
 
-  /// Returns the engine's queues whose ID is below `activeQueues`, the interface's current number
-  /// of active receive queues.
-  List<XdpQueue> activeQueues(int activeQueues) {
-    return queues.stream().filter(queue -> queue.number() < activeQueues).toList();
+  /// Returns the engine's queues whose ID is below `activeQueueCount`, the interface's current
+  /// number of active receive queues.
+  List<XdpQueue> activeQueues(int activeQueueCount) {
+    return queues.stream().filter(queue -> queue.number() < activeQueueCount).toList();
   }
 }

@@ -11,19 +11,20 @@ final class ModeFallback {
   private List<ModePlan> plans;
   private String downgradeReason = "";
   private Optional<KernelException> preferredModeFailure = Optional.empty();
-  private int current;
+  private int currentIndex;
 
   ModeFallback(List<ModePlan> plans) {
     this.plans = List.copyOf(plans);
   }
 
   ModePlan current() {
-    return plans.get(current);
+    return plans.get(currentIndex);
   }
 
-  /// Returns the error with which the preferred mode failed, while a fallback mode is current.
+  /// Returns the error with which the preferred (first) mode failed, or empty if that mode is
+  /// current.
   Optional<KernelException> preferredModeFailure() {
-    return current == 0 ? Optional.empty() : preferredModeFailure;
+    return currentIndex == 0 ? Optional.empty() : preferredModeFailure;
   }
 
   /// Returns the reason that was passed to the last successful [#downgrade], or an empty string.
@@ -31,15 +32,16 @@ final class ModeFallback {
     return downgradeReason;
   }
 
-  /// Permanently discards the current mode, because it receives no packets, and moves to the next.
+  /// Moves to the next mode because the current one receives no packets. The current mode and those
+  /// before it are discarded permanently.
   ///
-  /// @return false if there is no other mode
+  /// @return false if there is no later mode, in which case nothing changes
   boolean downgrade(String reason) {
-    if (current + 1 == plans.size()) {
+    if (currentIndex + 1 == plans.size()) {
       return false;
     }
-    plans = plans.subList(current + 1, plans.size());
-    current = 0;
+    plans = plans.subList(currentIndex + 1, plans.size());
+    currentIndex = 0;
     downgradeReason = reason;
     return true;
   }
@@ -53,11 +55,11 @@ final class ModeFallback {
     if (!mayBeModeSpecific(failure)) {
       return false;
     }
-    if (current == 0) {
+    if (currentIndex == 0) {
       preferredModeFailure = Optional.of(failure);
     }
-    current = (current + 1) % plans.size();
-    return current > 0;
+    currentIndex = (currentIndex + 1) % plans.size();
+    return currentIndex > 0;
   }
 
   private static boolean mayBeModeSpecific(KernelException failure) {

@@ -9,8 +9,8 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
 
-/// Creates the operator's notes about the XDP mode of an interface: why it is in generic mode and
-/// how to enable native mode, or that its native mode may be unsafe.
+/// Creates the operator's notes about the XDP mode of an interface: why it is in generic mode and,
+/// where possible, how to enable native mode, or that its native mode may be unsafe.
 final class ModeNotes {
   private ModeNotes() {}
 
@@ -53,7 +53,7 @@ final class ModeNotes {
   }
 
   /// Returns a fix for a driver's rejection of native mode, based on the checks in that driver's
-  /// `ndo_bpf` function.
+  /// `ndo_bpf` function, or an empty string if none is known.
   private static String remedy(int errno, Link link, String driver) {
     String name = ShellWord.quoteIfNeeded(link.name());
     if (errno == Errno.ERANGE) {

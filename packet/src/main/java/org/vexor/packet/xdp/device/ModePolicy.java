@@ -11,10 +11,10 @@ import org.vexor.linux.netlink.NetdevFeatures;
 
 /// Decides which XDP modes to try for a driver, and in which order.
 ///
-/// Native mode is used if [DriverPolicy] allows it and the driver supports redirects. It is never
-/// chosen automatically for an upper device such as a bond. The program would run on the lower
-/// devices, and a socket accepts packets only from its own device (net/xdp/xsk.c, xsk_rcv_check),
-/// so all packets would be lost.
+/// [DeviceMode#AUTO] tries native mode first if [DriverPolicy] allows it, unless the driver reports
+/// that it does not support redirects. It never tries native mode on an upper device such as a
+/// bond. The program would run on the lower devices, and a socket accepts packets only from its own
+/// device (net/xdp/xsk.c, xsk_rcv_check), so all packets would be lost.
 final class ModePolicy {
   /// Drivers that propagate a native program to their lower devices:
   /// drivers/net/bonding/bond_main.c (bond_xdp_set), drivers/net/hyperv/netvsc_bpf.c
@@ -33,8 +33,8 @@ final class ModePolicy {
     }
   }
 
-  /// Returns whether an interface receives through lower devices: a bond, a team, a bridge, or
-  /// netvsc with a virtual function.
+  /// Returns whether an interface may receive through lower devices: it is a bond, a team or a
+  /// Hyper-V netvsc device, or it is the master of another link, as a bridge is.
   static boolean isUpperDevice(Link link, String driver, List<Link> allLinks) {
     return PROPAGATING_DRIVERS.contains(driver)
         || link.kind().equals("bond")
@@ -79,8 +79,9 @@ final class ModePolicy {
         && features(link.index()).filter(NetdevFeatures::hasFragments).isPresent();
   }
 
-  /// Returns whether the interface appears to support native mode, but [DriverPolicy] does not
-  /// allow it.
+  /// Returns whether [DriverPolicy] disallows native mode although the interface appears to support
+  /// it. It appears to if it reports the redirect feature or, if its features are unknown, if it is
+  /// not a virtual link such as veth.
   static boolean withholdsNative(Link link, String driver) {
     return !DriverPolicy.of(driver).nativeMode()
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());

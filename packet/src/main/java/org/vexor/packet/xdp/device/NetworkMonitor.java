@@ -13,10 +13,10 @@ import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
 /// The control thread of an AF_XDP device. It rereads the network configuration whenever the
-/// configuration changes. It runs a task after each change, after each call of [#nudge], and when
-/// the delay that the task requested has passed.
+/// configuration changes. It runs a task when it starts, after each change, after a call of
+/// [#nudge], and when the delay that the task requested has passed.
 ///
-/// The constructor opens all descriptors, and must run in the device's network namespace. The
+/// The constructor opens the netlink sockets, and must run in the device's network namespace. The
 /// control thread inherits the namespace of the thread that starts it.
 final class NetworkMonitor implements AutoCloseable, Runnable {
   private static final Logger LOG = System.getLogger(NetworkMonitor.class.getName());
@@ -24,7 +24,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
 
   private final ChangeEvents events;
   private final NetworkReader reader;
-  private final EventFd nudge = new EventFd();
+  private final EventFd wakeupEvent = new EventFd();
   private final LongSupplier task;
   private final Thread thread;
   private volatile NetworkSnapshot network;
@@ -70,7 +70,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
   /// Wakes the control thread, so that it runs the task. Thread-safe.
   synchronized void nudge() {
     if (!closed) {
-      nudge.signal();
+      wakeupEvent.signal();
     }
   }
 
@@ -81,11 +81,11 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
     try (var _ = EffectiveCapabilities.raise();
         var poll = new PollSet(2)) {
       int _ = poll.add(events.file(), PollSet.POLLIN);
-      int _ = poll.add(nudge.file(), PollSet.POLLIN);
+      int _ = poll.add(wakeupEvent.file(), PollSet.POLLIN);
       long delayNs = 0;
       while (!closed) {
         int _ = poll.await(delayNs);
-        boolean _ = nudge.drain();
+        boolean _ = wakeupEvent.drain();
         if (!closed) {
           delayNs = runOnce();
         }
@@ -104,10 +104,10 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
       }
       return task.getAsLong();
     } catch (KernelException e) {
-      // The kernel's tables kept changing during the netlink dump, or the kernel is short of
-      // memory.
+      // A system call of the task or of the netlink dump failed. A dump fails if the kernel's
+      // tables keep changing during it, or if the kernel is short of memory.
       LOG.log(
-          Level.WARNING, "cannot read the network configuration, retrying: {0}", e.getMessage());
+          Level.WARNING, "a network monitor system call failed, retrying: {0}", e.getMessage());
       return RETRY_NS;
     } catch (RuntimeException e) {
       // Keep running after a bug, because nothing else would restore AF_XDP.
@@ -124,7 +124,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
         return;
       }
       closed = true;
-      nudge.signal();
+      wakeupEvent.signal();
     }
     try {
       thread.join();
@@ -133,6 +133,6 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
     }
     events.close();
     reader.close();
-    nudge.close();
+    wakeupEvent.close();
   }
 }

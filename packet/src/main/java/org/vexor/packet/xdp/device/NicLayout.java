@@ -15,9 +15,9 @@ public record NicLayout(int queues, int ringEntries) {
   /// The receive ring size to assume if the driver does not report one.
   private static final int ASSUMED_RING_ENTRIES = 1024;
 
-  /// Queries the driver in the calling thread's network namespace. If the interface does not exist,
-  /// this returns a layout with one queue, and the error is reported later, when the program is
-  /// attached.
+  /// Queries the driver in the calling thread's network namespace. If the query fails, this returns
+  /// a layout with one queue and the assumed ring size. A missing interface is reported later, by
+  /// [XdpDevice#join].
   public static NicLayout read(String interfaceName) {
     try (Ethtool ethtool = Ethtool.open()) {
       Optional<Channels> channels = ethtool.channels(interfaceName);

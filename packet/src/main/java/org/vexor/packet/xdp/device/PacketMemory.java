@@ -53,8 +53,9 @@ public final class PacketMemory {
     return receiveFrames;
   }
 
-  /// Returns the session that registered this UMEM, if it is still open and belongs to the XDP
-  /// program with the generation number `attachment`. Called only by the [Supervisor].
+  /// Returns the session that registered this UMEM, if it belongs to the XDP program with the
+  /// generation number `attachment` and has been neither given up nor closed. The caller must hold
+  /// the lock of the [Supervisor].
   Optional<QueueSession> registeringSession(int attachment) {
     return registeringSession.filter(
         session ->
@@ -97,8 +98,8 @@ public final class PacketMemory {
     return freeTransmitCount;
   }
 
-  /// Returns the number of frames that are neither free nor retained: held by the kernel, queued or
-  /// leaked.
+  /// Reclaims the released receive frames, and returns the number of frames that are neither free
+  /// nor retained: held by the kernel, reserved or queued for sending, or leaked.
   public int outstanding() {
     int _ = receivePool.reclaim();
     return receiveFrames

@@ -10,10 +10,10 @@ import org.vexor.packet.PortException;
 final class Preconditions {
   private Preconditions() {}
 
-  /// Returns the interface in `link`. The interface may be down, because the XDP program can be
-  /// attached before the link comes up.
+  /// Returns the result of looking up an interface by name, or throws if the lookup found nothing.
+  /// The interface may be down, because the XDP program can be attached before the link comes up.
   ///
-  /// @throws PortException if the interface does not exist
+  /// @throws PortException if `link` is empty
   static Link requireLink(String name, Optional<Link> link) {
     return link.orElseThrow(
         () ->

@@ -16,7 +16,7 @@ import org.vexor.packet.frame.FrameLedger;
 /// ```
 ///
 /// Every frame given to the kernel is tracked, so that all can be reclaimed after the socket is
-/// closed. Used only by the engine's thread. Does not allocate.
+/// closed. Not thread-safe, except for [#wasUsed]. Does not allocate.
 public final class QueueRings {
   /// Receives packets from the RX ring.
   @FunctionalInterface
@@ -28,8 +28,8 @@ public final class QueueRings {
     void onPacket(int frame, long address, int length);
   }
 
-  /// The minimum number of frames per refill, unless the rings are small. Each refill moves a cache
-  /// line between the kernel and this thread.
+  /// The minimum number of missing frames that is worth a refill; small rings use a lower
+  /// threshold. Each refill moves a cache line between the kernel and this thread.
   private static final int MIN_REFILL_BATCH = 64;
 
   private static final int MAX_BATCH = 64;
@@ -151,16 +151,16 @@ public final class QueueRings {
     prefetchSink = sum;
   }
 
-  /// Adds free frames to the fill ring until the kernel holds the target number. Does nothing if
-  /// too few frames are missing to be worth a batch.
+  /// Adds free frames to the fill ring until the kernel holds the target number, the ring is full,
+  /// or no frame is free. Does nothing if too few frames are missing to be worth a batch.
   public void refill() {
-    int entryCount = targetFilledFrames - filledCount;
-    if (entryCount
+    int missingCount = targetFilledFrames - filledCount;
+    if (missingCount
         < Math.min(
             MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receiveRing.size()) / 8))) {
       return;
     }
-    int reservedEntries = fillRing.reserve(entryCount);
+    int reservedEntries = fillRing.reserve(missingCount);
     int addedCount = 0;
     while (addedCount < reservedEntries) {
       int frame = ledger.take();

@@ -39,7 +39,9 @@ public final class QueueSession {
   /// What the kernel charges to the send buffer for an MTU-sized packet, including overhead.
   private static final int SEND_BUFFER_BYTES_PER_PACKET = 4096;
 
+  /// The generation number of the XDP program that this session belongs to.
   private final int attachment;
+
   private final XdpSocket socket;
   private final QueueRings rings;
   private final boolean busyPoll;
@@ -48,8 +50,12 @@ public final class QueueSession {
   /// does so only if the TX ring's need-wakeup flag is set.
   private boolean kickAlways = true;
 
+  /// The limit on redirected packets, which is present only in zero-copy mode.
   private Optional<RedirectCredit> credit = Optional.empty();
+
+  /// The number of frames that must stay with the driver; see [#reserveForHost].
   private int hostFrames;
+
   private volatile State state = State.OPENED;
 
   private QueueSession(XdpSocket socket, PacketMemory memory, RingSizes sizes, int attachment) {
@@ -71,7 +77,7 @@ public final class QueueSession {
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
   ///   RLIMIT_MEMLOCK
   static QueueSession open(PacketMemory memory, RingSizes sizes, int attachment) {
-    boolean first = memory.registeringSession(attachment).isEmpty();
+    boolean registersUmem = memory.registeringSession(attachment).isEmpty();
     var options =
         new XdpSocketOptions(
             memory.umem().frames(),
@@ -81,7 +87,7 @@ public final class QueueSession {
             sizes.receive(),
             sizes.transmit());
     XdpSocket socket =
-        first
+        registersUmem
             ? XdpSocket.open(memory.umem(), options)
             : XdpSocket.openBeside(memory.umem(), options);
     try {
@@ -97,7 +103,7 @@ public final class QueueSession {
       throw e;
     }
     var session = new QueueSession(socket, memory, sizes, attachment);
-    if (first) {
+    if (registersUmem) {
       memory.registeredBy(session);
     }
     return session;
@@ -113,13 +119,13 @@ public final class QueueSession {
     return state;
   }
 
-  /// Returns the rings. Engine thread only.
+  /// Returns the rings. Only the thread that owns the session may use them.
   public QueueRings rings() {
     return rings;
   }
 
-  /// Populates the fill ring before the socket is bound, because some Intel drivers mishandle an
-  /// empty one. Engine thread only.
+  /// Populates the fill ring, and moves to FILLED if the ring has enough frames. This precedes
+  /// binding, because some Intel drivers mishandle an empty fill ring. Engine thread only.
   public void fill() {
     rings.refill();
     // A socket without frames would drop all traffic of its queue, so it stays unbound until it has
@@ -143,8 +149,9 @@ public final class QueueSession {
   }
 
   /// Updates the number of packets that the XDP program may redirect to this socket in zero-copy
-  /// mode. The limit ensures that the RX ring does not overflow and the driver keeps its reserved
-  /// frames, even if the engine never runs again. Engine thread only.
+  /// mode, and does nothing in copy mode. The limit ensures that the RX ring does not overflow and
+  /// the driver keeps its reserved frames, even if the engine never runs again. Only the thread
+  /// that owns the session may call this.
   public void grantCredit() {
     if (credit.isPresent()) {
       // Read this count before the RX ring's backlog, so that a packet that arrives between the two
@@ -154,19 +161,19 @@ public final class QueueSession {
     }
   }
 
-  /// Binds the socket. Control thread only.
+  /// Binds the socket. Only the thread that owns the session may call this.
   ///
-  /// @param first the session that registered the UMEM: this one, or one that is already bound
-  void bind(int interfaceIndex, int queue, BindMode mode, QueueSession first) {
-    if (first == this) {
+  /// @param umemOwner the session that registered the UMEM: this one, or one that is already bound
+  void bind(int interfaceIndex, int queue, BindMode mode, QueueSession umemOwner) {
+    if (umemOwner == this) {
       socket.bind(interfaceIndex, queue, mode);
     } else {
-      socket.bindBeside(interfaceIndex, queue, first.socket);
+      socket.bindBeside(interfaceIndex, queue, umemOwner.socket);
     }
     kickAlways = !socket.zeroCopy();
   }
 
-  /// Passes the session to the engine. Control thread only.
+  /// Moves to BOUND, which passes the session to the engine.
   void markBound() {
     state = State.BOUND;
   }
@@ -177,7 +184,7 @@ public final class QueueSession {
     state = State.GIVEN_UP;
   }
 
-  /// Closes the socket. Control thread only.
+  /// Closes the socket and moves to CLOSED. The engine must have stopped using the session.
   void close() {
     socket.close();
     state = State.CLOSED;

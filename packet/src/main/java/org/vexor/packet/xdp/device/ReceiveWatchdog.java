@@ -19,11 +19,14 @@ final class ReceiveWatchdog {
   /// because a few may be in flight when the counters are read.
   private static final int MIN_REDIRECTED = 8;
 
-  /// The number of consecutive seconds for which the sockets must have received none of the
-  /// redirected packets before a failure is reported.
+  /// A failure is reported after this many consecutive seconds in which the program has redirected
+  /// at least [#MIN_REDIRECTED] packets in total, but its sockets have never received one.
   private static final int SILENT_TICKS = 2;
 
+  /// The generation number of the XDP program that was checked at the last tick.
   private int generation;
+
+  /// Whether a packet has reached an AF_XDP socket of that program, even if the socket dropped it.
   private boolean workedBefore;
 
   /// The number of packets that the program had passed to the kernel at the last tick because their
@@ -33,12 +36,12 @@ final class ReceiveWatchdog {
   private int silentTicks;
 
   /// The description that was passed to [#missing(String)] since the last tick, or an empty string.
-  private volatile String missing = "";
+  private volatile String pendingDescription = "";
 
   /// Reports that engines received datagrams through kernel sockets and none through AF_XDP.
   /// Thread-safe.
   void missing(String description) {
-    missing = description;
+    pendingDescription = description;
   }
 
   /// Returns a failure if one has been detected. Called once per second while AF_XDP is active.
@@ -48,7 +51,7 @@ final class ReceiveWatchdog {
       workedBefore = false;
       previousPassedCount = 0;
       silentTicks = 0;
-      missing = "";
+      pendingDescription = "";
     }
     List<XdpQueue> boundQueues =
         members.stream()
@@ -71,8 +74,8 @@ final class ReceiveWatchdog {
     }
     boolean isPassingToKernel = counts.unfinished() > previousPassedCount;
     previousPassedCount = counts.unfinished();
-    String description = missing;
-    missing = "";
+    String description = pendingDescription;
+    pendingDescription = "";
     // Socket traffic is expected while the program deliberately passes packets to the kernel.
     return description.isEmpty() || isPassingToKernel
         ? Optional.empty()

@@ -18,10 +18,11 @@ import org.vexor.packet.Subnet;
 /// sync with its BPF maps. Thread-safe.
 ///
 /// A wildcard port is redirected on each current address of the interface, or of its bond or
-/// bridge. A port with a specific address is redirected while that is an address of the interface
-/// or a *service address*, which is a global address on a loopback or dummy interface. A wildcard
-/// port does not match service addresses, because the kernel may load-balance them (IPVS). An
-/// address to which another socket is explicitly bound is not redirected.
+/// bridge. If the port has SO_REUSEADDR, this excludes the addresses on which a socket has bound
+/// the same port number explicitly. A port with a specific address is redirected while that is one
+/// of the interface's addresses or a *service address*, which is a global address on a loopback or
+/// dummy interface. A wildcard port does not match service addresses, because the kernel may
+/// load-balance them (IPVS).
 final class RedirectRules {
   /// The length in bits of the IPv4-mapped IPv6 prefix.
   private static final int IPV4_MAPPED_BITS = 96;
@@ -57,12 +58,12 @@ final class RedirectRules {
     this.device = device;
   }
 
-  /// Installs the rules in another filter, if one is given. The previous filter may be closed
-  /// afterwards.
-  synchronized void switchFilter(Optional<XdpFilter> other) {
-    if (!other.equals(filter)) {
-      filter = other;
-      other.ifPresent(fresh -> shredVersions.forEach(fresh::requireShreds));
+  /// Installs the rules in `newFilter`, or stops updating any filter if it is empty. If it differs
+  /// from the previous filter, that one may be closed afterwards.
+  synchronized void switchFilter(Optional<XdpFilter> newFilter) {
+    if (!newFilter.equals(filter)) {
+      filter = newFilter;
+      newFilter.ifPresent(xdpFilter -> shredVersions.forEach(xdpFilter::requireShreds));
       installed = new HashSet<>();
       perQueue = true;
     }
@@ -77,10 +78,10 @@ final class RedirectRules {
   }
 
   private boolean updateForeignBindings() {
-    Set<Endpoint> current =
+    Set<Endpoint> bindings =
         sharedPorts.isEmpty() ? Set.of() : SharedNumber.specificBindings(sharedPorts);
-    boolean changed = !current.equals(foreignBindings);
-    foreignBindings = current;
+    boolean changed = !bindings.equals(foreignBindings);
+    foreignBindings = bindings;
     return changed;
   }
 
@@ -97,7 +98,8 @@ final class RedirectRules {
     sync();
   }
 
-  /// Stops redirecting datagrams to a port.
+  /// Reverts one [#add]. Datagrams stay redirected on a queue while another user has added the same
+  /// address and port for it.
   synchronized void remove(Endpoint local, List<XdpQueue> queues) {
     for (XdpQueue queue : queues) {
       var rule = new Rule(local, queue.number());
@@ -108,7 +110,7 @@ final class RedirectRules {
         refCounts.remove(rule);
       }
     }
-    if (refCounts.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
+    if (refCounts.keySet().stream().noneMatch(rule -> rule.local.port() == local.port())) {
       sharedPorts.remove(local.port());
       allowedSenders.put(local.port(), List.of());
       requireShreds(local.port(), -1);
@@ -120,7 +122,7 @@ final class RedirectRules {
   /// shred version. A negative version disables the check.
   synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
-    filter.ifPresent(current -> current.requireShreds(port, shredVersion));
+    filter.ifPresent(xdpFilter -> xdpFilter.requireShreds(port, shredVersion));
   }
 
   private static List<SourceRange> ranges(List<Subnet> subnets) {
@@ -136,22 +138,24 @@ final class RedirectRules {
   /// Sets the allowed senders of a port that is about to be added. If ports with the same number
   /// have different allowlists, the filter allows all senders and each port applies its own list.
   private void setAllowedSenders(int portNumber, List<Subnet> allowed) {
-    boolean first =
-        refCounts.keySet().stream().noneMatch(other -> other.local.port() == portNumber);
+    boolean isFirstUser =
+        refCounts.keySet().stream().noneMatch(rule -> rule.local.port() == portNumber);
     allowedSenders.merge(
-        portNumber, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
+        portNumber,
+        allowed,
+        (oldList, newList) -> isFirstUser || oldList.equals(newList) ? newList : List.of());
   }
 
-  /// Brings the filter's maps up to date.
+  /// Brings the maps of the filter, if there is one, up to date.
   synchronized void sync() {
     if (filter.isPresent()) {
       boolean needsPerQueue = queuesDiffer();
       if (needsPerQueue != perQueue) {
-        sync(filter.get(), Set.of());
+        install(filter.get(), Set.of());
         filter.get().countQueues(needsPerQueue);
         perQueue = needsPerQueue;
       }
-      sync(filter.get(), desired(device.get()));
+      install(filter.get(), desiredRules(device.get()));
     }
   }
 
@@ -161,16 +165,16 @@ final class RedirectRules {
     Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
     refCounts
         .keySet()
-        .forEach(one -> byQueue.computeIfAbsent(one.queue, _ -> new HashSet<>()).add(one.local));
+        .forEach(rule -> byQueue.computeIfAbsent(rule.queue, _ -> new HashSet<>()).add(rule.local));
     return byQueue.values().stream().distinct().count() > 1;
   }
 
   /// Returns the rules that the filter should have for the current local addresses.
-  private Set<Rule> desired(DeviceState current) {
+  private Set<Rule> desiredRules(DeviceState state) {
     Set<Rule> desired = new HashSet<>();
-    for (OwnAddress localAddress : current.network().addresses()) {
-      boolean onInterface = current.isPartOf(localAddress.interfaceIndex());
-      if (onInterface || current.isServiceAddress(localAddress)) {
+    for (OwnAddress localAddress : state.network().addresses()) {
+      boolean onInterface = state.isPartOf(localAddress.interfaceIndex());
+      if (onInterface || state.isServiceAddress(localAddress)) {
         for (Rule rule : refCounts.keySet()) {
           var endpoint = new Endpoint(localAddress.high(), localAddress.low(), rule.local.port());
           boolean wildcardMatches =
@@ -185,18 +189,20 @@ final class RedirectRules {
     return desired;
   }
 
-  private void sync(XdpFilter current, Set<Rule> desired) {
-    allowedSenders.forEach((portNumber, allowed) -> current.allow(portNumber, ranges(allowed)));
+  /// Updates the allowed senders in a filter, and makes `desired` its only rules.
+  private void install(XdpFilter xdpFilter, Set<Rule> desired) {
+    allowedSenders.forEach((portNumber, allowed) -> xdpFilter.allow(portNumber, ranges(allowed)));
     for (Rule obsolete : installed) {
       if (!desired.contains(obsolete)) {
-        boolean _ = current.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
+        boolean _ =
+            xdpFilter.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
       }
     }
     installed.retainAll(desired);
-    for (Rule fresh : desired) {
-      if (!installed.contains(fresh)) {
-        current.open(fresh.local.address(), fresh.local.port(), fresh.queue);
-        installed.add(fresh);
+    for (Rule desiredRule : desired) {
+      if (!installed.contains(desiredRule)) {
+        xdpFilter.open(desiredRule.local.address(), desiredRule.local.port(), desiredRule.queue);
+        installed.add(desiredRule);
       }
     }
   }

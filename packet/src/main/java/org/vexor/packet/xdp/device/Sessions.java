@@ -57,15 +57,15 @@ final class Sessions {
     }
     var threads = Thread.ofPlatform().daemon().name("xdp-close-", 0).factory();
     try (var executor = Executors.newThreadPerTaskExecutor(threads)) {
-      List<Future<?>> closing = new ArrayList<>();
-      queues.forEach(queue -> closing.add(executor.submit(queue::close)));
-      closing.forEach(Sessions::await);
+      List<Future<?>> closeTasks = new ArrayList<>();
+      queues.forEach(queue -> closeTasks.add(executor.submit(queue::close)));
+      closeTasks.forEach(Sessions::await);
     }
   }
 
-  private static void await(Future<?> closing) {
+  private static void await(Future<?> closeTask) {
     try {
-      Object _ = closing.get();
+      Object _ = closeTask.get();
     } catch (InterruptedException e) {
       // Closing the executor waits for the remaining tasks.
       Thread.currentThread().interrupt();

@@ -28,9 +28,10 @@ public final class SharedNumber {
 
   private SharedNumber() {}
 
-  /// Checks that no other process shares the port.
+  /// Checks that no other process shares the port. Does nothing for port 0.
   ///
-  /// @throws PortException if another process has a socket that receives the same datagrams
+  /// @throws PortException if another process has a socket of the same address family that receives
+  ///   the same datagrams, or if /proc cannot be read
   public static void check(Endpoint bind) {
     if (bind.port() == 0) {
       return;
@@ -82,7 +83,7 @@ public final class SharedNumber {
             .filter(local -> ports.contains(local.port()) && !local.isAnyLocal())
             .forEach(bindings::add);
       } catch (IOException | UncheckedIOException e) {
-        // Without /proc, assume that there are no other sockets.
+        // If a table cannot be read, assume that there are no further sockets.
         return bindings;
       }
     }
@@ -90,7 +91,7 @@ public final class SharedNumber {
   }
 
   /// Parses an endpoint of /proc/net/udp, such as `0100007F:1F90` for 127.0.0.1:8080. The address
-  /// consists of hexadecimal 32-bit words in host byte order.
+  /// consists of hexadecimal 32-bit words in host byte order, which is assumed to be little-endian.
   static Endpoint endpoint(String text) {
     int colon = text.indexOf(':');
     int port = HexFormat.fromHexDigits(text, colon + 1, text.length());

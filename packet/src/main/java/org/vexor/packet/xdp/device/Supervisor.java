@@ -16,14 +16,14 @@ import org.vexor.packet.PortException;
 /// Manages AF_XDP on an interface for the engines that use it (its members). It attaches the XDP
 /// program, monitors the interface, and recreates the program and the sockets after a failure.
 ///
-/// `lock` guards the slow operations (bind, attach, netlink dumps), which run on the control thread
-/// and on the threads that open or close an engine. Opening a port needs only the [RedirectRules]
-/// monitor, which is never held during a slow call and is acquired after `lock`.
+/// `lock` guards the slow operations (bind, attach, close), which run on the control thread and on
+/// the threads that open or close an engine. Opening a port needs only the lock of [RedirectRules],
+/// which is never held during those operations and is always acquired after `lock`.
 final class Supervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Supervisor.class.getName());
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// The polling interval during recovery. Engines also wake the control thread.
+  /// The shortest polling interval during recovery. Engines also wake the control thread.
   private static final long RECOVERY_POLL_NS = 20_000_000L;
 
   /// The delay before reattaching a detached program, so that the tool that detached it, and a
@@ -40,7 +40,7 @@ final class Supervisor implements AutoCloseable {
   private final boolean isUpperDevice;
   private final String driver;
   private final QueueCount queueCount = new QueueCount();
-  private int queues;
+  private int activeQueues;
   private volatile int bindableQueueCount;
   private volatile List<Note> notes = List.of();
   private final List<Member> members = new ArrayList<>();
@@ -69,7 +69,7 @@ final class Supervisor implements AutoCloseable {
       NetworkSnapshot network = monitor.network();
       Link link = Preconditions.requireLink(name, network.link(name));
       driver = ModePolicy.driver(link.name());
-      queues = queueCount.of(link);
+      activeQueues = queueCount.of(link);
       isUpperDevice = ModePolicy.isUpperDevice(link, driver, network.links());
       modes = new ModeFallback(ModePolicy.plans(mode, driver, link.index(), isUpperDevice));
       state =
@@ -82,7 +82,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   /// Returns the number of receive queues that can have a socket. Thread-safe.
-  int queues() {
+  int bindableQueues() {
     return bindableQueueCount;
   }
 
@@ -151,7 +151,7 @@ final class Supervisor implements AutoCloseable {
             "AF_XDP on " + name + " not opened: " + state.outcome(), state.remedy());
       }
       members.add(member);
-      DeviceProblem problem = healthCheck.check(state.network(), queues, attachment);
+      DeviceProblem problem = healthCheck.check(state.network(), activeQueues, attachment);
       if (problem.kind() == DeviceProblem.Kind.PAUSED) {
         pause(problem);
       }
@@ -186,15 +186,15 @@ final class Supervisor implements AutoCloseable {
   }
 
   private Attachment load(Link link, Member member) {
-    queues = queueCount.of(link);
-    int maxFrameBytes = member.queues().getFirst().maxFrameBytes();
-    return Attachment.load(++lastGeneration, link, queues, maxFrameBytes, modes.current(), driver);
+    activeQueues = queueCount.of(link);
+    int maxBytes = member.queues().getFirst().maxFrameBytes();
+    return Attachment.load(++lastGeneration, link, activeQueues, maxBytes, modes.current(), driver);
   }
 
   private void activate(Attachment program) {
     if (attachment.isEmpty()) {
-      queues = queueCount.of(state.link());
-      program.growTo(queues);
+      activeQueues = queueCount.of(state.link());
+      program.growTo(activeQueues);
     }
     attachment = Optional.of(program);
     updateQueueCoverage();
@@ -222,10 +222,10 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void updateQueueCoverage() {
-    bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(queues);
+    bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(activeQueues);
     int covered =
         members.stream().mapToInt(member -> member.activeQueues(bindableQueueCount).size()).sum();
-    publish(state.withAllQueues(covered == queues));
+    publish(state.withAllQueues(covered == activeQueues));
   }
 
   private void unloadProgram() {
@@ -246,7 +246,7 @@ final class Supervisor implements AutoCloseable {
       tick();
       applyNetworkChanges();
       Sessions.closeStale(members, state.attachment());
-      DeviceProblem problem = healthCheck.check(state.network(), queues, attachment);
+      DeviceProblem problem = healthCheck.check(state.network(), activeQueues, attachment);
       switch (problem.kind()) {
         case NONE -> advanceRecovery();
         case PAUSED -> pause(problem);
@@ -268,13 +268,13 @@ final class Supervisor implements AutoCloseable {
     if (now - lastTickNs >= SECOND_NS) {
       lastTickNs = now;
       long second = ticks.incrementAndGet();
-      members.forEach(member -> member.activeQueues(queues).forEach(XdpQueue::sample));
+      members.forEach(member -> member.activeQueues(activeQueues).forEach(XdpQueue::sample));
       attachment.ifPresent(program -> program.reportDrops(members));
       neighbourRefresher.refresh(state.link().index(), second);
       redirectRules.rescanForeignBindings();
-      int inUse = queueCount.of(state.link());
-      if (inUse != queues) {
-        queues = inUse;
+      int newCount = queueCount.of(state.link());
+      if (newCount != activeQueues) {
+        activeQueues = newCount;
         updateQueueCoverage();
       }
       if (attachment.isPresent() && state.carrying()) {
@@ -301,7 +301,7 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Advances recovery by one step while the device is healthy.
+  /// Advances any pending recovery by one step. Called while the device is healthy.
   private void advanceRecovery() {
     try {
       if (attachment.isPresent()) {

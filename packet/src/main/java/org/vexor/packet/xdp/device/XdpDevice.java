@@ -17,7 +17,8 @@ import org.vexor.packet.PortOptions;
 ///
 /// There is one instance per interface and network namespace, and the last [#leave] detaches the
 /// XDP program. A control thread monitors the interface and recovers from failures. Thread-safe.
-/// Only [#state], which is one volatile read, is meant for the hot path.
+/// [#state] and [#ticks] are one volatile read each, so an engine can call them in every duty
+/// cycle.
 public final class XdpDevice {
   /// The devices in use. The map is static because an interface can have only one XDP program,
   /// which all engines must share.
@@ -40,10 +41,10 @@ public final class XdpDevice {
   /// this is the first engine.
   ///
   /// @param confirmSeconds the program is detached after this timeout unless [#confirm] is called;
-  ///   0 disables the timeout
+  ///   0 disables the timeout. Only the first engine's value is used
   /// @param wake wakes the engine's thread when the device's state changes
-  /// @throws PortException with a suggested fix if the interface cannot be used; nothing stays open
-  ///   then
+  /// @throws PortException if the interface cannot be used, with a fix if one is known; nothing
+  ///   stays open then
   public static XdpDevice join(
       String name,
       DeviceMode mode,
@@ -120,15 +121,16 @@ public final class XdpDevice {
     take(local, queues, PortOptions.bind(local));
   }
 
-  /// Like [#take(Endpoint, List)], with port options.
+  /// Starts redirecting like [#take(Endpoint, List)], with port options.
   ///
-  /// @param options supplies the allowed senders and SO_REUSEADDR. With SO_REUSEADDR, an address to
-  ///   which another socket is explicitly bound is not redirected
+  /// @param options supplies the allowed senders and SO_REUSEADDR. For a wildcard port with
+  ///   SO_REUSEADDR, an address to which another socket is explicitly bound is not redirected
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     supervisor.redirectRules().add(local, queues, options);
   }
 
-  /// Stops redirecting the datagrams that are addressed to `local` on these queues.
+  /// Stops redirecting the datagrams that are addressed to `local` on these queues. This reverts
+  /// [#take(Endpoint, List)].
   public void spare(Endpoint local, List<XdpQueue> queues) {
     supervisor.redirectRules().remove(local, queues);
   }
@@ -155,7 +157,8 @@ public final class XdpDevice {
     supervisor.reportStall(reason);
   }
 
-  /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
+  /// Reports a receive failure: datagrams arrive through kernel sockets, and none through AF_XDP.
+  /// The control thread may then recreate the program, change its mode or disable AF_XDP.
   public void missing(String description) {
     supervisor.missing(description);
   }
@@ -165,7 +168,7 @@ public final class XdpDevice {
     return supervisor.state();
   }
 
-  /// Returns a counter that is incremented once per second, for the engines' periodic work.
+  /// Returns a counter that is incremented about once per second, for the engines' periodic work.
   public long ticks() {
     return supervisor.ticks();
   }
@@ -180,7 +183,7 @@ public final class XdpDevice {
 
   /// Returns the number of receive queues that can currently have an AF_XDP socket.
   public int queues() {
-    return supervisor.queues();
+    return supervisor.bindableQueues();
   }
 
   /// Returns notes for the operator about the current mode.

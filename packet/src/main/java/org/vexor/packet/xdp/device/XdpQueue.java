@@ -122,7 +122,7 @@ public final class XdpQueue {
   }
 
   /// Returns whether the current session is bound, and either it has received a packet or the
-  /// kernel has dropped one on this queue. Called only by the [Supervisor].
+  /// kernel has dropped one on this queue. Control thread only.
   boolean wasUsed() {
     return isInState(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()

@@ -9,16 +9,17 @@ public final class FrameHeader {
   long sourceHigh;
   long sourceLow;
 
-  /// Bytes 0 to 7 of the frame. Together with the next field, they form the Ethernet header and the
-  /// start of the IP header.
+  /// Bytes 0 to 7 of the frame: the destination MAC address and the start of the source MAC
+  /// address.
   long bytes0To7;
 
+  /// Bytes 8 to 15 of the frame: the rest of the Ethernet header and the start of the IP header.
   long bytes8To15;
 
-  /// The partial Internet checksum of the destination address. The next field holds the same sum
-  /// for the source address.
+  /// The partial Internet checksum of the destination address.
   long targetAddressSum;
 
+  /// The partial Internet checksum of the source address.
   long sourceAddressSum;
 
   /// Sets the addresses. The IP addresses have the same family and are encoded as in

@@ -53,13 +53,13 @@ public final class FrameParser {
       etherType = memory.get(Wire.SHORT, ipOffset - 2) & 0xffff;
     }
     if (etherType == Wire.ETH_P_IP) {
-      return ipv4(memory, ipOffset, end);
+      return parseIpv4(memory, ipOffset, end);
     }
-    return etherType == Wire.ETH_P_IPV6 && ipv6(memory, ipOffset, end);
+    return etherType == Wire.ETH_P_IPV6 && parseIpv6(memory, ipOffset, end);
   }
 
   /// Parses an IPv4 packet, and returns whether it carries a valid UDP datagram.
-  private boolean ipv4(MemorySegment memory, long ipOffset, long end) {
+  private boolean parseIpv4(MemorySegment memory, long ipOffset, long end) {
     if (end - ipOffset < Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
     }
@@ -67,11 +67,11 @@ public final class FrameParser {
     long bytes8To15 = memory.get(Wire.LONG, ipOffset + 8);
     long target = memory.get(Wire.INT, ipOffset + 16) & Wire.INT_MASK;
     int versionAndIhl = (int) (bytes0To7 >>> 56);
-    int header = (versionAndIhl & 0xf) * 4;
+    int headerBytes = (versionAndIhl & 0xf) * 4;
     int ipLength = (int) (bytes0To7 >>> 32) & 0xffff;
     if (versionAndIhl >>> 4 != 4
-        || header < Wire.IPV4_BYTES
-        || ipLength < header + Wire.UDP_BYTES
+        || headerBytes < Wire.IPV4_BYTES
+        || ipLength < headerBytes + Wire.UDP_BYTES
         || ipLength > end - ipOffset
         || (bytes0To7 & MORE_FRAGMENTS_OR_OFFSET) != 0
         || ((int) (bytes8To15 >>> 48) & 0xff) != Wire.IPPROTO_UDP) {
@@ -79,8 +79,8 @@ public final class FrameParser {
     }
     long sum = (bytes0To7 >>> 32) + (bytes0To7 & Wire.INT_MASK) + (bytes8To15 >>> 32) + target;
     sum += bytes8To15 & Wire.INT_MASK;
-    for (int at = Wire.IPV4_BYTES; at < header; at += 4) {
-      sum += memory.get(Wire.INT, ipOffset + at) & Wire.INT_MASK;
+    for (int optionOffset = Wire.IPV4_BYTES; optionOffset < headerBytes; optionOffset += 4) {
+      sum += memory.get(Wire.INT, ipOffset + optionOffset) & Wire.INT_MASK;
     }
     if (InternetChecksum.fold(sum) != 0xffff) {
       return false;
@@ -90,19 +90,19 @@ public final class FrameParser {
     sourceLow = IPV4_MAPPED_PREFIX | (bytes8To15 & Wire.INT_MASK);
     targetHigh = 0;
     targetLow = IPV4_MAPPED_PREFIX | target;
-    return udp(memory, ipOffset + header, ipLength - header);
+    return parseUdp(memory, ipOffset + headerBytes, ipLength - headerBytes);
   }
 
   /// Parses an IPv6 packet, and returns whether it carries a valid UDP datagram.
-  private boolean ipv6(MemorySegment memory, long ipOffset, long end) {
+  private boolean parseIpv6(MemorySegment memory, long ipOffset, long end) {
     if (end - ipOffset < Wire.IPV6_BYTES + Wire.UDP_BYTES) {
       return false;
     }
     long bytes0To7 = memory.get(Wire.LONG, ipOffset);
-    int ipLength = (int) (bytes0To7 >>> 16) & 0xffff;
+    int ipPayloadBytes = (int) (bytes0To7 >>> 16) & 0xffff;
     if (bytes0To7 >>> 60 != 6
         || ((int) (bytes0To7 >>> 8) & 0xff) != Wire.IPPROTO_UDP
-        || ipLength > end - ipOffset - Wire.IPV6_BYTES) {
+        || ipPayloadBytes > end - ipOffset - Wire.IPV6_BYTES) {
       return false;
     }
     ipv4 = false;
@@ -112,32 +112,32 @@ public final class FrameParser {
     targetLow = memory.get(Wire.LONG, ipOffset + 32);
     // Reject an IPv4-mapped source address, with which an IPv6 packet could spoof an IPv4 sender.
     boolean isIpv4Mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
-    return !isIpv4Mapped && udp(memory, ipOffset + Wire.IPV6_BYTES, ipLength);
+    return !isIpv4Mapped && parseUdp(memory, ipOffset + Wire.IPV6_BYTES, ipPayloadBytes);
   }
 
-  /// Parses the UDP header at the offset `udp`, and returns whether it is valid.
+  /// Parses the UDP header at `udpOffset`, and returns whether it is valid.
   ///
   /// @param ipPayloadBytes the length of the IP payload, which starts at that offset
-  private boolean udp(MemorySegment memory, long udp, int ipPayloadBytes) {
-    long header = memory.get(Wire.LONG, udp);
+  private boolean parseUdp(MemorySegment memory, long udpOffset, int ipPayloadBytes) {
+    long header = memory.get(Wire.LONG, udpOffset);
     int length = (int) (header >>> 16) & 0xffff;
     int checksum = (int) header & 0xffff;
     if (length < Wire.UDP_BYTES || length > ipPayloadBytes || (checksum == 0 && !ipv4)) {
       return false;
     }
-    if (verifyUdpChecksum && checksum != 0 && !isChecksumValid(memory, udp, length)) {
+    if (verifyUdpChecksum && checksum != 0 && !isChecksumValid(memory, udpOffset, length)) {
       return false;
     }
     sourcePort = (int) (header >>> 48);
     targetPort = (int) (header >>> 32) & 0xffff;
-    payloadOffset = udp + Wire.UDP_BYTES;
+    payloadOffset = udpOffset + Wire.UDP_BYTES;
     payloadBytes = length - Wire.UDP_BYTES;
     return true;
   }
 
-  private boolean isChecksumValid(MemorySegment memory, long udp, int length) {
+  private boolean isChecksumValid(MemorySegment memory, long udpOffset, int length) {
     long sum =
-        InternetChecksum.of(memory, udp, length)
+        InternetChecksum.of(memory, udpOffset, length)
             + InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow)
             + InternetChecksum.ofAddress(ipv4, targetHigh, targetLow)
             + length

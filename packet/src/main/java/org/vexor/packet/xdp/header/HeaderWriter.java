@@ -82,14 +82,15 @@ public final class HeaderWriter {
     long ports = (long) sourcePort << 48 | (long) targetPort << 32;
     memory.set(Wire.LONG, payloadOffset - 8, ports | (long) udpLength << 16 | checksum);
     if (header.ipv4) {
-      ipv4(memory, payloadOffset - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      writeIpv4(memory, payloadOffset - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     } else {
-      ipv6(memory, payloadOffset - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      writeIpv6(memory, payloadOffset - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     }
   }
 
   /// Writes the Ethernet and IPv4 headers.
-  private void ipv4(MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
+  private void writeIpv4(
+      MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
     int totalLength = udpLength + Wire.IPV4_BYTES;
     long source = (hasFixedSource ? sourceLow : header.sourceLow) & Wire.INT_MASK;
     long sum =
@@ -107,7 +108,8 @@ public final class HeaderWriter {
   }
 
   /// Writes the Ethernet and IPv6 headers.
-  private void ipv6(MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
+  private void writeIpv6(
+      MemorySegment memory, long frameOffset, int udpLength, FrameHeader header) {
     long ipOffset = frameOffset + Wire.ETHERNET_BYTES;
     memory.set(Wire.LONG, frameOffset, header.bytes0To7);
     memory.set(Wire.LONG, frameOffset + 8, header.bytes8To15);

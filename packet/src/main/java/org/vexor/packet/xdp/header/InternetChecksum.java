@@ -17,8 +17,8 @@ final class InternetChecksum {
   private InternetChecksum() {}
 
   /// Returns the partial sum of a range of big-endian 16-bit words. This reads eight bytes at a
-  /// time, so a shorter range must be preceded by other bytes in `memory`, as a payload is by its
-  /// header.
+  /// time, so a range that is shorter than eight bytes must be preceded by other bytes in `memory`,
+  /// as a payload is by its header.
   static long of(MemorySegment memory, long offset, int length) {
     long lowSum = 0;
     long highSum = 0;

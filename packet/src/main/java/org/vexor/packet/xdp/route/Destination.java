@@ -34,8 +34,8 @@ public final class Destination {
         && fromHigh == otherFromHigh;
   }
 
-  /// Returns the generation number of the network snapshot from which this entry was resolved, or 0
-  /// if it was never resolved.
+  /// Returns the generation number of the network snapshot that [#resolve] last used, or 0 if that
+  /// method was never called.
   int generation() {
     return generation;
   }
@@ -107,7 +107,8 @@ public final class Destination {
     return nextHopLow;
   }
 
-  /// Returns whether [#header] has been called since the last call of this method.
+  /// Returns whether [#header] has been called for the current addresses since the last call of
+  /// this method, and clears that flag.
   boolean takeUsed() {
     boolean result = isNextHopUsed;
     isNextHopUsed = false;

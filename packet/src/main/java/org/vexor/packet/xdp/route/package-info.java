@@ -2,7 +2,7 @@
 /// Start with [Destinations].
 ///
 /// A datagram is sent through AF_XDP only if its route, source address, MAC address and MTU are all
-/// known. Cache entries never outlive their snapshot.
+/// known. A new snapshot invalidates all cache entries.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.route;

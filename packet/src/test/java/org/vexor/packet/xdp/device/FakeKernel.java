@@ -18,7 +18,9 @@ import org.vexor.linux.xdp.TransmitRing;
 /// initial index. Each step consumes or produces a random number of entries, and frames are
 /// returned in random order.
 final class FakeKernel {
+  /// The byte offsets of the producer index, consumer index, entries and flags in each ring.
   private static final RingOffsets OFFSETS = new RingOffsets(0, 128, 320, 196);
+
   private static final int DESCRIPTOR_BYTES = 16;
 
   /// The kernel's headroom before each received packet (XDP_PACKET_HEADROOM).
@@ -30,10 +32,10 @@ final class FakeKernel {
   private final Ring completion;
   private final SplittableRandom random;
 
-  /// The addresses of the frames taken from the fill ring. The next field holds those taken from
-  /// the TX ring.
+  /// The addresses of the frames taken from the fill ring.
   private final List<Long> receiveFrames = new ArrayList<>();
 
+  /// The addresses of the frames taken from the TX ring.
   private final List<Long> transmitFrames = new ArrayList<>();
 
   FakeKernel(int size, int initialIndex, SplittableRandom random) {
@@ -84,6 +86,7 @@ final class FakeKernel {
       long entry = ring.entry(ring.producer());
       ring.memory.set(JAVA_LONG, entry, address);
       if (ring.entryBytes == DESCRIPTOR_BYTES) {
+        // An RX descriptor has the packet length after the address. The value is arbitrary.
         ring.memory.set(JAVA_INT, entry + 8, 60);
       }
       ring.memory.set(JAVA_INT, OFFSETS.producer(), ring.producer() + 1);

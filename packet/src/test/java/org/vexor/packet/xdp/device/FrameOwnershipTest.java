@@ -70,8 +70,8 @@ final class FrameOwnershipTest {
     committed.clear();
     rings.reclaim();
     assertEquals(0, memory.outstanding());
-    assertEquals(RECEIVE_FRAMES, free(true).size());
-    assertEquals(TRANSMIT_FRAMES, free(false).size());
+    assertEquals(RECEIVE_FRAMES, listFreeFrames(true).size());
+    assertEquals(TRANSMIT_FRAMES, listFreeFrames(false).size());
   }
 
   private void openRings(int initialIndex) {
@@ -142,6 +142,7 @@ final class FrameOwnershipTest {
     int count = random.nextInt(reservedEntries + 1);
     for (int i = 0; i < count; i++) {
       int frame = committed.removeFirst();
+      // The offset within the frame and the packet length are arbitrary.
       rings.put(i, frame, memory.offset(frame) + 22, 60);
     }
     rings.submit(count);
@@ -179,14 +180,14 @@ final class FrameOwnershipTest {
     assertEquals(new HashSet<>(retained).size(), memory.receive().retained());
     assertEquals(
         TRANSMIT_FRAMES, transmitFramesInKernel + committed.size() + memory.transmitAvailable());
-    Set<Integer> free = free(true);
-    free.addAll(free(false));
+    Set<Integer> free = listFreeFrames(true);
+    free.addAll(listFreeFrames(false));
     assertTrue(free.stream().allMatch(ownedFrames::add), "a free frame has another owner");
   }
 
   /// Returns the free receive frames if `receive` is true, and otherwise the free transmit frames.
   /// It finds them by taking them all and giving them back.
-  private Set<Integer> free(boolean receive) {
+  private Set<Integer> listFreeFrames(boolean receive) {
     List<Integer> freeFrames = new ArrayList<>();
     int frame;
     while ((frame = receive ? memory.receive().take() : memory.takeTransmit()) >= 0) {

@@ -81,11 +81,12 @@ final class ModePolicyTest {
     }
     var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
     var memoryError = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
-    assertFalse(plans.fallBack(memoryError), "a memory error must not cause a fallback");
+    assertFalse(plans.fallBack(memoryError), "a setsockopt error must not cause a fallback");
   }
 
   @Test
   void upperDevicesUseGenericMode() {
+    // Only the first argument (the index) and the last two (master index and kind) matter here.
     var bond = new Link(5, "bond0", 2, 1500, 0x43, 6, 16, 0, 0, 0, "bond");
     var bondMember = new Link(6, "eth0", 2, 1500, 0x43, 6, 16, 0, 0, 5, "");
     var netvsc = new Link(7, "eth1", 2, 1500, 0x43, 6, 16, 0, 0, 0, "");

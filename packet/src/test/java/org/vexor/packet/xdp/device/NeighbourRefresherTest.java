@@ -14,6 +14,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
+/// Tests [NeighbourRefresher] against a real kernel's neighbor table. The second argument of
+/// `refresh` is the elapsed time in seconds.
 @RequiresRoot
 final class NeighbourRefresherTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;

@@ -152,9 +152,9 @@ final class FrameTest {
     int acceptedCount = 0;
     for (int round = 0; round < 50_000; round++) {
       boolean ipv4 = random.nextBoolean();
-      int payload = random.nextInt(64);
-      int frameOffset = write(endpoint(ipv4, 1, 5), endpoint(ipv4, 2, 6), true, payload);
-      int frameBytes = PAYLOAD_OFFSET - frameOffset + payload;
+      int payloadBytes = random.nextInt(64);
+      int frameOffset = write(endpoint(ipv4, 1, 5), endpoint(ipv4, 2, 6), true, payloadBytes);
+      int frameBytes = PAYLOAD_OFFSET - frameOffset + payloadBytes;
       for (int remainingChanges = random.nextInt(4); remainingChanges > 0; remainingChanges--) {
         memory.set(
             ValueLayout.JAVA_BYTE,

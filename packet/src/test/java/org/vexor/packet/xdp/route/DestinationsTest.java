@@ -27,8 +27,8 @@ final class DestinationsTest {
       hosts.left().ip("route", "add", "192.0.2.0/24", "via", peer, "mtu", "1000");
       hosts.left().ip("route", "add", "blackhole", "198.51.100.0/24");
       Destinations destinations = destinations(reader);
-      assertFalse(canUseXdp(destinations, peer, 10), "neighbour unknown");
-      assertFalse(canUseXdp(destinations, "203.0.113.7", 10), "gateway unknown");
+      assertFalse(canUseXdp(destinations, peer, 10), "the neighbor is unresolved");
+      assertFalse(canUseXdp(destinations, "203.0.113.7", 10), "the gateway is unresolved");
 
       String mac = hosts.right().run("cat", "/sys/class/net/v0/address").strip();
       for (String to : new String[] {peer, hosts.right().ipv6()}) {
