@@ -22,8 +22,8 @@ public sealed interface Application {
   ///
   /// @param handlers creates one handler per connection
   /// @param maxBytes the maximum message size in bytes, from 1 to 65,535
-  /// @param patience the message timeout: the maximum time between the first and the last byte of a
-  ///   message
+  /// @param patience the message timeout, measured from the first byte of a message. It is enforced
+  ///   only when the application calls [org.vexor.quic.message.MessageReceiver#expire]
   record Messages(
       Function<QuicConnection, MessageHandler> handlers, int maxBytes, Duration patience)
       implements Application {}

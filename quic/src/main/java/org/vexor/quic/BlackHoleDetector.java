@@ -12,9 +12,9 @@ import org.vexor.quic.quiche.Scratch;
 /// not, for example after a route change. The QUIC library, quiche, would retransmit the large
 /// packets indefinitely.
 ///
-/// While the connection sends data, the detector periodically sends a probe, which is a stream with
-/// enough data to fill a packet. It reports a black hole if a probe stays unacknowledged although
-/// the peer's packets keep arriving.
+/// While the connection sends data and its path MTU is above the QUIC minimum, the detector
+/// periodically sends a probe, which is a stream with enough data to fill a packet. It reports a
+/// black hole if a probe stays unacknowledged although the peer's packets keep arriving.
 ///
 /// If flow control does not allow the whole probe, the probe stream is reset at once. The
 /// RESET_STREAM frame is small, but it still reveals a black hole, because it is held up behind the
@@ -23,8 +23,7 @@ final class BlackHoleDetector {
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// The minimum time to wait for the acknowledgement of a probe, which allows for several
-  /// retransmissions. On a slow path, the timeout is [#TIMEOUT_ROUND_TRIPS] round-trip times
-  /// instead.
+  /// retransmissions. The timeout is [#TIMEOUT_ROUND_TRIPS] round-trip times if that is longer.
   private static final long PROBE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
@@ -43,7 +42,7 @@ final class BlackHoleDetector {
   private final Runnable onBlackHole;
   private long lastSentBytes;
 
-  /// Whether more than a minimum-size packet's worth of bytes was sent in any one poll interval
+  /// Whether more than [EndpointOptions#SMALLEST_MTU] bytes were sent in any one poll interval
   /// since the last probe. An idle connection is not probed.
   private boolean probeDue;
 

@@ -4,7 +4,7 @@ package org.vexor.quic;
 ///
 /// @param kind which side and layer closed it
 /// @param code the error code that was sent or received, or 0
-/// @param text the reason phrase
+/// @param text the reason phrase or a description of a local failure; may be empty
 public record CloseReason(Kind kind, long code, String text) {
   /// Which side and layer closed a connection.
   public enum Kind {
@@ -30,7 +30,8 @@ public record CloseReason(Kind kind, long code, String text) {
     /// The handshake timed out.
     HANDSHAKE_TIMEOUT,
 
-    /// The handshake failed locally, usually because of an untrusted certificate.
+    /// This endpoint aborted the handshake, for example because of an untrusted certificate or a
+    /// connection limit.
     HANDSHAKE_FAILED
   }
 

@@ -32,13 +32,15 @@ public record ConnectRequest(
     }
   }
 
-  /// Returns a request that verifies the server's name against the trusted CAs.
+  /// Returns a request without a pinned key. A client that trusts CAs verifies that the server's
+  /// certificate is valid for `serverName`; a client that trusts keys does not check the name.
   public static ConnectRequest named(
       InetSocketAddress remote, String serverName, Application application) {
     return new ConnectRequest(remote, serverName, Optional.empty(), DEFAULT_TIMEOUT, application);
   }
 
-  /// Returns a request that accepts only a server with this key.
+  /// Returns a request that accepts only a server with this key. The client must be configured to
+  /// trust keys rather than CAs.
   public static ConnectRequest pinned(
       InetSocketAddress remote, Ed25519Key key, Application application) {
     return new ConnectRequest(

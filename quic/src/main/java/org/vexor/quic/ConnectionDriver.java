@@ -37,19 +37,22 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   private final Lifecycle lifecycle;
   private Optional<CloseReason> peerReason = Optional.empty();
   private Optional<Throwable> failure = Optional.empty();
+
+  /// Whether the handshake has completed, and the peer was verified and admitted.
   private boolean established;
-  private boolean closed;
+
+  private boolean closeReported;
 
   /// The endpoint's checks and bookkeeping for one connection.
   interface Lifecycle {
     /// Returns the peer's identity, or empty if it does not match the pinned key.
     Optional<PeerIdentity> verify(SSLEngine engine);
 
-    /// Counts the connection as established; returns false if that would exceed a limit.
+    /// Counts the connection as established. Returns false if admission control refuses it.
     boolean establish();
 
     /// Called once, when the connection has closed or its handshake has failed.
-    void closed(CloseReason reason);
+    void onClosed(CloseReason reason);
   }
 
   ConnectionDriver(
@@ -176,19 +179,19 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Reports that a client's handshake failed.
+  /// Reports the connection as closed because a client's connection attempt failed.
   void failed(Throwable cause) {
     failure = Optional.of(cause);
     reportClosed();
   }
 
   private void reportClosed() {
-    if (closed) {
+    if (closeReported) {
       return;
     }
-    closed = true;
+    closeReported = true;
     CloseReason reason = closeReason();
-    lifecycle.closed(reason);
+    lifecycle.onClosed(reason);
     connection.onClosed(reason);
     handler.ifPresent(connectionHandler -> connectionHandler.closed(connection, reason));
   }

@@ -22,7 +22,8 @@ final class ConnectionStreams {
     this.channel = channel;
   }
 
-  /// Returns whether the peer's stream limit allows another stream of this kind.
+  /// Returns whether the peer's stream limit allows another stream of this kind. Before the
+  /// handshake is complete, it returns only whether the channel is open.
   ///
   /// The limit must be checked before a stream is created, because Netty consumes a stream ID even
   /// if the creation fails. The peer would treat each skipped ID as a stream that stays open (RFC
@@ -66,7 +67,7 @@ final class ConnectionStreams {
   }
 
   /// Returns whether flow control and the congestion window allow writing `bytes` bytes to the
-  /// stream now.
+  /// stream now. Always false before the handshake is complete.
   boolean hasCapacity(QuicStreamChannel stream, int bytes) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
@@ -82,7 +83,8 @@ final class ConnectionStreams {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
     if (address == -1) {
-      // There is no native connection, and Netty closes all streams along with their connection.
+      // The connection is not established or has been freed. Netty closes all streams along with
+      // their connection.
       return true;
     }
     long id = stream.streamId();

@@ -9,9 +9,9 @@ package org.vexor.quic;
 ///
 /// @param offered datagrams passed to [QuicConnection#sendDatagram]
 /// @param sent datagrams accepted by quiche
-/// @param queued datagrams waiting for quiche to accept them
+/// @param queued datagrams waiting for quiche to accept them, or for path MTU discovery to end
 /// @param queueFull datagrams dropped because the send queue was full
-/// @param tooLarge datagrams dropped because they exceed the path MTU
+/// @param tooLarge datagrams dropped because they exceed [QuicConnection#maxDatagramBytes]
 /// @param unsupported datagrams dropped because the peer has not enabled datagrams
 /// @param closed datagrams dropped because the connection was closed
 /// @param received incoming datagrams delivered to the application

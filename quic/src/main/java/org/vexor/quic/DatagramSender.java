@@ -245,7 +245,7 @@ final class DatagramSender {
   }
 
   /// Handles the result of a write that bypassed `queue`, and returns whether quiche accepted the
-  /// datagram. A refused datagram is dropped: when the congestion window is full, dropping some
+  /// datagram. If quiche's queue is full, the datagram is dropped: under congestion, dropping some
   /// datagrams is better than delaying all of them.
   private boolean handleResult(WriteResult result) {
     if (result == WriteResult.QUEUE_FULL) {
@@ -317,7 +317,7 @@ final class DatagramSender {
     drain();
   }
 
-  /// Moves queued datagrams to quiche until it refuses one. Event loop only.
+  /// Moves queued datagrams to quiche until quiche's queue is full. Event loop only.
   private void drain() {
     if (connection.isEmpty() || blocked || closed) {
       return;
@@ -346,7 +346,7 @@ final class DatagramSender {
   }
 
   /// Counts an incoming datagram.
-  void received() {
+  void countReceived() {
     received.incrementAndGet();
   }
 
@@ -372,7 +372,7 @@ final class DatagramSender {
     long unsupportedCount = unsupported.get();
     long closedCount = closedDrops.get();
     long offeredCount = offered.get();
-    long remaining =
+    long queuedCount =
         Math.max(
             0,
             offeredCount
@@ -384,7 +384,7 @@ final class DatagramSender {
     return new DatagramCounters(
         offeredCount,
         sentCount,
-        remaining,
+        queuedCount,
         queueFullCount,
         tooLargeCount,
         unsupportedCount,

@@ -17,14 +17,15 @@ import org.vexor.quic.message.TurnListener;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.silence.SilenceWatch;
 
-/// The handler in front of a datagram channel's QUIC codec. It implements direct packet I/O:
-/// packets of established connections bypass the codec and go straight to quiche, the QUIC library.
+/// The handler in front of a datagram channel's QUIC codec. If direct packet I/O is enabled, it
+/// makes packets of established connections bypass the codec and go straight to quiche, the QUIC
+/// library.
 ///
 /// A read batch is a group of packets that the event loop reads together. At the end of each batch,
-/// this handler calls the [TurnListener] of each connection that received packets, and writes the
-/// connection's outgoing packets to the UDP port. It then resumes the blocked datagram senders,
-/// because the batch may have contained acknowledgements that open a congestion window, and Netty
-/// has no event for that. Event loop only.
+/// this handler calls the [TurnListener] of each connection that received packets, before the
+/// connection's outgoing packets are sent. It then resumes the blocked datagram senders, because
+/// the batch may have contained acknowledgements that open a congestion window, and Netty has no
+/// event for that. Event loop only.
 final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blockedSenders = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
@@ -68,8 +69,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     return silenceWatch;
   }
 
-  /// Registers a blocked sender, to be resumed after the next read batch. The sender must not be
-  /// registered already.
+  /// Registers a blocked sender, to be resumed after the next read batch or change of the channel's
+  /// writability. The sender must not be registered already.
   void resumeLater(DatagramSender sender) {
     blockedSenders.add(sender);
   }
@@ -83,9 +84,9 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     QuicheCalls.sendAndFlush(connection.channel());
   }
 
-  /// Like [#flush], but also flushes the UDP port, to reduce latency. The packets written to
-  /// [#outlet] therefore leave before Netty updates the connection's timers and before the event
-  /// loop's other tasks run.
+  /// Like [#flush], but if [#outlet] is present, also flushes the UDP port to reduce latency. The
+  /// packets written to the outlet then leave before Netty updates the connection's timers and
+  /// before the event loop's other tasks run.
   void flushNow(DirectConnection connection) {
     if (outlet.isPresent()) {
       outlet.get().sendNow(connection);

@@ -34,7 +34,8 @@ public final class EndpointCounters {
     return started.sum();
   }
 
-  /// Returns the number of handshakes completed.
+  /// Returns the number of connections established: handshakes that completed, and then passed peer
+  /// verification and admission control.
   public long established() {
     return established.sum();
   }

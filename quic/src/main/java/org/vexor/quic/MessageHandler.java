@@ -10,7 +10,8 @@ public interface MessageHandler extends MessageSink {
   ///
   /// @param receiver the reader of the connection's messages, which runs automatically when packets
   ///   arrive. If [#allowance] grows at any other time, the application must call
-  ///   [MessageReceiver#read] and then [MessageReceiver#flush] itself
+  ///   [MessageReceiver#read] and then [MessageReceiver#flush] itself. It must also call
+  ///   [MessageReceiver#expire] periodically to enforce the message timeout
   void opened(QuicConnection connection, MessageReceiver receiver);
 
   /// Called when reading has stopped because [#allowance] is used up. More streams may be waiting

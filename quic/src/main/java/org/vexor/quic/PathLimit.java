@@ -52,7 +52,7 @@ final class PathLimit {
   ///
   /// @param largestPacketBytes the largest packet size that path MTU discovery tries, or 0 if
   ///   discovery is disabled
-  /// @param onChange called when the limit changes
+  /// @param onChange called when the limit changes from the value that [#enable] set or a later one
   PathLimit(QuicChannel channel, int largestPacketBytes, Runnable onChange) {
     this.channel = channel;
     this.largestPacketBytes = largestPacketBytes;

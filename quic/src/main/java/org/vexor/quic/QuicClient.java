@@ -91,8 +91,9 @@ public final class QuicClient extends QuicEndpoint {
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
   }
 
-  /// Connects to a server. The stage completes after the handshake, or fails with
-  /// [ConnectException].
+  /// Connects to a server. The stage completes after the handshake. It fails with
+  /// [ConnectException] if the handshake fails, or with the underlying exception if the connection
+  /// cannot be set up at all.
   public CompletionStage<QuicConnection> connect(ConnectRequest request) {
     Channel channel = channels.get(nextChannel.getAndIncrement());
     var attempt = new ConnectAttempt(request, channel.attr(DIRECT_IO_HANDLER).get());
@@ -167,7 +168,7 @@ public final class QuicClient extends QuicEndpoint {
     }
 
     @Override
-    public void closed(CloseReason reason) {
+    public void onClosed(CloseReason reason) {
       counters().addEnded(reason.kind());
     }
   }

@@ -38,7 +38,10 @@ public final class QuicConnection {
   private final DatagramSender datagrams;
   private final ConnectionStreams streams;
   private Optional<DatagramSink> sink = Optional.empty();
+
+  /// Whether the sink has received a datagram from the pipeline since the last end of a batch.
   private boolean datagramBatchOpen;
+
   private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
   private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
   private volatile long lastKeepAliveNs = System.nanoTime();
@@ -100,7 +103,8 @@ public final class QuicConnection {
     return streams.hasCapacity(stream, bytes);
   }
 
-  /// Returns whether `interval` has passed since the last keep-alive, and if so records a new one.
+  /// Records a keep-alive and returns true, unless less than `interval` has passed since the last
+  /// one.
   boolean keepAliveDue(Duration interval) {
     long nowNs = System.nanoTime();
     boolean due = nowNs - lastKeepAliveNs >= interval.toNanos();
@@ -132,7 +136,7 @@ public final class QuicConnection {
   }
 
   /// Creates a sender of messages, one per unidirectional stream, which is much cheaper than
-  /// [#openStream]. Create and use it on the event loop, once the connection is open.
+  /// [#openStream]. Use it on the event loop, once the connection is open or can send 0-RTT data.
   ///
   /// @param maxInFlight the maximum number of unacknowledged messages
   public <T> MessageSender<T> messages(int maxInFlight, MessageSender.Outcome<T> outcome) {
@@ -161,7 +165,7 @@ public final class QuicConnection {
   ///
   /// @return false if no sink is set
   boolean deliver(ByteBuf payload) {
-    datagrams.received();
+    datagrams.countReceived();
     sink.ifPresent(target -> target.datagram(payload));
     datagramBatchOpen = sink.isPresent();
     return datagramBatchOpen;
@@ -180,7 +184,7 @@ public final class QuicConnection {
     return new DatagramSink() {
       @Override
       public void datagram(ByteBuf payload) {
-        datagrams.received();
+        datagrams.countReceived();
         target.datagram(payload);
       }
 
@@ -259,7 +263,7 @@ public final class QuicConnection {
   }
 
   /// Queues a datagram and takes ownership of the buffer, even if the datagram is dropped. A buffer
-  /// that is not direct and contiguous is copied.
+  /// that is not direct and contiguous costs an extra copy.
   ///
   /// @return whether it was queued
   public boolean sendDatagram(ByteBuf payload) {
@@ -274,8 +278,8 @@ public final class QuicConnection {
     return datagrams.offer(prefix, payload);
   }
 
-  /// Returns the largest datagram that fits the current path MTU, or 0 if the peer has not enabled
-  /// datagrams.
+  /// Returns the largest datagram size that the current path MTU and the peer allow, or 0 if the
+  /// peer has not enabled datagrams.
   public int maxDatagramBytes() {
     return datagrams.maxBytes();
   }

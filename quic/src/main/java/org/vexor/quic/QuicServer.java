@@ -26,8 +26,8 @@ import org.vexor.quic.tls.TlsOptions;
 /// A QUIC server on one address.
 ///
 /// It can bind several datagram channels to the same port with `SO_REUSEPORT`, one per event loop.
-/// Each connection ID contains the index of its channel, so packets reach their connection even
-/// after the peer's address has changed.
+/// Each connection ID then contains the index of its channel, so packets reach their connection
+/// even after the peer's address has changed.
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;
   private final TlsContext tls;
@@ -196,7 +196,7 @@ public final class QuicServer extends QuicEndpoint {
     }
 
     @Override
-    public void closed(CloseReason reason) {
+    public void onClosed(CloseReason reason) {
       boolean _ = deadline.cancel(false);
       ticket.giveBack();
       counters().addEnded(reason.kind());

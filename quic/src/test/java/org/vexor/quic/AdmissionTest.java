@@ -62,7 +62,7 @@ final class AdmissionTest {
         Application.sendOnly());
   }
 
-  private byte[] connectionId() {
+  private byte[] randomConnectionId() {
     var id = new byte[PacketIntake.ID_BYTES];
     random.nextBytes(id);
     return id;
@@ -83,7 +83,7 @@ final class AdmissionTest {
   }
 
   private InitialPacketBuilder.Retry requestRetry(QuicServer server) throws Exception {
-    send(rawSocket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
+    send(rawSocket, server, packetBuilder.initial(randomConnectionId(), NO_TOKEN));
     return receiveRetry(rawSocket);
   }
 
@@ -112,7 +112,7 @@ final class AdmissionTest {
     InitialPacketBuilder.Retry retry = requestRetry(server);
     send(rawSocket, server, packetBuilder.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(rawSocket, server, packetBuilder.initial(connectionId(), retry.token()));
+    send(rawSocket, server, packetBuilder.initial(randomConnectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_REPLAYED, 1);
     assertEquals(1, server.admission().count(AdmissionOutcome.ADMITTED));
   }
@@ -142,6 +142,7 @@ final class AdmissionTest {
     awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 1);
     send(rawSocket, server, packetBuilder.initial(retry.connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 1);
+    // A valid token also counts as malformed if the connection ID has the wrong length.
     send(rawSocket, server, packetBuilder.initial(new byte[8], retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 2);
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
@@ -151,9 +152,9 @@ final class AdmissionTest {
   @Test
   void ignoresATokenOfAnotherServer() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
-    send(rawSocket, server, packetBuilder.initial(connectionId(), new byte[30]));
+    send(rawSocket, server, packetBuilder.initial(randomConnectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(rawSocket, server, packetBuilder.initial(connectionId(), new byte[70]));
+    send(rawSocket, server, packetBuilder.initial(randomConnectionId(), new byte[70]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 2);
   }
 
@@ -170,7 +171,7 @@ final class AdmissionTest {
   void incompleteHandshakesTimeOut() throws Exception {
     QuicServer server =
         server(ConnectionLimits.DEFAULT.withHandshakeTimeout(Duration.ofMillis(200)));
-    send(rawSocket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
+    send(rawSocket, server, packetBuilder.initial(randomConnectionId(), NO_TOKEN));
     awaitCount(server, AdmissionOutcome.HANDSHAKE_TIMED_OUT, 1);
     assertEquals(0, server.admission().handshakes());
     Lab.await(
@@ -183,8 +184,8 @@ final class AdmissionTest {
   /// handshake half open.
   @Test
   void tenThousandHalfOpenHandshakesStayWithinTheConfiguredMemory() throws Throwable {
-    serverWithHalfOpenHandshakes(
-        200, 2_000); // Warm up class loading, the JIT compiler and buffer pools.
+    // Warm up class loading, the JIT compiler and buffer pools.
+    serverWithHalfOpenHandshakes(200, 2_000);
     int capacity = 1_000;
     long growthBytes = measureMemoryGrowth(capacity);
     long allowedBytes = capacity * ConnectionLimits.HANDSHAKE_BYTES;
@@ -216,7 +217,7 @@ final class AdmissionTest {
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
         for (int clientIndex = 0; clientIndex < CLIENTS_PER_SOCKET; clientIndex++) {
-          send(socket, server, packetBuilder.initial(connectionId(), NO_TOKEN));
+          send(socket, server, packetBuilder.initial(randomConnectionId(), NO_TOKEN));
         }
         for (int clientIndex = 0; clientIndex < CLIENTS_PER_SOCKET; clientIndex++) {
           InitialPacketBuilder.Retry retry = receiveRetry(socket);

@@ -93,19 +93,22 @@ final class AgaveTest {
 
   private QuicConnection connect(TlsOptions tls, Server server) throws Exception {
     QuicClient client = lab.client(tls, EndpointOptions.SOLANA_CLIENT);
-    var credit = new CompletableFuture<QuicConnection>();
+    var connectionWithCredit = new CompletableFuture<QuicConnection>();
     QuicConnection connection =
         Lab.await(
             client.connect(
                 ConnectRequest.pinned(
                     server.address(),
                     server.key(),
-                    new Application.Callbacks(_ -> new CreditWatcher(credit)))));
-    return connection.streamCredit(StreamKind.UNIDIRECTIONAL) > 0 ? connection : Lab.await(credit);
+                    new Application.Callbacks(_ -> new CreditWatcher(connectionWithCredit)))));
+    return connection.streamCredit(StreamKind.UNIDIRECTIONAL) > 0
+        ? connection
+        : Lab.await(connectionWithCredit);
   }
 
-  /// Completes `credit` once the server allows the client to open a unidirectional stream.
-  private record CreditWatcher(CompletableFuture<QuicConnection> credit)
+  /// Completes `connectionWithCredit` once the server allows the client to open a unidirectional
+  /// stream.
+  private record CreditWatcher(CompletableFuture<QuicConnection> connectionWithCredit)
       implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
@@ -115,7 +118,7 @@ final class AgaveTest {
     @Override
     public void streamCreditChanged(QuicConnection connection) {
       if (connection.streamCredit(StreamKind.UNIDIRECTIONAL) > 0) {
-        credit.complete(connection);
+        connectionWithCredit.complete(connection);
       }
     }
   }

@@ -150,7 +150,7 @@ final class EndpointTest {
   }
 
   /// For comparison, Netty's own API would report all 1,000 writes of this test as successful,
-  /// although it sends only 27 of them.
+  /// although it would discard most of them.
   @Test
   void countsEveryDatagramOfABurstThatOverflowsTheQueue() throws Exception {
     EndpointOptions smallQueueOptions = OPTIONS.withDatagramQueue(16);
@@ -170,7 +170,7 @@ final class EndpointTest {
     assertEquals(1_000 - expectedSent, counters.queueFull());
     assertEquals(0, counters.tooLarge());
     // The peer's receive queue may drop part of a burst.
-    Lab.await("the datagram to arrive", () -> !serverSide.datagrams.isEmpty());
+    Lab.await("at least one datagram to arrive", () -> !serverSide.datagrams.isEmpty());
     assertTrue(serverSide.datagrams.size() <= expectedSent);
   }
 

@@ -24,6 +24,10 @@ final class InitialPacketBuilder {
   /// The first byte of an Initial packet with a 4-byte packet number.
   private static final int INITIAL_FIRST_BYTE = 0xc3;
 
+  /// The offset of the length-prefixed destination connection ID in a long header. It follows the
+  /// first byte and the 4-byte version.
+  private static final int DESTINATION_ID_OFFSET = 5;
+
   private final byte[] sourceId;
   private final byte[] frames;
 
@@ -37,7 +41,7 @@ final class InitialPacketBuilder {
     var packet = new DatagramPacket(new byte[2048], 2048);
     listener.receive(packet);
     ByteBuffer in = ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
-    in.position(5);
+    in.position(DESTINATION_ID_OFFSET);
     byte[] destinationId = readBytes(in, in.get());
     byte[] sourceId = readBytes(in, in.get());
     readBytes(in, (int) readVarint(in));
@@ -45,7 +49,7 @@ final class InitialPacketBuilder {
     int packetNumberOffset = in.position();
     byte[] datagram = Arrays.copyOf(packet.getData(), packet.getLength());
     var keys = new Keys(destinationId);
-    byte[] mask = keys.mask(datagram, packetNumberOffset);
+    byte[] mask = keys.headerProtectionMask(datagram, packetNumberOffset);
     datagram[0] ^= (byte) (mask[0] & 0x0f);
     int packetNumberBytes = (datagram[0] & 3) + 1;
     long packetNumber = 0;
@@ -83,7 +87,7 @@ final class InitialPacketBuilder {
     byte[] packet = Arrays.copyOf(plainHeader, plainHeader.length + ciphertext.length);
     System.arraycopy(ciphertext, 0, packet, plainHeader.length, ciphertext.length);
     int packetNumberOffset = plainHeader.length - PACKET_NUMBER_BYTES;
-    byte[] mask = keys.mask(packet, packetNumberOffset);
+    byte[] mask = keys.headerProtectionMask(packet, packetNumberOffset);
     packet[0] ^= (byte) (mask[0] & 0x0f);
     for (int i = 0; i < PACKET_NUMBER_BYTES; i++) {
       packet[packetNumberOffset + i] ^= mask[1 + i];
@@ -91,7 +95,8 @@ final class InitialPacketBuilder {
     return packet;
   }
 
-  /// The fields of a Retry packet (RFC 9000 §17.2.5).
+  /// The source connection ID and the token of a Retry packet (RFC 9000 §17.2.5). The client sends
+  /// both back in its next Initial packet, with the ID as the destination.
   static final class Retry {
     private final byte[] connectionId;
     private final byte[] token;
@@ -117,7 +122,7 @@ final class InitialPacketBuilder {
         throw new IllegalArgumentException("not a Retry packet: first byte " + (packet[0] & 0xff));
       }
       ByteBuffer in = ByteBuffer.wrap(packet, 0, length);
-      in.position(5);
+      in.position(DESTINATION_ID_OFFSET);
       readBytes(in, in.get());
       byte[] sourceId = readBytes(in, in.get());
       return new Retry(sourceId, readBytes(in, in.remaining() - TAG_BYTES));
@@ -165,7 +170,8 @@ final class InitialPacketBuilder {
       return cipher.doFinal(input);
     }
 
-    private byte[] mask(byte[] packet, int packetNumberOffset) throws GeneralSecurityException {
+    private byte[] headerProtectionMask(byte[] packet, int packetNumberOffset)
+        throws GeneralSecurityException {
       Cipher cipher = Cipher.getInstance("AES/ECB/NoPadding");
       cipher.init(Cipher.ENCRYPT_MODE, headerKey);
       return cipher.doFinal(packet, packetNumberOffset + PACKET_NUMBER_BYTES, 16);

@@ -45,7 +45,10 @@ final class MessagesTest {
   private static final class Sink implements MessageHandler {
     final List<byte[]> messages = new CopyOnWriteArrayList<>();
     final Map<Refusal, Integer> refusals = new ConcurrentHashMap<>();
+
+    /// The number of streams that yielded a message or were refused.
     final AtomicInteger streamCount = new AtomicInteger();
+
     final CompletableFuture<MessageReceiver> receiver = new CompletableFuture<>();
     volatile int allowance = Integer.MAX_VALUE;
 
@@ -129,7 +132,7 @@ final class MessagesTest {
     }
   }
 
-  private SendingClient sendingClient(List<byte[]> messages) throws Exception {
+  private SendingClient connectAndSend(List<byte[]> messages) throws Exception {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
@@ -148,7 +151,7 @@ final class MessagesTest {
     return sendingClient;
   }
 
-  private static List<byte[]> messages(int count) {
+  private static List<byte[]> randomMessages(int count) {
     var random = new Random(1);
     var messages = new ArrayList<byte[]>();
     for (int i = 0; i < count; i++) {
@@ -161,8 +164,8 @@ final class MessagesTest {
 
   @Test
   void everyMessageArrivesOnceAndIsAcknowledged() throws Exception {
-    List<byte[]> messages = messages(5_000);
-    SendingClient sendingClient = sendingClient(messages);
+    List<byte[]> messages = randomMessages(5_000);
+    SendingClient sendingClient = connectAndSend(messages);
     Lab.await("all acknowledgements", () -> sendingClient.acknowledged.size() == messages.size());
     assertEquals(messages.size(), sink.messages.size());
     assertEquals(List.of(), List.copyOf(sendingClient.stopped));
@@ -179,7 +182,7 @@ final class MessagesTest {
   @Test
   void unreadStreamsApplyBackpressure() throws Exception {
     sink.allowance = 0;
-    SendingClient sendingClient = sendingClient(messages(1_000));
+    SendingClient sendingClient = connectAndSend(randomMessages(1_000));
     QuicConnection connection = Lab.await(sendingClient.opened);
     Lab.await(
         "the stream credit to run out",
@@ -208,7 +211,7 @@ final class MessagesTest {
   @Test
   void refusesEmptyAndOversizedMessages() throws Exception {
     SendingClient sendingClient =
-        sendingClient(List.of(new byte[MAX_BYTES + 1], new byte[] {1}, new byte[3 * MAX_BYTES]));
+        connectAndSend(List.of(new byte[MAX_BYTES + 1], new byte[] {1}, new byte[3 * MAX_BYTES]));
     QuicConnection connection = Lab.await(sendingClient.opened);
     QuicStream empty =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
@@ -233,7 +236,7 @@ final class MessagesTest {
 
   @Test
   void stopsAStreamThatTimesOut() throws Exception {
-    SendingClient sendingClient = sendingClient(List.of());
+    SendingClient sendingClient = connectAndSend(List.of());
     QuicConnection connection = Lab.await(sendingClient.opened);
     QuicStream slow =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));

@@ -27,8 +27,8 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests TLS identities and peer verification in real handshakes. The certificates in the PEM files
-/// are issued for `node.example` and 127.0.0.1, and are valid for a century.
+/// Tests TLS identities and peer verification in real handshakes. The leaf certificates in the PEM
+/// files are issued for `node.example` and 127.0.0.1, and are valid for a century.
 final class TlsTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
   private static final TlsOptions SERVER_TLS = TlsOptions.solana(Lab.SERVER_IDENTITY);

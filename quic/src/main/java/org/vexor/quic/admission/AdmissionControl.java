@@ -59,8 +59,8 @@ public final class AdmissionControl {
     return outcomeCounters.get(outcome);
   }
 
-  /// Returns whether at least half of the handshake limit is in use. New clients must then validate
-  /// their address with a Retry.
+  /// Returns whether at least half of the handshake limit (rounded down) is in use. New clients
+  /// must then validate their address with a Retry.
   synchronized boolean underLoad() {
     return total.handshakes >= limits.handshakes() / 2;
   }
@@ -108,8 +108,8 @@ public final class AdmissionControl {
     private int connections;
   }
 
-  /// The reservation that counts one connection against the limits, from its first Initial packet
-  /// until it closes. Thread-safe.
+  /// The reservation that counts one connection against the limits, from its admission until it
+  /// closes. Thread-safe.
   public final class Ticket {
     private final ClientNetwork network;
     private boolean established;
@@ -152,7 +152,8 @@ public final class AdmissionControl {
       release(AdmissionOutcome.HANDSHAKE_FAILED);
     }
 
-    /// Releases the ticket after a handshake timeout.
+    /// Releases the ticket like [#giveBack], but counts an unfinished handshake as timed out
+    /// instead of failed.
     public void giveBackTimedOut() {
       release(AdmissionOutcome.HANDSHAKE_TIMED_OUT);
     }

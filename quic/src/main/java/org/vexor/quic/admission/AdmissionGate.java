@@ -102,7 +102,7 @@ public final class AdmissionGate implements QuicTokenHandler {
     byte[] bytes = ByteBufUtil.getBytes(token);
     Optional<AdmissionOutcome> refusal =
         connectionId.readableBytes() == connectionIdBytes
-            ? refusal(bytes, address)
+            ? checkAndUseToken(bytes, address)
             : Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
     if (refusal.isPresent()) {
       control.add(refusal.get());
@@ -131,7 +131,7 @@ public final class AdmissionGate implements QuicTokenHandler {
   /// Checks a token and the connection limits, and returns the reason to refuse the client, if any.
   /// The token is marked as used only if all checks pass, so that a client refused by a limit can
   /// send it again.
-  private Optional<AdmissionOutcome> refusal(byte[] token, InetSocketAddress address) {
+  private Optional<AdmissionOutcome> checkAndUseToken(byte[] token, InetSocketAddress address) {
     return switch (tokens.check(token, address)) {
       case MALFORMED -> Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
       case BAD_MAC -> Optional.of(AdmissionOutcome.TOKEN_NOT_OURS);

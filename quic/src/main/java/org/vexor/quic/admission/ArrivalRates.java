@@ -33,7 +33,8 @@ final class ArrivalRates {
     this.scans = new FixedWindow(SECOND_NS, clockNs.getAsLong());
   }
 
-  /// Returns whether another handshake is within the limits.
+  /// Returns whether another handshake from `client` is within the rate limits. Also returns false
+  /// if the client is not tracked yet and the address table is full.
   boolean allow(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
     if (totalWindow.used(nowNs) >= limits.newPerSecond()) {
@@ -63,7 +64,8 @@ final class ArrivalRates {
     return limits.newPerMinutePerAddress() < Integer.MAX_VALUE;
   }
 
-  /// Removes the addresses whose window has expired, and returns whether any were removed.
+  /// Removes the addresses whose window has expired, and returns whether any were removed. Does
+  /// nothing if the table was already scanned in the current one-second window.
   private boolean evictExpired(long nowNs) {
     return scans.tryAdd(1, 1, nowNs)
         && windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);

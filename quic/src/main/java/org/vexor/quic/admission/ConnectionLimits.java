@@ -57,7 +57,8 @@ public record ConnectionLimits(
     }
   }
 
-  /// Returns a copy that limits concurrent handshakes to as many as fit into `bytes` of memory.
+  /// Returns a copy that limits concurrent handshakes to as many as fit into `bytes` of memory, but
+  /// at least one. The per-address limit is lowered to the same number if it is higher.
   public ConnectionLimits withHandshakeMemory(long bytes) {
     int maxHandshakes = Math.toIntExact(Math.max(1, bytes / HANDSHAKE_BYTES));
     return withHandshakes(maxHandshakes, Math.min(handshakesPerAddress, maxHandshakes));

@@ -5,7 +5,7 @@ public enum RetryPolicy {
   /// Every new connection needs a Retry, which costs one round trip.
   ALWAYS,
 
-  /// A Retry is needed only while at least half of the server's limit on concurrent handshakes is
-  /// in use, or if the client exceeds a limit.
+  /// A Retry is needed only while at least half of the server's limit on concurrent handshakes
+  /// (rounded down) is in use, or if admitting the client would exceed a limit.
   UNDER_LOAD
 }

@@ -5,12 +5,13 @@
 /// - When the policy or the load requires a Retry, no state is kept for an unvalidated address.
 /// - Each admitted connection holds a ticket that counts against the limits. The ticket is released
 ///   exactly once, so the counts return to zero.
-/// - When the table of used tokens or of rate-limited addresses is full, new clients are refused.
-///   An entry that is still needed is never evicted.
+/// - When the table of used tokens or of rate-limited addresses is full, clients that need a new
+///   entry in it are refused. An entry that is still needed is never evicted.
 /// - Tokens are compared in constant time.
 ///
-/// A refused Initial packet is dropped silently, because Netty cannot send a CONNECTION_CLOSE
-/// without a connection. See RFC 9000 §8.1 and §17.2.5.
+/// If a client cannot be admitted, its Initial packet is answered with a Retry. If the packet
+/// already carries a token from this server, it is dropped silently instead, because Netty cannot
+/// send a CONNECTION_CLOSE without a connection. See RFC 9000 §8.1 and §17.2.5.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.quic.admission;

@@ -7,11 +7,13 @@ import java.time.Duration;
 /// @param capacity the maximum number of entries; above it, the least recently used entry is
 ///   evicted
 /// @param connectTimeout the timeout of each connection attempt
-/// @param unusedAfter how long an entry is kept without a lookup
+/// @param unusedAfter how long an entry is kept without a lookup; checked once per keep-alive
+///   interval
 /// @param keepAliveInterval the interval between keep-alives; must be below the negotiated idle
 ///   timeout
-/// @param firstPause the initial backoff before reconnecting, which applies after the first failure
-/// @param longestPause the maximum backoff before reconnecting
+/// @param firstPause the initial backoff before reconnecting, which doubles with each further
+///   failure. Jitter shortens each delay by up to half
+/// @param longestPause the maximum of that backoff; a [PauseRule] can require a longer delay
 public record CacheOptions(
     int capacity,
     Duration connectTimeout,
@@ -38,8 +40,8 @@ public record CacheOptions(
         || firstPause.isZero()
         || longestPause.compareTo(firstPause) < 0) {
       throw new IllegalArgumentException(
-          "capacity and timeouts must be positive, and the initial backoff must not"
-              + " exceed the maximum");
+          "the capacity, keep-alive interval and initial backoff must be positive, and the"
+              + " initial backoff must not exceed the maximum");
     }
   }
 

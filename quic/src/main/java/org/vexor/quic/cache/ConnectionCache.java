@@ -162,13 +162,13 @@ public final class ConnectionCache implements AutoCloseable {
   /// Closes all connections, and stops reconnecting.
   @Override
   public void close() {
-    var open = new ArrayList<QuicConnection>();
+    var connections = new ArrayList<QuicConnection>();
     synchronized (this) {
       closed = true;
-      entries.values().forEach(entry -> open.addAll(entry.markRemoved()));
+      entries.values().forEach(entry -> connections.addAll(entry.markRemoved()));
       entries.clear();
     }
-    open.forEach(each -> each.close(CLOSE_CODE, "cache closed"));
+    connections.forEach(each -> each.close(CLOSE_CODE, "cache closed"));
   }
 
   /// The state of one target, guarded by the cache's lock.
@@ -181,13 +181,16 @@ public final class ConnectionCache implements AutoCloseable {
     private int failures;
     private boolean connecting = true;
     private boolean tryingBetterRoute;
+
+    /// Whether the entry has left the cache: it was evicted or unused, or the cache was closed.
     private boolean removed;
+
     private CompletableFuture<QuicConnection> pendingConnection = new CompletableFuture<>();
 
-    /// The open connection as a list of one element, or an empty list. The list `decision` holds
-    /// the route decision of that connection in the same way.
+    /// The open connection as a list of one element, or an empty list.
     private List<QuicConnection> open = List.of();
 
+    /// The route decision of the open connection as a list of one element, or an empty list.
     private List<RouteDecision> decision = List.of();
 
     private Entry(Target target, long nowNs) {
@@ -296,7 +299,8 @@ public final class ConnectionCache implements AutoCloseable {
         // longer open, close the new connection instead.
         closeLater(
             isAccepted ? open : List.of(routed.connection()),
-            isAccepted ? HANDOVER_GRACE : Duration.ZERO);
+            isAccepted ? HANDOVER_GRACE : Duration.ZERO,
+            isAccepted ? "replaced by a better route" : "cancelled");
         if (isAccepted) {
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
@@ -313,10 +317,8 @@ public final class ConnectionCache implements AutoCloseable {
       }
     }
 
-    private void closeLater(List<QuicConnection> connections, Duration delay) {
-      timer.after(
-          delay,
-          () -> connections.forEach(each -> each.close(CLOSE_CODE, "a better route is in use")));
+    private void closeLater(List<QuicConnection> connections, Duration delay, String reason) {
+      timer.after(delay, () -> connections.forEach(each -> each.close(CLOSE_CODE, reason)));
     }
 
     private void onConnected(RoutedConnection routed) {
@@ -336,7 +338,7 @@ public final class ConnectionCache implements AutoCloseable {
       if (wasRemoved) {
         routed.connection().close(CLOSE_CODE, "cancelled");
         pendingResult.completeExceptionally(
-            new IllegalStateException(target.remote() + ": evicted"));
+            new IllegalStateException(target.remote() + ": removed from the connection cache"));
         return;
       }
       pendingResult.complete(routed.connection());

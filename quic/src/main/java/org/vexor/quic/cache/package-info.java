@@ -4,8 +4,8 @@
 /// reopened with exponential backoff and jitter while its entry is in use. Unused entries are
 /// closed, as is the least recently used entry when the cache is full.
 ///
-/// The cache has at most one connection or connection attempt per server, except while it switches
-/// to a better route, such as from a tunnel to the direct route. Every state change is counted and
+/// Each entry has at most one connection or connection attempt, except while it switches to a
+/// better route, such as from a tunnel to the direct route. Each [CacheEvent] is counted and
 /// reported to a [CacheObserver]. The caller supplies the clock and the random generator.
 @NullMarked
 @API(status = API.Status.MAINTAINED)

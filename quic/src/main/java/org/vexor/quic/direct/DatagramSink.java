@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 public interface DatagramSink {
   /// Called for each datagram.
   ///
-  /// @param payload valid only during the call; the next datagram overwrites it
+  /// @param payload valid only during the call; the sink must not retain or release it
   void datagram(ByteBuf payload);
 
   /// Called at the end of a batch of datagrams.

@@ -99,7 +99,8 @@ public final class DirectConnection {
   }
 
   /// Maps a packet's source to the address by which quiche knows the peer. For a migrated peer,
-  /// that is still the initial address.
+  /// that is still the initial address. A packet from the initial address also clears the recorded
+  /// migration.
   InetSocketAddress quicheAddress(InetSocketAddress sender) {
     InetSocketAddress wireAddress = migratedAddress;
     if (wireAddress == null) {

@@ -47,7 +47,8 @@ public final class PacketIntake {
   /// @param prefix the first two bytes of the connection ID, which are not part of the key
   private record CacheEntry(short prefix, DirectConnection connection) {}
 
-  /// Consumes a packet if it has a short header and belongs to an established connection.
+  /// Consumes a packet if it has a short header, belongs to an established connection, and is in a
+  /// contiguous, writable direct buffer, which quiche needs to decrypt it in place.
   ///
   /// @param packet the received packet, which is released if it is consumed
   /// @param codec Netty's QUIC codec of the same channel
@@ -68,14 +69,14 @@ public final class PacketIntake {
       return false;
     }
     try {
-      receive(connection, codec, address(bytes), length, packet);
+      receive(connection, codec, memoryAddress(bytes), length, packet);
     } finally {
       boolean _ = packet.release();
     }
     return true;
   }
 
-  private static long address(ByteBuf bytes) {
+  private static long memoryAddress(ByteBuf bytes) {
     int start = bytes.readerIndex();
     return bytes.hasMemoryAddress()
         ? bytes.memoryAddress() + start

@@ -34,9 +34,9 @@ public final class PacketOutlet {
     this.port = port;
   }
 
-  /// Sends the packets that quiche has ready for a connection, until the port's send buffers are
-  /// full. The caller must then flush the connection through Netty, which sends any remaining
-  /// packets and sets the connection's timers.
+  /// Sends the packets that quiche has ready for a connection, and stops early if the port's send
+  /// buffers are full or [#MAX_PACKETS] is reached. The caller must then flush the connection
+  /// through Netty, which sends any remaining packets and sets the connection's timers.
   public void send(DirectConnection connection) {
     long address = connection.address();
     int capacity = address == -1 ? 0 : QuicheCalls.maxPacketBytes(address);
@@ -58,8 +58,7 @@ public final class PacketOutlet {
     port.end();
   }
 
-  /// Like [#send], but also flushes the port, so that the packets are sent before this method
-  /// returns.
+  /// Like [#send], but also flushes the port instead of leaving that to the event loop.
   public void sendNow(DirectConnection connection) {
     send(connection);
     port.flush();

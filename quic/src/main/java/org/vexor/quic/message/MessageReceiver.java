@@ -28,8 +28,8 @@ public final class MessageReceiver {
 
   /// Creates a receiver. Must be called on the channel's event loop.
   ///
-  /// @param maxBytes the maximum message size, which must be less than 64 KiB
-  /// @param timeoutNs the maximum time between the first and the last byte of a message
+  /// @param maxBytes the maximum message size, from 1 to 65,535 bytes
+  /// @param timeoutNs how long after its first byte [#expire] discards an incomplete message
   public MessageReceiver(QuicChannel channel, int maxBytes, long timeoutNs, MessageSink sink) {
     if (maxBytes < 1 || maxBytes >= Scratch.CAPACITY_BYTES) {
       throw new IllegalArgumentException(

@@ -18,8 +18,8 @@ public final class MessageSender<T> {
     /// The message was refused because the peer's stream limit is reached.
     NO_CREDIT,
 
-    /// The message was refused because of the congestion window, flow control or the limit on
-    /// unacknowledged messages.
+    /// The message was refused because the limit on unacknowledged messages is reached, or because
+    /// the congestion window or flow control still holds up the previous message.
     NO_ROOM,
 
     /// The message was refused because the connection is closed.

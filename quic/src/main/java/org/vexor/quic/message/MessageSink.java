@@ -13,7 +13,7 @@ public interface MessageSink {
     /// The stream exceeded the maximum message size.
     TOO_LARGE,
 
-    /// The peer reset the stream.
+    /// The peer reset the stream, or reading it failed for another reason.
     RESET,
 
     /// The stream timed out before its end.

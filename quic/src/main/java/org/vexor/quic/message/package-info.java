@@ -7,8 +7,9 @@
 /// directly. A [TurnListener] runs them after a batch of packets is read and before the responses
 /// are sent.
 ///
-/// A message is delivered whole or not at all. Incomplete messages are bounded in number, size and
-/// time. See RFC 9000 §2 to §4 and `quiche.h`.
+/// A message is delivered whole or not at all. Incomplete messages are bounded in number by the
+/// stream limit and in size by the maximum message size, and [MessageReceiver#expire] discards
+/// those that have timed out. See RFC 9000 §2 to §4 and `quiche.h`.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.quic.message;

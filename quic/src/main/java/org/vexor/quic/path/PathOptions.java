@@ -6,8 +6,10 @@ import java.time.Duration;
 ///
 /// @param headStart how long the direct attempt runs alone before the tunnel is tried too, under
 ///   [RoutePolicy#RACE]
-/// @param directTimeout the timeout of a direct attempt when a tunnel is available as a fallback
-/// @param failureMemory how long the direct route to a peer is skipped after it failed
+/// @param directTimeout the maximum duration of a direct attempt if a tunnel is available, under
+///   [RoutePolicy#TUNNEL_IF_DIRECT_FAILS]
+/// @param failureMemory how long new connections to a peer go straight to the tunnel after the
+///   direct route failed, under [RoutePolicy#TUNNEL_IF_DIRECT_FAILS]
 /// @param returnInterval the minimum interval between attempts to return to the direct route while
 ///   a tunnelled connection is open
 /// @param rememberedPeers the maximum number of peers for which failures and retries are recorded

@@ -15,9 +15,10 @@ import org.vexor.quic.path.RouteDecision.Reason;
 /// Chooses between the direct route and a tunnel for each connection, and reports the reason.
 /// Thread-safe.
 public final class PathSelector {
-  /// After this many consecutive peers were reachable only through the tunnel, direct traffic is
-  /// assumed to be blocked. Under [RoutePolicy#TUNNEL_IF_DIRECT_FAILS], new connections then skip
-  /// the direct attempt until a direct connection succeeds again.
+  /// When the direct route has failed and the tunnel has worked this many times, with no direct
+  /// success in between, direct traffic is assumed to be blocked. Under
+  /// [RoutePolicy#TUNNEL_IF_DIRECT_FAILS], new connections then go straight to the tunnel, if one
+  /// is available, until a direct connection succeeds again.
   private static final int BLOCKED_AFTER_PEERS = 3;
 
   private final Route direct;
@@ -39,7 +40,8 @@ public final class PathSelector {
   /// @param tunnel returns the tunnel route, or empty while none is available; called for each
   ///   connection
   /// @param policy returns the policy for a peer's address; called for each connection
-  /// @param observer receives each decision before the connection is returned; must not block
+  /// @param observer receives each decision before the stage completes, except that of a failed
+  ///   retry by [#better]; must not block
   public PathSelector(
       Route direct,
       Supplier<Optional<Route>> tunnel,
@@ -93,8 +95,8 @@ public final class PathSelector {
   }
 
   /// Retries the direct route while a tunnelled connection is open, if the policy prefers the
-  /// direct route and [PathOptions#returnInterval] has passed since it was last tried. Only a
-  /// success is reported to the observer.
+  /// direct route and [PathOptions#returnInterval] has passed since that route last failed or was
+  /// retried. Only a success is reported to the observer.
   ///
   /// @param current the route decision of the open connection
   /// @return the stage of the new connection, or empty if no attempt is due

@@ -32,8 +32,8 @@ public record RouteDecision(
     /// The direct route to this peer failed recently, and was skipped.
     DIRECT_FAILED_RECENTLY,
 
-    /// The direct route was skipped, because the last few peers were reachable only through the
-    /// tunnel.
+    /// The direct route was skipped, because it failed for the last few connections while the
+    /// tunnel worked.
     DIRECT_DOWN,
 
     /// The direct route worked again while the tunnel was in use.
@@ -42,10 +42,10 @@ public record RouteDecision(
     /// Under [RoutePolicy#RACE], this route connected first.
     WON_RACE,
 
-    /// The policy calls for a tunnel, but none is available.
+    /// No tunnel is available, and the direct route either failed or is not allowed by the policy.
     NO_TUNNEL,
 
-    /// Every allowed route failed.
+    /// Every route that was tried failed.
     NOTHING_CAME_THROUGH
   }
 

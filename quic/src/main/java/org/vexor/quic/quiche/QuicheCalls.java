@@ -14,7 +14,8 @@ public final class QuicheCalls {
   /// quiche_error`.
   public static final int DONE = -1;
 
-  /// A buffer is too small; when a datagram is sent, this means that it exceeds the path MTU.
+  /// A buffer is too small; when a datagram is sent, this means that it exceeds the maximum
+  /// datagram size.
   public static final int BUFFER_TOO_SHORT = -2;
 
   /// The stream does not exist, or has been freed.
@@ -277,14 +278,20 @@ public final class QuicheCalls {
 
   /// Reads from a stream.
   ///
-  /// @param endFlag the address of a byte that receives the FIN flag
-  /// @param resetCode the address of 8 bytes that receive the error code of a reset
+  /// @param finFlagAddress the address of a byte that receives the FIN flag
+  /// @param resetCodeAddress the address of 8 bytes that receive the error code of a reset
   /// @return the number of bytes read, or a negative error code
   public static int receive(
-      long connection, long stream, long address, int capacity, long endFlag, long resetCode) {
+      long connection,
+      long stream,
+      long address,
+      int capacity,
+      long finFlagAddress,
+      long resetCodeAddress) {
     try {
       return (int)
-          STREAM_RECEIVE.invokeExact(connection, stream, address, capacity, endFlag, resetCode);
+          STREAM_RECEIVE.invokeExact(
+              connection, stream, address, capacity, finFlagAddress, resetCodeAddress);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }

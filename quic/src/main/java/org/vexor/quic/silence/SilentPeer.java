@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// The liveness state of one peer. A peer that has been silent for the probe interval is probed. It
-/// is considered dead if it stays silent until the timeout, or if its port is repeatedly reported
-/// as unreachable. Event loop only.
+/// is considered dead if it then stays silent until the timeout, or if its port is repeatedly
+/// reported as unreachable. Event loop only.
 public final class SilentPeer {
   /// The number of consecutive probes that must cause an ICMP port unreachable error before the
   /// peer is considered dead. These probes span 2 s. If the cause is only a NAT rebinding, a packet
@@ -27,15 +27,22 @@ public final class SilentPeer {
   final Connection connection;
   private final SilenceTimes times;
   private InetSocketAddress address;
+
+  /// Whether a packet has arrived since the last [#poll].
   private boolean packetReceived;
+
   private long lastPacketNs;
   private long probeSentNs;
   private long probeIntervalNs;
+
+  /// Whether a probe was sent, and [#poll] has seen no packet from the peer since.
   private boolean probing;
 
   /// Whether the last probe caused a port unreachable error.
   private boolean portUnreachable;
 
+  /// The number of probes that caused a port unreachable error since the peer's last packet or
+  /// address change.
   private int unreachableErrors;
 
   /// The operations that dead peer detection needs on a connection.
@@ -87,7 +94,8 @@ public final class SilentPeer {
     if (packetReceived) {
       packetReceived = false;
       lastPacketNs = nowNs;
-      // If the peer only responded to a probe, double the interval. Other traffic resets it.
+      // A packet that arrives while a probe is outstanding counts as the response, and doubles the
+      // interval. Any other packet resets the interval.
       probeIntervalNs =
           probing
               ? Math.min(2 * probeIntervalNs, times.longest().toNanos())

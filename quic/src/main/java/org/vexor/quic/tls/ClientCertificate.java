@@ -7,8 +7,7 @@ public enum ClientCertificate {
   /// No certificate is requested.
   IGNORED(ClientAuth.NONE),
 
-  /// A certificate is requested, but clients without one are accepted as anonymous, as on a Solana
-  /// node.
+  /// A certificate is requested, but clients without one are accepted as anonymous.
   REQUESTED(ClientAuth.OPTIONAL),
 
   /// Clients without a certificate are refused. In TLS 1.3 such a client first sees its handshake

@@ -5,8 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Encodes and decodes the subset of ASN.1 DER (ITU-T X.690) that certificates and keys need.
-/// Encoded values are limited to 65,535 bytes.
+/// Encodes and decodes the subset of ASN.1 DER (ITU-T X.690) that certificates and keys need. The
+/// encoder limits the content of a value to 65,535 bytes.
 final class Der {
   static final int BOOLEAN = 0x01;
   static final int INTEGER = 0x02;

@@ -11,8 +11,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 ///
 /// @param certificates the peer's certificate chain, leaf first; empty for a client without a
 ///   certificate
-/// @param untrustedIssuer whether CAs are configured but none of them issued the certificate, in
-///   which case only the peer's key is authenticated
+/// @param untrustedIssuer true if the server accepts both CA-issued certificates and plain Ed25519
+///   keys, and the client presented no certificate that is valid under those CAs. At most the
+///   client's key is then authenticated. False in all other trust modes
 public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
   public PeerIdentity(List<X509Certificate> certificates) {
     this(certificates, false);

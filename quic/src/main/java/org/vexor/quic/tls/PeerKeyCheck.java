@@ -82,7 +82,8 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   }
 
   /// Returns the peer of a completed handshake, or empty if the peer does not have the pinned key.
-  /// The key is checked again here, because a resumed session skips the trust manager.
+  /// A client without a certificate is returned as anonymous even if a key is pinned. The key is
+  /// checked again here, because a resumed session skips the trust manager.
   static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keyCheck, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
     if (keyCheck.isPresent() && keyCheck.get().caTrustManager.isPresent()) {

@@ -27,8 +27,8 @@ public sealed interface PeerTrust {
     }
   }
 
-  /// Trusts only this Ed25519 key. The certificate's issuer, names, validity and signature are
-  /// ignored.
+  /// Trusts only this Ed25519 key, unless a client connection pins another key. The certificate's
+  /// issuer, names, validity and signature are ignored.
   record PinnedKey(Ed25519Key key) implements PeerTrust {}
 
   /// Accepts any Ed25519 key, which the application can then read from the connection. This is for

@@ -33,7 +33,8 @@ final class PemFiles {
         }
       }
       if (certificates.isEmpty() && sections.stream().allMatch(PemFiles::isPkcs7)) {
-        // The file is PKCS#7 or plain DER.
+        // The file has no PEM blocks other than PKCS#7, so let the JDK try to read it as PKCS#7 or
+        // plain DER.
         factory.generateCertificates(new ByteArrayInputStream(content)).stream()
             .map(X509Certificate.class::cast)
             .forEach(certificates::add);

@@ -42,6 +42,7 @@ final class PrivateKeys {
   ///   message never contains the key
   static Optional<PrivateKey> first(List<PemSection> sections) {
     for (PemSection each : sections) {
+      // The labels of all private key formats end with the PKCS#8 label, "PRIVATE KEY".
       if (each.label().endsWith(PKCS8_LABEL)) {
         if (each.encrypted()) {
           throw new IllegalArgumentException("the private key is encrypted");
@@ -92,6 +93,6 @@ final class PrivateKeys {
       }
     }
     throw new IllegalArgumentException(
-        "unsupported private key type; expected one of " + ALGORITHMS, lastFailure);
+        "malformed or unsupported private key; supported types: " + ALGORITHMS, lastFailure);
   }
 }

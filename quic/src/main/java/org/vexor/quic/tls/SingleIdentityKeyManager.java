@@ -29,7 +29,8 @@ final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
     this.identity = identity;
   }
 
-  private String alias() {
+  /// Stores the current credentials under an alias, and returns that alias.
+  private String registerAlias() {
     TlsIdentity.Credentials current = identity.credentials();
     String alias = "identity-" + System.identityHashCode(current);
     byAlias.put(alias, current);
@@ -42,36 +43,36 @@ final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-    return new String[] {alias()};
+    return new String[] {registerAlias()};
   }
 
   @Override
   public String chooseClientAlias(
       String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-    return alias();
+    return registerAlias();
   }
 
   @Override
   public String chooseEngineClientAlias(
       String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-    return alias();
+    return registerAlias();
   }
 
   @Override
   public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-    return new String[] {alias()};
+    return new String[] {registerAlias()};
   }
 
   @Override
   public String chooseServerAlias(
       String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-    return alias();
+    return registerAlias();
   }
 
   @Override
   public String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-    return alias();
+    return registerAlias();
   }
 
   @Override

@@ -98,12 +98,14 @@ public final class TcpTlsContext {
 
   /// Creates the TLS handler for a client connection. Add it first in the pipeline.
   ///
-  /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
+  /// @param host the name that the server's certificate must have if trust is based on CAs; a DNS
+  ///   name is also sent as SNI
   public SslHandler connect(ByteBufAllocator allocator, String host, int port) {
     return context.newHandler(allocator, host, port);
   }
 
-  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key.
+  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. A
+  /// client without a certificate is returned as anonymous.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
     return PeerKeyCheck.verify(keyCheck, engine);
   }

@@ -115,7 +115,8 @@ public final class TlsContext {
 
   /// Creates the TLS engine for a client connection.
   ///
-  /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
+  /// @param host the name that the server's certificate must have if trust is based on CAs; a DNS
+  ///   name is also sent as SNI
   /// @param pin the only server key to accept, if any; `host` is then ignored
   /// @throws IllegalArgumentException if a key is pinned although trust is based on CAs
   public QuicSslEngine connect(
@@ -142,8 +143,8 @@ public final class TlsContext {
     return pin.toString().substring(0, KEY_LABEL_DIGITS) + ".sol";
   }
 
-  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. This
-  /// also covers resumed sessions.
+  /// Returns the peer of a completed handshake or resumed session, or empty if it does not have the
+  /// pinned key. A client without a certificate is returned as anonymous.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
     return PeerKeyCheck.verify(keyCheck, engine);
   }

@@ -95,16 +95,16 @@ final class ConnectionCacheTest {
         : CompletableFuture.failedFuture(new IllegalStateException("unreachable"));
   }
 
-  private QuicServer server() {
+  private QuicServer startServer() {
     return lab.server(
         TlsOptions.solana(Lab.SERVER_IDENTITY), EndpointOptions.DEFAULT, Application.sendOnly());
   }
 
-  private Target target() {
-    return Target.of(server().localAddress(), Lab.serverKey());
+  private Target newTarget() {
+    return Target.of(startServer().localAddress(), Lab.serverKey());
   }
 
-  private QuicConnection open(Target target) throws Exception {
+  private QuicConnection awaitConnection(Target target) throws Exception {
     return switch (cache.find(target)) {
       case Lookup.Open open -> open.connection();
       case Lookup.Connecting connecting -> Lab.await(connecting.connection());
@@ -115,8 +115,8 @@ final class ConnectionCacheTest {
 
   @Test
   void reusesAnOpenConnection() throws Exception {
-    Target target = target();
-    QuicConnection first = open(target);
+    Target target = newTarget();
+    QuicConnection first = awaitConnection(target);
     Lookup.Open secondLookup = assertInstanceOf(Lookup.Open.class, cache.find(target));
     assertSame(first, secondLookup.connection());
     assertEquals(Optional.of("direct"), secondLookup.decision().route());
@@ -128,12 +128,12 @@ final class ConnectionCacheTest {
 
   @Test
   void evictsTheLeastRecentlyUsed() throws Exception {
-    Target first = target();
-    Target second = target();
-    QuicConnection recentlyUsed = open(first);
-    QuicConnection leastRecentlyUsed = open(second);
+    Target first = newTarget();
+    Target second = newTarget();
+    QuicConnection recentlyUsed = awaitConnection(first);
+    QuicConnection leastRecentlyUsed = awaitConnection(second);
     cache.find(first);
-    open(target());
+    awaitConnection(newTarget());
     assertEquals(2, cache.size());
     assertEquals(CloseReason.Kind.LOCAL, Lab.await(leastRecentlyUsed.closed()).kind());
     assertTrue(recentlyUsed.isOpen());
@@ -143,7 +143,7 @@ final class ConnectionCacheTest {
   @Test
   void backsOffExponentiallyUntilItConnects() throws Exception {
     reachable = false;
-    Target target = target();
+    Target target = newTarget();
     cache.find(target);
     var backoffs = new ArrayList<Duration>();
     for (int i = 0; i < 5; i++) {
@@ -165,10 +165,10 @@ final class ConnectionCacheTest {
 
   @Test
   void aLostConnectionIsOpenedAgain() throws Exception {
-    QuicServer server = server();
+    QuicServer server = startServer();
     InetSocketAddress address = server.localAddress();
     Target target = Target.of(address, Lab.serverKey());
-    QuicConnection first = open(target);
+    QuicConnection first = awaitConnection(target);
     first.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await(first.closed());
     Lab.await("connection loss", () -> cache.count(CacheEvent.LOST) == 1);
@@ -176,7 +176,8 @@ final class ConnectionCacheTest {
     Lab.await(
         "the connection to reopen",
         () -> {
-          timer.advance(OPTIONS.firstPause()); // The backoff may not have started yet.
+          // Advance on every check, because the cache may not have scheduled the reconnect yet.
+          timer.advance(OPTIONS.firstPause());
           return cache.find(target) instanceof Lookup.Open;
         });
     assertEquals(2, cache.count(CacheEvent.CONNECTED));
@@ -184,19 +185,19 @@ final class ConnectionCacheTest {
 
   @Test
   void keepsAReplacedConnectionOpenForAGracePeriod() throws Exception {
-    Target target = target();
-    QuicConnection first = open(target);
+    Target target = newTarget();
+    QuicConnection first = awaitConnection(target);
     betterRouteAvailable = true;
     timer.advance(OPTIONS.keepAliveInterval());
     Lab.await("the connection to be replaced", () -> cache.count(CacheEvent.REPLACED) == 1);
     betterRouteAvailable = false;
-    QuicConnection second = open(target);
+    QuicConnection second = awaitConnection(target);
     assertNotSame(first, second);
     assertTrue(first.isOpen());
     timer.advance(Duration.ofSeconds(3));
     Lab.await(first.closed());
     assertTrue(second.isOpen());
-    assertSame(second, open(target));
+    assertSame(second, awaitConnection(target));
     assertEquals(0, cache.count(CacheEvent.LOST), "a replaced connection must not count as lost");
     second.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await("connection loss", () -> cache.count(CacheEvent.LOST) == 1);
@@ -204,7 +205,7 @@ final class ConnectionCacheTest {
 
   @Test
   void sendsKeepAlivesUntilAConnectionIsUnused() throws Exception {
-    QuicConnection connection = open(target());
+    QuicConnection connection = awaitConnection(newTarget());
     timer.advance(OPTIONS.keepAliveInterval().multipliedBy(3));
     assertEquals(3, keepAlives.get());
     timer.advance(OPTIONS.unusedAfter());
@@ -215,10 +216,10 @@ final class ConnectionCacheTest {
 
   @Test
   void aClosedCacheOpensNothing() throws Exception {
-    QuicConnection connection = open(target());
+    QuicConnection connection = awaitConnection(newTarget());
     cache.close();
     cache.close();
-    assertInstanceOf(Lookup.Closed.class, cache.find(target()));
+    assertInstanceOf(Lookup.Closed.class, cache.find(newTarget()));
     Lab.await(connection.closed());
     assertFalse(connection.isOpen());
   }

@@ -82,7 +82,7 @@ final class PathSelectorTest {
     lab.close();
   }
 
-  private PathSelector selector(RoutePolicy policy, boolean withTunnel) {
+  private PathSelector newSelector(RoutePolicy policy, boolean withTunnel) {
     return new PathSelector(
         direct,
         () -> withTunnel ? Optional.of(tunnel) : Optional.empty(),
@@ -105,7 +105,7 @@ final class PathSelectorTest {
 
   @Test
   void triesOnlyTheRouteOfThePolicy() throws Exception {
-    var stage = selector(RoutePolicy.DIRECT_ONLY, true).connect(request);
+    var stage = newSelector(RoutePolicy.DIRECT_ONLY, true).connect(request);
     QuicConnection connection = succeed(direct);
     RoutedConnection routed = Lab.await(stage);
     assertEquals(connection, routed.connection());
@@ -118,14 +118,14 @@ final class PathSelectorTest {
   @Test
   void reportsAMissingTunnel() {
     RouteDecision decision =
-        expectNoRoute(selector(RoutePolicy.TUNNEL_ONLY, false).connect(request));
+        expectNoRoute(newSelector(RoutePolicy.TUNNEL_ONLY, false).connect(request));
     assertEquals(Reason.NO_TUNNEL, decision.reason());
     assertEquals(Optional.empty(), decision.route());
   }
 
   @Test
   void fallsBackToTheTunnelAndRemembersTheFailure() throws Exception {
-    PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
+    PathSelector selector = newSelector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     var first = selector.connect(request);
     assertEquals(PathOptions.DEFAULT.directTimeout(), direct.requests.getFirst().timeout());
     timer.advance(Duration.ofSeconds(2));
@@ -151,7 +151,7 @@ final class PathSelectorTest {
 
   @Test
   void inARaceTheLoserIsClosed() throws Exception {
-    var stage = selector(RoutePolicy.RACE, true).connect(request);
+    var stage = newSelector(RoutePolicy.RACE, true).connect(request);
     assertEquals(0, tunnel.attempts.size());
     timer.advance(PathOptions.DEFAULT.headStart());
     QuicConnection winner = succeed(tunnel);
@@ -168,7 +168,7 @@ final class PathSelectorTest {
 
   @Test
   void skipsTheTunnelIfDirectConnectsDuringItsHeadStart() throws Exception {
-    var stage = selector(RoutePolicy.RACE, true).connect(request);
+    var stage = newSelector(RoutePolicy.RACE, true).connect(request);
     succeed(direct);
     Lab.await(stage);
     timer.advance(Duration.ofSeconds(1));
@@ -177,7 +177,7 @@ final class PathSelectorTest {
 
   @Test
   void startsTheTunnelEarlyWhenDirectFailsInARace() throws Exception {
-    var stage = selector(RoutePolicy.RACE, true).connect(request);
+    var stage = newSelector(RoutePolicy.RACE, true).connect(request);
     direct.fail();
     assertEquals(1, tunnel.attempts.size());
     timer.advance(Duration.ofSeconds(1));
@@ -192,7 +192,7 @@ final class PathSelectorTest {
 
   @Test
   void retriesDirectPeriodicallyWhileTunnelled() throws Exception {
-    PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
+    PathSelector selector = newSelector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     var first = selector.connect(request);
     direct.fail();
     succeed(tunnel);
@@ -200,7 +200,7 @@ final class PathSelectorTest {
     assertEquals(
         Optional.empty(),
         selector.better(tunnelDecision, request),
-        "the direct path must not be retried right after it failed");
+        "the direct route must not be retried right after it failed");
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
     var failedRetry = selector.better(tunnelDecision, request).orElseThrow();
@@ -225,7 +225,7 @@ final class PathSelectorTest {
 
   @Test
   void neverLeavesARequiredTunnel() throws Exception {
-    PathSelector selector = selector(RoutePolicy.TUNNEL_ONLY, true);
+    PathSelector selector = newSelector(RoutePolicy.TUNNEL_ONLY, true);
     var stage = selector.connect(request);
     succeed(tunnel);
     RouteDecision tunnelDecision = Lab.await(stage).decision();
@@ -236,7 +236,7 @@ final class PathSelectorTest {
 
   @Test
   void skipsDirectForNewPeersWhileItIsBlocked() throws Exception {
-    PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
+    PathSelector selector = newSelector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     for (int i = 0; i < 3; i++) {
       var stage = selector.connect(requestForPeer(i));
       direct.fail();

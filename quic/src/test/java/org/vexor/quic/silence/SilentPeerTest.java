@@ -39,7 +39,10 @@ final class SilentPeerTest {
     private InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
     private byte[] id = ID;
+
+    /// Whether `peerId` returns the ID. If not, the peer can be matched only with `isPeerId`.
     private boolean exposesId = true;
+
     private int probes;
 
     /// The reason for which the connection was closed, or empty while it is open.
