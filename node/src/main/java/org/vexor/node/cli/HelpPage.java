@@ -200,7 +200,8 @@ final class HelpPage extends Help {
         + (fits
             ? " ".repeat(DESCRIPTION_COLUMN - indentedTerm.length())
             : "\n" + " ".repeat(DESCRIPTION_COLUMN))
-        + wrap(splitWords(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
+        + wrap(
+            splitWords(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
         + "\n";
   }
 

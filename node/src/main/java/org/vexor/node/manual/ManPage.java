@@ -133,8 +133,7 @@ public final class ManPage {
   /// Escapes roff syntax, and keeps hyphens and apostrophes as ASCII so that commands can be
   /// copied.
   private static String escaped(String plainText) {
-    String roff =
-        plainText.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
+    String roff = plainText.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
     return roff.startsWith(".") ? "\\&" + roff : roff;
   }
 }

@@ -156,7 +156,8 @@ final class ConfigCommandTest {
   @Test
   void theTemplateHasEveryProxyKey() {
     String template = CliRun.of("config", "init", "-").out();
-    String table = template.substring(template.indexOf("[proxy]"), template.indexOf("[proxy.limits]"));
+    String table =
+        template.substring(template.indexOf("[proxy]"), template.indexOf("[proxy.limits]"));
     for (String key : ProxyConfig.KEYS) {
       assertTrue(key.equals("limits") || table.contains("\n#" + key + " = "), key);
     }

@@ -117,8 +117,7 @@ final class ChannelPort extends RingPort {
     try {
       return setting == PortSetting.UNFRAGMENTED && channels.unfragmented(value != 0);
     } catch (IOException e) {
-      throw new PortException(
-          "cannot set IP_DONTFRAGMENT on " + local + ": " + e.getMessage(), e);
+      throw new PortException("cannot set IP_DONTFRAGMENT on " + local + ": " + e.getMessage(), e);
     }
   }
 

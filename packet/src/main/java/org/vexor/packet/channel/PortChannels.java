@@ -177,10 +177,7 @@ final class PortChannels {
     Set<Endpoint> missing = HostAddresses.of(primary.local);
     lastScanNs = System.nanoTime();
     for (BoundChannel stale :
-        boundChannels.stream()
-            .skip(1)
-            .filter(bound -> !missing.remove(bound.local))
-            .toList()) {
+        boundChannels.stream().skip(1).filter(bound -> !missing.remove(bound.local)).toList()) {
       boundChannels.remove(stale);
       close(stale.channel);
     }

@@ -13,8 +13,8 @@
 /// suits a few ports. These sockets share their buffers, so an idle one needs very little memory.
 /// They always use the kernel's stack, even if AF_XDP serves the engine's ports.
 ///
-/// Every staged datagram is sent or counted as dropped before `flush` returns. Datagrams
-/// are never fragmented (DF).
+/// Every staged datagram is sent or counted as dropped before `flush` returns. Datagrams are never
+/// fragmented (DF).
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.connected;

@@ -98,7 +98,10 @@ final class DeviceFindings {
             .orElse("unknown driver");
     if (device.link().mac() < 0) {
       return finding(
-          "driver", State.OK, driver + ": no Ethernet headers", "its datagrams arrive through kernel sockets");
+          "driver",
+          State.OK,
+          driver + ": no Ethernet headers",
+          "its datagrams arrive through kernel sockets");
     }
     if (device.features().isEmpty()) {
       return finding(
@@ -153,7 +156,11 @@ final class DeviceFindings {
                     Remedy.advice(unsupported.remedy())))
         .orElseGet(
             () ->
-                finding("xdp_program", State.OK, "none attached", "the XDP hook is free for Vexor's program"));
+                finding(
+                    "xdp_program",
+                    State.OK,
+                    "none attached",
+                    "the XDP hook is free for Vexor's program"));
   }
 
   private Finding mtu() {
@@ -244,7 +251,10 @@ final class DeviceFindings {
     }
     if (enabled.isEmpty()) {
       return finding(
-          "offloads", State.OK, "rx-udp-gro-forwarding and rx-lro are off", "XDP sees individual datagrams");
+          "offloads",
+          State.OK,
+          "rx-udp-gro-forwarding and rx-lro are off",
+          "XDP sees individual datagrams");
     }
     return finding(
         "offloads",

@@ -18,7 +18,10 @@ final class FirewallFindings {
   static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
       return Finding.of(
-          TOPIC, State.UNKNOWN, "cannot read the firewall rules (requires CAP_NET_ADMIN, and nft or iptables-save)", BYPASS_WARNING);
+          TOPIC,
+          State.UNKNOWN,
+          "cannot read the firewall rules (requires CAP_NET_ADMIN, and nft or iptables-save)",
+          BYPASS_WARNING);
     }
     List<String> matchingRules = rules.get().naming(port);
     if (matchingRules.isEmpty()) {

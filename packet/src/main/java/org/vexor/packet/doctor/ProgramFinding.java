@@ -45,7 +45,11 @@ final class ProgramFinding {
           Remedy.advice("specify the executable: --program PATH"));
     }
     if (validator.capabilities().isEmpty()) {
-      return Finding.of(TOPIC, State.OK, resolvedPath.get().toString(), "needs no file capabilities, because it must be started as root");
+      return Finding.of(
+          TOPIC,
+          State.OK,
+          resolvedPath.get().toString(),
+          "needs no file capabilities, because it must be started as root");
     }
     return capabilities(resolvedPath.get());
   }

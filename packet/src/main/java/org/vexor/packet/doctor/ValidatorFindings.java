@@ -127,7 +127,10 @@ final class ValidatorFindings {
   private Finding checkQueues() {
     if (device.takenQueues().isEmpty()) {
       return finding(
-          "queues", State.OK, "no AF_XDP socket is reported on any queue", "no conflict detected (such sockets are reported only from Linux 6.14)");
+          "queues",
+          State.OK,
+          "no AF_XDP socket is reported on any queue",
+          "no conflict detected (such sockets are reported only from Linux 6.14)");
     }
     String boundQueues =
         device.takenQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));

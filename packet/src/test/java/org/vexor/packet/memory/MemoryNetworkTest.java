@@ -35,7 +35,8 @@ final class MemoryNetworkTest {
 
   @Test
   void countersReconcileUnderLossDuplicationAndReordering() {
-    Run run = simulate(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
+    Run run =
+        simulate(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
     assertEquals(
         DATAGRAM_COUNT + run.duplicates(),
         run.arrivalOrder().size() + run.lost() + run.queueFullDrops());

@@ -84,10 +84,12 @@ final class ProbeTest {
     assertEquals(
         Cause.SECCOMP,
         cause(
-            classify(privileges(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+            classify(
+                privileges(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
         Cause.KERNEL,
-        cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+        cause(
+            classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
         Cause.KERNEL,
         cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
@@ -121,7 +123,8 @@ final class ProbeTest {
   void capSysAdminSubstitutesForNarrowerCapabilities() {
     // Bit 21 is CAP_SYS_ADMIN, and bit 13 is CAP_NET_RAW.
     long sysAdminAndNetRaw = 1L << 21 | 1L << 13;
-    assertEquals(List.of(), privileges(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
+    assertEquals(
+        List.of(), privileges(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
     // Bit 12 is CAP_NET_ADMIN.
     assertEquals(
         List.of(Capability.CAP_NET_RAW, Capability.CAP_BPF),
@@ -131,7 +134,8 @@ final class ProbeTest {
   @Test
   void appliesMemlockLimitUnlessCapIpcLock() {
     assertTrue(privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
-    assertEquals(false, privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
+    assertEquals(
+        false, privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
     // Bit 14 is CAP_IPC_LOCK.
     assertTrue(privileges(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
     Privileges user = privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);

@@ -131,7 +131,7 @@ final class XdpTrafficTest {
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.exchange(peerPort, "wildcard, first", lab.endpointOf(first, wildcardPort));
       lab.exchange(peerPort, "bound, first", lab.endpointOf(first, boundPort));
-      lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
+      lab.hosts().left().ip("addr", "add", secondAddress + "/24", "dev", "v0");
       try (BatchEngine otherEngine =
           lab.register(
               XdpLab.inNamespace(

@@ -7,8 +7,8 @@ public enum AdmissionOutcome {
   ESTABLISHED,
   RETRY_SENT,
 
-  /// The token is not in this server's format, or its packet has a destination connection ID of
-  /// the wrong length.
+  /// The token is not in this server's format, or its packet has a destination connection ID of the
+  /// wrong length.
   TOKEN_MALFORMED,
 
   /// The token is forged or modified, comes from another server, or was issued to another address.

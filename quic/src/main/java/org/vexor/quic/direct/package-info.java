@@ -12,8 +12,8 @@
 /// Start with [PacketIntake] and [PacketOutlet]; [MovedPeers] handles migration. Event loop only.
 ///
 /// Each packet reaches quiche exactly once. Packets with a long header or an unknown connection ID
-/// always go through Netty. Packets leave in the order in which quiche generates them. This
-/// package avoids per-packet allocation. See RFC 9000 §17.3, RFC 9221 and `quiche.h`.
+/// always go through Netty. Packets leave in the order in which quiche generates them. This package
+/// avoids per-packet allocation. See RFC 9000 §17.3, RFC 9221 and `quiche.h`.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.quic.direct;

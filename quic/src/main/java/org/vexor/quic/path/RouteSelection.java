@@ -27,8 +27,8 @@ final class RouteSelection {
   private final List<RouteAttempt> attempts = new ArrayList<>();
   private final List<RunningAttempt> running = new ArrayList<>();
 
-  /// Whether a route has won or the selection has failed. Attempts that end later are ignored,
-  /// and their connections are closed.
+  /// Whether a route has won or the selection has failed. Attempts that end later are ignored, and
+  /// their connections are closed.
   private boolean decided;
 
   RouteSelection(

@@ -18,8 +18,8 @@ import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Verifies the Alpenglow finalization certificates in block footers until it finds a valid one.
-/// Blocks must be delivered by a single thread; [#isVerified] and [#addResultTo] may be called from any
-/// thread.
+/// Blocks must be delivered by a single thread; [#isVerified] and [#addResultTo] may be called from
+/// any thread.
 final class CertificateProbe implements BlockListener {
   private final LongFunction<Optional<RankMap>> validatorSetBySlot;
   private final int shredVersion;

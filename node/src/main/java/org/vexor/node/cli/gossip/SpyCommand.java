@@ -81,7 +81,9 @@ public final class SpyCommand implements Callable<Integer> {
       description = "Stop early once this many nodes are discovered (default: no limit)")
   private int until;
 
-  @Option(names = "--watch", description = "Show up to 30 nodes on standard error every second during discovery")
+  @Option(
+      names = "--watch",
+      description = "Show up to 30 nodes on standard error every second during discovery")
   private boolean watch;
 
   @Option(names = "--json", description = "Print the node list as JSON")

@@ -52,7 +52,10 @@ final class LedgerVerifyCommand implements Callable<Integer> {
     result.faults().forEach(problem -> err.println("vexor: " + problem));
     if (!result.damagedSlots().isEmpty()) {
       err.println(
-          "vexor: " + (repair ? requestRepair(result) : "add --repair to fetch the damaged blocks from peers"));
+          "vexor: "
+              + (repair
+                  ? requestRepair(result)
+                  : "add --repair to fetch the damaged blocks from peers"));
     }
     err.flush();
     return result.faults().isEmpty() ? 0 : 2;

@@ -199,7 +199,8 @@ final class AccountMethods {
     }
     if (!localnet.submit(airdrop.signatures().getFirst(), airdrop.toByteArray())) {
       throw new RpcException(
-          "airdrop request failed: too many transactions are pending, or the localnet has stopped", INTERNAL_ERROR);
+          "airdrop request failed: too many transactions are pending, or the localnet has stopped",
+          INTERNAL_ERROR);
     }
     return JsonNodeFactory.instance.textNode(airdrop.signatures().getFirst().toString());
   }

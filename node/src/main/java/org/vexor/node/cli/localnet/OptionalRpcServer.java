@@ -33,7 +33,8 @@ final class OptionalRpcServer implements AutoCloseable {
       return new OptionalRpcServer(Optional.empty());
     }
     if (port < 1 || port > 65_534) {
-      throw new UserException("--rpc-port " + port + " is out of range: must be 1 to 65534, or 0 to disable JSON-RPC");
+      throw new UserException(
+          "--rpc-port " + port + " is out of range: must be 1 to 65534, or 0 to disable JSON-RPC");
     }
     try {
       return new OptionalRpcServer(

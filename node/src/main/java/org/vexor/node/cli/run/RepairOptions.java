@@ -23,7 +23,8 @@ final class RepairOptions {
       negatable = true,
       defaultValue = "true",
       fallbackValue = "true",
-      description = "Do not answer other nodes' repair requests; by default a node with --ledger answers them, at up to 12 MB/s")
+      description =
+          "Do not answer other nodes' repair requests; by default a node with --ledger answers them, at up to 12 MB/s")
   private boolean serve;
 
   @Option(

@@ -288,7 +288,8 @@ public final class LandingOptions {
       throw new UserException(
           sender.rpcTrouble().orElseGet(() -> "no leader is known: " + sender.plan().troubles()));
     }
-    if (clusterLink.isPresent() && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {
+    if (clusterLink.isPresent()
+        && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }

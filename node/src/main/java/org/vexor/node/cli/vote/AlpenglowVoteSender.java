@@ -155,7 +155,9 @@ public final class AlpenglowVoteSender {
     Admission admission = history.admit(vote);
     if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
       return new Outcome.Refused(
-          "double-vote protection (" + admission + "): the vote conflicts with an earlier one, or its slot is already finalized");
+          "double-vote protection ("
+              + admission
+              + "): the vote conflicts with an earlier one, or its slot is already finalized");
     }
     byte[] datagram =
         VotorDatagrams.write(vote, blsKey.sign(vote.payload(shredVersion)), shredVersion);
@@ -218,7 +220,10 @@ public final class AlpenglowVoteSender {
       VotorDialler dialler, Set<Pubkey> peers) {
     Map<VotorClose, Integer> closeCounts = new TreeMap<>();
     peers.forEach(
-        peer -> dialler.lastClose(peer).ifPresent(reason -> closeCounts.merge(reason, 1, Integer::sum)));
+        peer ->
+            dialler
+                .lastClose(peer)
+                .ifPresent(reason -> closeCounts.merge(reason, 1, Integer::sum)));
     return closeCounts;
   }
 

@@ -65,7 +65,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       names = "--identity",
       paramLabel = "KEYPAIR",
       required = true,
-      description = "Keypair file of the validator identity, which also pays the fee of a Tower vote")
+      description =
+          "Keypair file of the validator identity, which also pays the fee of a Tower vote")
   private Path identity = Path.of("");
 
   @Option(

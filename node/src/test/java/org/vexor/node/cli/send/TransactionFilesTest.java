@@ -88,7 +88,8 @@ final class TransactionFilesTest {
   @Test
   void reportsInvalidInputWithItsFile() throws Exception {
     Path noteFile = Files.writeString(directory.resolve("note.txt"), "pay the rent");
-    assertTrue(errorMessage(noteFile.toString()).startsWith(noteFile + ": not a valid transaction"));
+    assertTrue(
+        errorMessage(noteFile.toString()).startsWith(noteFile + ": not a valid transaction"));
     assertTrue(errorMessage(directory.resolve("missing.txt").toString()).endsWith("no such file"));
     byte[] unsigned = signedTransfer();
     // Zero the signature, which follows the one-byte signature count.

@@ -97,7 +97,9 @@ final class ReplayCommandTest {
       };
       assertEquals(0, CliRun.of(command).exitCode());
       List<byte[]> firstRunDatagrams = drain(channel);
-      assertTrue(firstRunDatagrams.size() < DATAGRAM_COUNT, "some datagrams must be lost, but received " + firstRunDatagrams.size());
+      assertTrue(
+          firstRunDatagrams.size() < DATAGRAM_COUNT,
+          "some datagrams must be lost, but received " + firstRunDatagrams.size());
       CliRun.of(command);
       assertArrayEquals(firstRunDatagrams.toArray(), drain(channel).toArray());
     }

@@ -106,8 +106,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
     } catch (KernelException e) {
       // A system call of the task or of the netlink dump failed. A dump fails if the kernel's
       // tables keep changing during it, or if the kernel is short of memory.
-      LOG.log(
-          Level.WARNING, "a network monitor system call failed, retrying: {0}", e.getMessage());
+      LOG.log(Level.WARNING, "a network monitor system call failed, retrying: {0}", e.getMessage());
       return RETRY_NS;
     } catch (RuntimeException e) {
       // Keep running after a bug, because nothing else would restore AF_XDP.
