@@ -16,7 +16,7 @@ import org.vexor.node.process.SystemTrust;
 public final class Main {
   /// The system property for the format of the JDK's log records. Unless the user has set it, it is
   /// set to one line per record; the JDK's default is two.
-  private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
+  private static final String LOG_FORMAT_PROPERTY = "java.util.logging.SimpleFormatter.format";
 
   private static final String ONE_LINE_FORMAT = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
@@ -31,19 +31,19 @@ public final class Main {
 
   /// The system property for the machine ID in Netty's channel IDs. By default Netty derives the ID
   /// from a MAC address, and logs a long warning if there is none.
-  private static final String MACHINE_ID = "io.netty.machineId";
+  private static final String MACHINE_ID_PROPERTY = "io.netty.machineId";
 
   /// The system property for the password-based encryption (PBE) iteration count of key stores.
   /// Netty builds a temporary key store to probe the JDK's TLS, and the default of 10,000
   /// iterations would take a tenth of a proxy's start-up time. A low count is safe because Vexor
   /// never saves a key store.
-  private static final String KEY_STORE_ITERATIONS = "keystore.pkcs12.keyPbeIterationCount";
+  private static final String PBE_ITERATIONS_PROPERTY = "keystore.pkcs12.keyPbeIterationCount";
 
   private Main() {}
 
   /// Runs one command and exits with its status.
   public static void main(String[] arguments) {
-    setIfAbsent(LOG_FORMAT, ONE_LINE_FORMAT);
+    setIfAbsent(LOG_FORMAT_PROPERTY, ONE_LINE_FORMAT);
     if (System.getProperty("java.util.logging.config.file") == null) {
       // Hide the libraries' info messages, because commands report normal progress themselves.
       VEXOR_LOGGER.setLevel(Level.WARNING);
@@ -53,13 +53,13 @@ public final class Main {
       GRPC_LOGGER.setLevel(Level.SEVERE);
     }
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
-    setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));
-    setIfAbsent(KEY_STORE_ITERATIONS, "1");
+    setIfAbsent(MACHINE_ID_PROPERTY, HexFormat.ofDelimiter(":").formatHex(id));
+    setIfAbsent(PBE_ITERATIONS_PROPERTY, "1");
     // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
     setIfAbsent("io.netty.leakDetection.level", "disabled");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitOnUncaughtException);
     HeapTrimmer.startIfEnabled();
-    preferUnpackedLibraries();
+    preferLibraryPath();
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
@@ -89,7 +89,7 @@ public final class Main {
   /// Makes the Amazon Corretto Crypto Provider and blst load their native libraries from
   /// `java.library.path` if they are there, as Netty does by default. The launchers put the
   /// libraries there because `/tmp` may be mounted `noexec`.
-  private static void preferUnpackedLibraries() {
+  private static void preferLibraryPath() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {
       setIfAbsent("com.amazon.corretto.crypto.provider.useExternalLib", "true");

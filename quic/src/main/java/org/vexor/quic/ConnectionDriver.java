@@ -80,7 +80,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       return;
     }
     established = true;
-    connection.established(peer.get());
+    connection.onEstablished(peer.get());
     handler.ifPresent(connectionHandler -> connectionHandler.opened(connection));
     connection.opened().complete(connection);
     context.fireChannelActive();
@@ -180,7 +180,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   }
 
   /// Reports the connection as closed because a client's connection attempt failed.
-  void failed(Throwable cause) {
+  void onConnectFailed(Throwable cause) {
     failure = Optional.of(cause);
     reportClosed();
   }

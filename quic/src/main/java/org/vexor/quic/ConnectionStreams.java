@@ -54,7 +54,7 @@ final class ConnectionStreams {
       return;
     }
     channel
-        .createStream(kind.nettyType(), new StreamOpener(connection, receiver))
+        .createStream(kind.nettyType(), new LocalStreamInitializer(connection, receiver))
         .addListener(
             (Future<QuicStreamChannel> future) -> {
               if (future.isSuccess()) {

@@ -322,7 +322,7 @@ final class DatagramSender {
     if (connection.isEmpty() || blocked || closed) {
       return;
     }
-    sizeLimit.check(System.nanoTime());
+    sizeLimit.refreshIfStale(System.nanoTime());
     while (peek().isPresent()) {
       ByteBuf next = head.orElseThrow();
       if (write(next) == WriteResult.QUEUE_FULL) {

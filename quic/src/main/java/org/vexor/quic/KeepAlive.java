@@ -37,7 +37,7 @@ public interface KeepAlive {
   /// suits the shortest timeout would send needless packets on thousands of connections.
   static KeepAlive asThePeerNeeds(KeepAlive delegate) {
     return connection -> {
-      if (connection.keepAliveDue(connection.idleTimeout().dividedBy(3))) {
+      if (connection.tryRecordKeepAlive(connection.idleTimeout().dividedBy(3))) {
         delegate.send(connection);
       }
     };

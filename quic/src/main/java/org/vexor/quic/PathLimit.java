@@ -100,14 +100,14 @@ final class PathLimit {
   }
 
   /// Refreshes the limit if it was last refreshed at least [#CHECK_INTERVAL_NS] ago.
-  void check(long nowNs) {
+  void refreshIfStale(long nowNs) {
     if (nowNs - lastRefreshNs >= CHECK_INTERVAL_NS) {
       refresh(nowNs);
     }
   }
 
-  /// Makes the next [#check] refresh the limit. Called when quiche has refused a datagram as too
-  /// large although it was within the limit.
+  /// Makes the next [#refreshIfStale] refresh the limit. Called when quiche has refused a datagram
+  /// as too large although it was within the limit.
   void markStale() {
     lastRefreshNs = System.nanoTime() - CHECK_INTERVAL_NS;
   }

@@ -149,7 +149,7 @@ public final class QuicClient extends QuicEndpoint {
     private void onConnectComplete(Future<QuicChannel> future) {
       if (!future.isSuccess()) {
         if (driver.isPresent()) {
-          driver.get().failed(future.cause());
+          driver.get().onConnectFailed(future.cause());
         } else {
           opened.completeExceptionally(future.cause());
         }

@@ -105,7 +105,7 @@ public final class QuicConnection {
 
   /// Records a keep-alive and returns true, unless less than `interval` has passed since the last
   /// one.
-  boolean keepAliveDue(Duration interval) {
+  boolean tryRecordKeepAlive(Duration interval) {
     long nowNs = System.nanoTime();
     boolean due = nowNs - lastKeepAliveNs >= interval.toNanos();
     if (due) {
@@ -373,7 +373,7 @@ public final class QuicConnection {
   }
 
   /// Records the authenticated peer when the handshake is complete, and starts sending datagrams.
-  void established(PeerIdentity identity) {
+  void onEstablished(PeerIdentity identity) {
     peer = identity;
     datagrams.open(DirectConnection.establish(channel, sink.map(this::counted)));
   }

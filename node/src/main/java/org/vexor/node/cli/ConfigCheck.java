@@ -71,7 +71,7 @@ final class ConfigCheck {
     ParseResult parsed =
         ConfiguredCommandLine.parseLeniently(
             VexorCommand.withoutSettings(arguments.getFirst()), arguments.toArray(String[]::new));
-    settings.attributeErrors(parsed.errors());
+    settings.throwIfCausedBySetting(parsed.errors());
     try {
       if (SERVICE_TABLES.contains(table.name()) && !parsed.errors().isEmpty()) {
         throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));

@@ -88,7 +88,7 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
     allArguments.addAll(settings.withCommandLine(userArguments).arguments());
     currentSettings = Optional.of(settings);
-    settings.attributeErrors(
+    settings.throwIfCausedBySetting(
         parseLeniently(parserFactory.get(), allArguments.toArray(String[]::new)).errors());
     allArguments.addAll(List.of(arguments).subList(commandWordCount, arguments.length));
     return allArguments.toArray(String[]::new);

@@ -89,7 +89,7 @@ public final class VexorCommand implements Runnable {
 
   /// The unqualified names of the long-running commands that get the logging options, such as
   /// `serve` for `vexor tpu serve`.
-  private static final Set<String> LONG_RUNNING =
+  private static final Set<String> COMMANDS_WITH_LOG_OPTIONS =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
   /// The top-level commands that take no settings from `vexor.toml` or the environment.
@@ -171,7 +171,10 @@ public final class VexorCommand implements Runnable {
         .filter(VexorCommand::needsConfigOption)
         .forEach(VexorCommand::addConfigOption);
     CommandTree.all(rootCommandLine.getCommandSpec()).stream()
-        .filter(command -> LONG_RUNNING.contains(command.name()) && command.subcommands().isEmpty())
+        .filter(
+            command ->
+                COMMANDS_WITH_LOG_OPTIONS.contains(command.name())
+                    && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
     CommandLine doctor = rootCommandLine.getSubcommands().get("doctor");
     if (doctor != null) {

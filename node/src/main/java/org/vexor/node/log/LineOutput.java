@@ -177,7 +177,7 @@ public final class LineOutput implements AutoCloseable {
   /// process exits. The outputs are flushed in reverse order of opening, so that the log, which is
   /// opened first, is flushed last.
   public static void flushAll() {
-    List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::flushBeforeExit);
+    List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::flushOrWarn);
   }
 
   /// Returns the status of every open output.
@@ -356,7 +356,7 @@ public final class LineOutput implements AutoCloseable {
                 droppedLines)));
   }
 
-  private void flushBeforeExit() {
+  private void flushOrWarn() {
     long pending = awaitWritten(FLUSH_TIMEOUT);
     // Do not warn about the log itself: the warning would go to standard error, which may block.
     if (pending > 0 && !name.equals("log")) {
@@ -366,7 +366,7 @@ public final class LineOutput implements AutoCloseable {
 
   @Override
   public void close() {
-    flushBeforeExit();
+    flushOrWarn();
     OPEN_OUTPUTS.remove(this);
     synchronized (this) {
       isClosed = true;

@@ -13,7 +13,7 @@ import java.util.logging.Level;
 public record LogLevels(Level base, Map<String, Level> components) {
   /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current
   /// names.
-  private static final Map<String, String> RENAMED_LOGGERS =
+  private static final Map<String, String> RENAMED_PACKAGES =
       Map.of(
           "node.run",
           "node.process",
@@ -51,7 +51,7 @@ public record LogLevels(Level base, Map<String, Level> components) {
   }
 
   private static String currentName(String name) {
-    for (Map.Entry<String, String> renamed : RENAMED_LOGGERS.entrySet()) {
+    for (Map.Entry<String, String> renamed : RENAMED_PACKAGES.entrySet()) {
       if ((name + ".").startsWith(renamed.getKey() + ".")) {
         return renamed.getValue() + name.substring(renamed.getKey().length());
       }

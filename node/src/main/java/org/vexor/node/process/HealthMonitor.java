@@ -90,7 +90,7 @@ public final class HealthMonitor {
   void tick() {
     long second = elapsedSeconds++;
     if (second % CHECK_INTERVAL_SECONDS == 0) {
-      sources.feed().components().status().forEach(this::check);
+      sources.feed().components().status().forEach(this::checkComponent);
     }
     if (second % notifyIntervalSeconds == 0) {
       notifySystemd();
@@ -99,7 +99,7 @@ public final class HealthMonitor {
 
   private void notifySystemd() {
     List<ComponentStatus> supervisorStatus = supervisor.status();
-    boolean isStalled =
+    boolean isStalledOrFailed =
         supervisor.obstacle().isPresent()
             || supervisorStatus.stream()
                 .anyMatch(
@@ -113,10 +113,10 @@ public final class HealthMonitor {
             .get()
             .map(reason -> "not ready: " + Printable.line(reason))
             .orElse("ready");
-    systemdNotifier.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
+    systemdNotifier.accept((isStalledOrFailed ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
   }
 
-  private void check(ComponentStatus componentStatus) {
+  private void checkComponent(ComponentStatus componentStatus) {
     String name = componentStatus.component();
     NodeLog componentLog = log.named(ComponentMetrics.kind(componentStatus));
     componentLog.log(

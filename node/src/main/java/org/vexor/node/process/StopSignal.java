@@ -68,7 +68,7 @@ public final class StopSignal {
   /// Requests a stop and waits for the command to finish. Returns whether it finished within the
   /// shutdown timeout, which starts at the first call.
   private boolean stopAndAwait(Runnable wakeup) {
-    request();
+    requestStop();
     long nowNs = System.nanoTime();
     if (deadlineNs.compareAndSet(0, nowNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
       wakeup.run();
@@ -78,7 +78,7 @@ public final class StopSignal {
 
   /// Requests a stop. Unlike a signal, this neither wakes the command nor starts the shutdown
   /// timeout.
-  public void request() {
+  public void requestStop() {
     requested = true;
   }
 

@@ -210,7 +210,7 @@ public final class Settings {
   ///
   /// @param errors the errors from parsing a command line that includes [#arguments]
   /// @throws ConfigException for that error; the message says where the setting came from
-  public void attributeErrors(List<Exception> errors) throws ConfigException {
+  public void throwIfCausedBySetting(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
       if (error instanceof ParameterException parameterError
           && parameterError.getArgSpec() instanceof OptionSpec option) {

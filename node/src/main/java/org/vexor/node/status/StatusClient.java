@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /// Finds and queries the status socket of a running process. In this class, "node" means any
 /// process that has a status socket, including a proxy or a tunnel.
 public final class StatusClient {
-  private static final long TIMEOUT_NS = 5_000_000_000L;
+  private static final long READ_TIMEOUT_NS = 5_000_000_000L;
 
   /// The maximum size of a response. A typical status document is a few kilobytes.
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
@@ -47,10 +47,10 @@ public final class StatusClient {
   /// @param alternatives searched only if `directory` has no socket that may be in use
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
       throws StatusException {
-    List<Path> candidates = new ArrayList<>(directory.liveSockets());
+    List<Path> candidates = new ArrayList<>(directory.candidateSockets());
     if (candidates.isEmpty()) {
       for (StatusDirectory other : alternatives) {
-        other.liveSockets().stream().filter(StatusClient::responds).forEach(candidates::add);
+        other.candidateSockets().stream().filter(StatusClient::responds).forEach(candidates::add);
       }
     }
     if (candidates.size() > 1) {
@@ -117,7 +117,7 @@ public final class StatusClient {
   private static byte[] readResponse(SocketChannel channel, Path socket)
       throws IOException, StatusException {
     ByteBuffer buffer = ByteBuffer.allocate(MAX_RESPONSE_BYTES + 1);
-    long deadlineNs = System.nanoTime() + TIMEOUT_NS;
+    long deadlineNs = System.nanoTime() + READ_TIMEOUT_NS;
     channel.configureBlocking(false);
     try (Selector selector = Selector.open()) {
       channel.register(selector, SelectionKey.OP_READ);

@@ -134,7 +134,7 @@ final class StatusDirectory {
   /// name is not a PID.
   ///
   /// @throws StatusException if the directory is unreadable
-  List<Path> liveSockets() throws StatusException {
+  List<Path> candidateSockets() throws StatusException {
     return sockets().stream().filter(socket -> !isStale(socket)).toList();
   }
 

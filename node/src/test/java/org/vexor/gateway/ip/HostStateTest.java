@@ -38,7 +38,7 @@ final class HostStateTest {
 
   /// Adds state that stands for other programs. Some of it uses the routing table numbers, rule
   /// priorities and interface names that Vexor would otherwise choose.
-  private static void addStaticEntries(Host host) {
+  private static void addStateOfOtherPrograms(Host host) {
     sh(
         host,
         """
@@ -59,8 +59,8 @@ final class HostStateTest {
           server,
           "ip neigh replace %s lladdr %s dev v0 nud permanent"
               .formatted(hostPair.left().ipv4(), mac));
-      addStaticEntries(lab.laptop);
-      addStaticEntries(lab.proxyHost);
+      addStateOfOtherPrograms(lab.laptop);
+      addStateOfOtherPrograms(lab.proxyHost);
       VexorProcess tpuServer =
           VexorProcess.startWithWrapper(
               List.of("ip", "netns", "exec", server.namespace()),

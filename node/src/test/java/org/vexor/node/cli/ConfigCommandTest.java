@@ -146,7 +146,7 @@ final class ConfigCommandTest {
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
-  void checkReportsEachErrorWithItsLocation(String text, String message) throws Exception {
+  void checkReportsEachErrorInOneLine(String text, String message) throws Exception {
     CliRun check = CliRun.of("config", "check", writeConfig(text).toString());
     assertEquals(2, check.exitCode());
     assertEquals(1, check.errLines().size());

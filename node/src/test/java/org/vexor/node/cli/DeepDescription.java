@@ -42,7 +42,8 @@ final class DeepDescription {
           case Map<?, ?> map -> describe(map.entrySet());
           case Map.Entry<?, ?> entry -> describe(entry.getKey()) + "=" + describe(entry.getValue());
           case Set<?> set -> set.stream().map(this::describe).sorted().toList().toString();
-          case Collection<?> list -> list.stream().map(this::describe).toList().toString();
+          case Collection<?> collection ->
+              collection.stream().map(this::describe).toList().toString();
           case Key key -> describe(key.getEncoded());
           case X509TrustManager trust -> describe(trust.getAcceptedIssuers());
           // The host's addresses may change at any time, so they are not described.

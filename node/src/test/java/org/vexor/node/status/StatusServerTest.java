@@ -58,7 +58,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void aFailingComponentFailsOneRequestOnly() throws Exception {
+  void aFailingDocumentFailsOneRequestOnly() throws Exception {
     Path socket = directory.resolve("1.sock");
     var requests = new AtomicInteger();
     try (var server =
@@ -162,7 +162,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void aNodeStartedWithAnotherUserIsFoundByThatUserAndRoot(@TempDir Path root) throws Exception {
+  void aUserSearchesOnlyItsOwnDirectoriesAndRootSearchesAll(@TempDir Path root) throws Exception {
     Path tmpDirectory = Files.createDirectories(root.resolve("tmp/vexor-1000"));
     Path runtimeDirectory = Files.createDirectories(root.resolve("run/user/1001/vexor"));
     Files.createDirectories(root.resolve("tmp/vexor-failure"));

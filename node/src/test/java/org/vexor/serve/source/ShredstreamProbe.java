@@ -15,10 +15,12 @@ public final class ShredstreamProbe implements AutoCloseable {
 
   /// Starts a fake block engine that accepts logins with `clientKeypair`. The two files hold its
   /// TLS certificate and private key.
-  public ShredstreamProbe(Keypair client, Path certificate, Path key) throws IOException {
+  public ShredstreamProbe(Keypair clientKeypair, Path certificateFile, Path privateKeyFile)
+      throws IOException {
     engine =
         new FakeBlockEngine(
-            client.publicKey(), TlsServerCredentials.create(certificate.toFile(), key.toFile()));
+            clientKeypair.publicKey(),
+            TlsServerCredentials.create(certificateFile.toFile(), privateKeyFile.toFile()));
   }
 
   public int port() {
@@ -26,9 +28,9 @@ public final class ShredstreamProbe implements AutoCloseable {
   }
 
   /// Logs in, and sends one heartbeat.
-  public static void logIn(String host, int port, Keypair client) throws IOException {
+  public static void logIn(String host, int port, Keypair clientKeypair) throws IOException {
     var server = InetSocketAddress.createUnresolved(host, port);
-    try (var session = new ShredstreamSession(server, new Ed25519Signer(client))) {
+    try (var session = new ShredstreamSession(server, new Ed25519Signer(clientKeypair))) {
       var _ = session.heartbeat(Endpoint.loopback(9), List.of("ny"));
     }
   }

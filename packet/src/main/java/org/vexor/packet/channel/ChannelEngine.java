@@ -179,7 +179,7 @@ public final class ChannelEngine implements PacketEngine {
   }
 
   /// Removes a port that has been closed, and frees its local address for reuse.
-  void closed(ChannelPort port) {
+  void onPortClosed(ChannelPort port) {
     ports.remove(port);
     try {
       // A closed channel stays bound until the selector deregisters its key.

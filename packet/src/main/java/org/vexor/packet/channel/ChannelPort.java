@@ -115,7 +115,7 @@ final class ChannelPort extends RingPort {
   @Override
   public boolean set(PortSetting setting, int value) {
     try {
-      return setting == PortSetting.UNFRAGMENTED && channels.unfragmented(value != 0);
+      return setting == PortSetting.UNFRAGMENTED && channels.setDontFragment(value != 0);
     } catch (IOException e) {
       throw new PortException("cannot set IP_DONTFRAGMENT on " + local + ": " + e.getMessage(), e);
     }
@@ -244,7 +244,7 @@ final class ChannelPort extends RingPort {
     try {
       channels.close();
     } finally {
-      engine.closed(this);
+      engine.onPortClosed(this);
     }
   }
 }

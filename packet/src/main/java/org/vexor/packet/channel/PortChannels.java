@@ -112,7 +112,7 @@ final class PortChannels {
   private static void join(DatagramChannel channel, InetAddress group) throws IOException {
     int joined = 0;
     for (NetworkInterface networkInterface : NetworkInterface.networkInterfaces().toList()) {
-      if (hasMulticast(networkInterface)) {
+      if (isUpWithMulticast(networkInterface)) {
         var _ = channel.join(group, networkInterface);
         joined++;
       }
@@ -122,7 +122,7 @@ final class PortChannels {
     }
   }
 
-  private static boolean hasMulticast(NetworkInterface networkInterface) {
+  private static boolean isUpWithMulticast(NetworkInterface networkInterface) {
     try {
       return networkInterface.isUp() && networkInterface.supportsMulticast();
     } catch (SocketException e) {
@@ -218,7 +218,7 @@ final class PortChannels {
   /// Sets or clears the Don't Fragment (DF) bit on all channels.
   ///
   /// @return false if the platform does not support the option
-  boolean unfragmented(boolean enabled) throws IOException {
+  boolean setDontFragment(boolean enabled) throws IOException {
     SocketOption<Boolean> option = ExtendedSocketOptions.IP_DONTFRAGMENT;
     if (!primary.channel.supportedOptions().contains(option)) {
       return false;

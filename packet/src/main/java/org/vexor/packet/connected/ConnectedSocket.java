@@ -125,7 +125,7 @@ public final class ConnectedSocket implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
-      owner.closed(this);
+      owner.onSocketClosed(this);
       socket.close();
     }
   }

@@ -182,7 +182,7 @@ public final class ConnectedSockets implements AutoCloseable {
   }
 
   /// Unregisters a socket that is being closed, and drops its staged datagrams.
-  void closed(ConnectedSocket socket) {
+  void onSocketClosed(ConnectedSocket socket) {
     sockets[socket.index()] = null;
     freeIndexes.add(socket.index());
     int _ = openCount.decrementAndGet();

@@ -43,15 +43,15 @@ final class DeviceFindings {
   /// Runs all checks.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
-    findings.add(link());
+    findings.add(checkLink());
     findings.add(checkDriver());
-    findings.add(program());
-    findings.add(mtu());
+    findings.add(checkXdpProgram());
+    findings.add(checkMtu());
     findings.add(checkQueues());
-    findings.add(rss());
-    findings.add(offloads());
-    vlan().ifPresent(findings::add);
-    numa().ifPresent(findings::add);
+    findings.add(checkRss());
+    findings.add(checkOffloads());
+    checkVlan().ifPresent(findings::add);
+    checkNumaNode().ifPresent(findings::add);
     return findings;
   }
 
@@ -61,7 +61,7 @@ final class DeviceFindings {
     return Finding.on(interfaceName, topic, state, observation, meaning, remedies);
   }
 
-  private Finding link() {
+  private Finding checkLink() {
     if (device.link().isLoopback()) {
       return finding(
           "link",
@@ -138,7 +138,7 @@ final class DeviceFindings {
   }
 
   /// Checks that no other XDP program is attached to the interface.
-  private Finding program() {
+  private Finding checkXdpProgram() {
     Optional<Probe.Unsupported> foreignProgram =
         probe
             .attach(device)
@@ -163,7 +163,7 @@ final class DeviceFindings {
                     "the XDP hook is free for Vexor's program"));
   }
 
-  private Finding mtu() {
+  private Finding checkMtu() {
     String observation = "MTU " + device.link().mtu();
     boolean tooLarge =
         probe
@@ -222,7 +222,7 @@ final class DeviceFindings {
     return channels.maxReceive() + channels.maxCombined();
   }
 
-  private Finding rss() {
+  private Finding checkRss() {
     if (device.rssQueues().isEmpty()) {
       return finding(
           "rss",
@@ -241,7 +241,7 @@ final class DeviceFindings {
         "each of these queues needs an AF_XDP socket");
   }
 
-  private Finding offloads() {
+  private Finding checkOffloads() {
     List<String> enabled = new ArrayList<>();
     if (device.has("rx-udp-gro-forwarding")) {
       enabled.add("rx-udp-gro-forwarding");
@@ -273,7 +273,7 @@ final class DeviceFindings {
             .collect(Collectors.joining());
   }
 
-  private Optional<Finding> vlan() {
+  private Optional<Finding> checkVlan() {
     if (device.vlans().isEmpty() || !device.has("rx-vlan-hw-parse")) {
       return Optional.empty();
     }
@@ -292,7 +292,7 @@ final class DeviceFindings {
 
   /// Names the CPUs that are local to the NIC. Returns empty unless the host has several NUMA nodes
   /// and the NIC's node is known.
-  private Optional<Finding> numa() {
+  private Optional<Finding> checkNumaNode() {
     if (device.node() < 0 || topology.nodes() < 2) {
       return Optional.empty();
     }

@@ -61,8 +61,8 @@ public final class Doctor {
     findings.add(new ProgramFinding(validator, searchPath).of(program));
     findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {
-      DeviceFacts device = DeviceFacts.read(link, environment.files());
-      findings.addAll(new ValidatorFindings(validator, device).all());
+      DeviceFacts checkInterface = DeviceFacts.read(link, environment.files());
+      findings.addAll(new ValidatorFindings(validator, checkInterface).all());
     }
     return findings;
   }
@@ -99,7 +99,7 @@ public final class Doctor {
       return links.stream()
           .filter(link -> link.hasName(interfaceName.get()))
           .findFirst()
-          .map(this::device)
+          .map(this::checkInterface)
           .orElseGet(() -> List.of(missingInterface(interfaceName.get(), links)));
     }
     Map<Boolean, List<Link>> linksByUpState =
@@ -117,7 +117,8 @@ public final class Doctor {
               "down: " + names(downLinks),
               "not checked unless selected with --interface"));
     }
-    (upLinks.isEmpty() ? downLinks : upLinks).forEach(link -> findings.addAll(device(link)));
+    (upLinks.isEmpty() ? downLinks : upLinks)
+        .forEach(link -> findings.addAll(checkInterface(link)));
     return findings;
   }
 
@@ -135,7 +136,7 @@ public final class Doctor {
         Remedy.advice("choose one of: " + names(links)));
   }
 
-  private List<Finding> device(Link link) {
+  private List<Finding> checkInterface(Link link) {
     try {
       return new DeviceFindings(
               DeviceFacts.read(link, environment.files()),

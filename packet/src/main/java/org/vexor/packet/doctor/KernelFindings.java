@@ -51,18 +51,18 @@ final class KernelFindings {
     findings.add(fromProbe("bpf_program", "an XDP program", program));
     findings.add(fromProbe("io_uring", "io_uring multishot receive", uring));
     findings.add(fromProbe("udp_batches", "batched UDP", batches));
-    findings.add(seccomp(Stream.of(socket, program, uring, batches)));
-    findings.add(lockdown());
-    findings.add(uringDisabled());
-    findings.add(unprivilegedBpf());
-    findings.add(jit());
-    findings.add(receiveBuffer());
+    findings.add(checkSeccomp(Stream.of(socket, program, uring, batches)));
+    findings.add(checkLockdown());
+    findings.add(checkUringDisabled());
+    findings.add(checkUnprivilegedBpf());
+    findings.add(checkBpfJit());
+    findings.add(checkReceiveBufferLimit());
     return findings;
   }
 
   /// Runs only the checks that also apply to a validator client, such as Agave, that uses AF_XDP.
   List<Finding> forValidatorClients() {
-    return List.of(checkVersion(), lockdown(), jit());
+    return List.of(checkVersion(), checkLockdown(), checkBpfJit());
   }
 
   private Finding checkVersion() {
@@ -116,7 +116,7 @@ final class KernelFindings {
   }
 
   /// Reports whether a seccomp filter is active, and whether it made any of the probes fail.
-  private Finding seccomp(Stream<Probe> probes) {
+  private Finding checkSeccomp(Stream<Probe> probes) {
     ProcessStatus.Seccomp mode = environment.privileges().status().seccomp();
     List<Probe.Unsupported> blocked =
         probes
@@ -152,7 +152,7 @@ final class KernelFindings {
     };
   }
 
-  private Finding lockdown() {
+  private Finding checkLockdown() {
     return switch (files.read("sys/kernel/security/lockdown")) {
       case Reading.Value(String text) ->
           Finding.of(
@@ -171,40 +171,43 @@ final class KernelFindings {
     };
   }
 
-  private Finding uringDisabled() {
-    String name = "kernel.io_uring_disabled";
-    return switch (files.sysctl(name)) {
+  private Finding checkUringDisabled() {
+    String sysctlName = "kernel.io_uring_disabled";
+    return switch (files.sysctl(sysctlName)) {
       case Reading.Value(String value) when value.equals("0") ->
           Finding.of(
-              "io_uring_disabled", State.OK, name + "=0", "io_uring is enabled for all processes");
+              "io_uring_disabled",
+              State.OK,
+              sysctlName + "=0",
+              "io_uring is enabled for all processes");
       case Reading.Value(String value) ->
           Finding.of(
               "io_uring_disabled",
               State.PROBLEM,
-              name + "=" + value,
+              sysctlName + "=" + value,
               value.equals("1")
                   ? "io_uring requires CAP_SYS_ADMIN or membership in kernel.io_uring_group"
                   : "io_uring is disabled for all processes",
-              sysctlFix(name, "0", value));
+              sysctlFix(sysctlName, "0", value));
       case Reading.Absent() ->
           Finding.of(
               "io_uring_disabled",
               State.OK,
-              name + " does not exist",
+              sysctlName + " does not exist",
               "this sysctl was added in Linux 6.6");
       case Reading.Refused(String reason) ->
           Finding.of("io_uring_disabled", State.UNKNOWN, reason, "see the io_uring check");
     };
   }
 
-  private Finding unprivilegedBpf() {
-    String name = "kernel.unprivileged_bpf_disabled";
-    return switch (files.sysctl(name)) {
+  private Finding checkUnprivilegedBpf() {
+    String sysctlName = "kernel.unprivileged_bpf_disabled";
+    return switch (files.sysctl(sysctlName)) {
       case Reading.Value(String value) ->
           Finding.of(
               "unprivileged_bpf_disabled",
               State.OK,
-              name + "=" + value,
+              sysctlName + "=" + value,
               value.equals("0")
                   ? "BPF maps need no capability, but the XDP program does"
                   : "bpf() requires CAP_BPF, as recommended");
@@ -212,7 +215,7 @@ final class KernelFindings {
           Finding.of(
               "unprivileged_bpf_disabled",
               State.OK,
-              name + " does not exist",
+              sysctlName + " does not exist",
               "this kernel lacks the sysctl");
       case Reading.Refused(String reason) ->
           Finding.of(
@@ -220,35 +223,36 @@ final class KernelFindings {
     };
   }
 
-  private Finding jit() {
-    String name = "net.core.bpf_jit_enable";
-    return switch (files.sysctl(name)) {
+  private Finding checkBpfJit() {
+    String sysctlName = "net.core.bpf_jit_enable";
+    return switch (files.sysctl(sysctlName)) {
       case Reading.Value(String value) when value.equals("1") ->
-          Finding.of("bpf_jit_enable", State.OK, name + "=1", "the XDP program is JIT-compiled");
+          Finding.of(
+              "bpf_jit_enable", State.OK, sysctlName + "=1", "the XDP program is JIT-compiled");
       case Reading.Value(String value) ->
           Finding.of(
               "bpf_jit_enable",
               State.WARN,
-              name + "=" + value,
+              sysctlName + "=" + value,
               value.equals("0")
                   ? "the XDP program is interpreted for every packet of the interface"
                   : "debug mode: the kernel logs every compiled program",
-              sysctlFix(name, "1", value));
+              sysctlFix(sysctlName, "1", value));
       case Reading.Absent() ->
           Finding.of(
               "bpf_jit_enable",
               State.UNKNOWN,
-              name + " does not exist",
+              sysctlName + " does not exist",
               "visible only in the initial network namespace, or always on");
       case Reading.Refused(String reason) ->
           Finding.of("bpf_jit_enable", State.UNKNOWN, reason, "on by default in distributions");
     };
   }
 
-  private Finding receiveBuffer() {
-    String name = "net.core.rmem_max";
+  private Finding checkReceiveBufferLimit() {
+    String sysctlName = "net.core.rmem_max";
     String topic = "rmem_max";
-    return switch (files.sysctl(name)) {
+    return switch (files.sysctl(sysctlName)) {
       case Reading.Value(String value) -> {
         boolean enough =
             value.matches("\\d{1,18}") && Long.parseLong(value) >= RECEIVE_BUFFER_BYTES;
@@ -257,20 +261,20 @@ final class KernelFindings {
             ? Finding.of(
                 topic,
                 State.OK,
-                name + "=" + value,
+                sysctlName + "=" + value,
                 enough ? "socket receive buffers can absorb bursts" : "lifted by CAP_NET_ADMIN")
             : Finding.of(
                 topic,
                 State.WARN,
-                name + "=" + value,
+                sysctlName + "=" + value,
                 "this caps socket receive buffers: io_uring and UDP drop longer bursts",
-                sysctlFix(name, Long.toString(RECEIVE_BUFFER_BYTES), value));
+                sysctlFix(sysctlName, Long.toString(RECEIVE_BUFFER_BYTES), value));
       }
       case Reading.Absent() ->
           Finding.of(
               topic,
               State.UNKNOWN,
-              name + " does not exist",
+              sysctlName + " does not exist",
               "visible only in the initial network namespace");
       case Reading.Refused(String reason) ->
           Finding.of(topic, State.UNKNOWN, reason, "it limits the receive buffers of sockets");
@@ -278,10 +282,16 @@ final class KernelFindings {
   }
 
   /// Returns a fix that sets a sysctl until the next reboot, with a note on how to persist it.
-  private static Remedy sysctlFix(String name, String recommended, String current) {
+  private static Remedy sysctlFix(String sysctlName, String recommended, String current) {
     return Remedy.command(
-            "sysctl -w " + name + "=" + recommended, "sysctl -w " + name + "=" + current)
+            "sysctl -w " + sysctlName + "=" + recommended,
+            "sysctl -w " + sysctlName + "=" + current)
         .withNote(
-            "to persist it across reboots, add " + name + "=" + recommended + " to " + SYSCTL_FILE);
+            "to persist it across reboots, add "
+                + sysctlName
+                + "="
+                + recommended
+                + " to "
+                + SYSCTL_FILE);
   }
 }

@@ -32,14 +32,14 @@ final class MemoryFindings {
 
   /// Runs all checks.
   List<Finding> all() {
-    return List.of(lockedMemory(), hugePages(), processors());
+    return List.of(checkLockedMemory(), checkHugePages(), checkCpus());
   }
 
   private static String formatSize(long bytes) {
     return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : (bytes >> 10) + " KiB";
   }
 
-  private Finding lockedMemory() {
+  private Finding checkLockedMemory() {
     ResourceLimit limit = privileges.lockedMemory();
     String softLimitText =
         limit.soft() == ResourceLimit.INFINITY ? "none" : formatSize(limit.soft());
@@ -73,7 +73,7 @@ final class MemoryFindings {
         fixes);
   }
 
-  private Finding hugePages() {
+  private Finding checkHugePages() {
     Optional<HugePages> hugePageInfo = HugePages.read(environment.files());
     if (hugePageInfo.isEmpty()) {
       return Finding.of(
@@ -104,7 +104,7 @@ final class MemoryFindings {
             "sysctl -w vm.nr_hugepages=" + pages.total()));
   }
 
-  private Finding processors() {
+  private Finding checkCpus() {
     CpuTopology topology = CpuTopology.read(environment.files());
     int usableCpus = Runtime.getRuntime().availableProcessors();
     if (topology.cpus().isEmpty()) {

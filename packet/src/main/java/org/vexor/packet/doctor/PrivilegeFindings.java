@@ -32,11 +32,11 @@ final class PrivilegeFindings {
   /// Runs all checks.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
-    findings.add(capabilities());
+    findings.add(checkCapabilities());
     if (status.noNewPrivileges()) {
-      findings.add(noNewPrivileges());
+      findings.add(checkNoNewPrivileges());
     }
-    environment.launcher().ifPresent(java -> findings.add(launcher(java)));
+    environment.launcher().ifPresent(java -> findings.add(checkJavaExecutable(java)));
     if (CapabilityRemedy.isSetOnScript()) {
       String script = CapabilityRemedy.script().orElseThrow().toString();
       findings.add(
@@ -47,11 +47,11 @@ final class PrivilegeFindings {
               "setcap has no effect on a script; see the finding 'capabilities'",
               removeCapabilitiesFix(script)));
     }
-    findings.add(container());
+    findings.add(checkContainer());
     return findings;
   }
 
-  private Finding noNewPrivileges() {
+  private Finding checkNoNewPrivileges() {
     String topic = "no_new_privileges";
     String observation = "NoNewPrivs is set";
     String meaning = "file capabilities are ignored; ambient capabilities apply";
@@ -65,7 +65,7 @@ final class PrivilegeFindings {
             Remedy.advice("start it from a service with AmbientCapabilities="));
   }
 
-  private Finding capabilities() {
+  private Finding checkCapabilities() {
     List<Capability> missing = privileges.missingForXdp();
     String observation =
         "effective %s; permitted %s; ambient %s"
@@ -139,7 +139,7 @@ final class PrivilegeFindings {
   }
 
   /// Checks the file capabilities of the `java` executable.
-  private Finding launcher(JavaLauncher java) {
+  private Finding checkJavaExecutable(JavaLauncher java) {
     String topic = "java_launcher";
     String path = java.program().toString();
     if (java.capabilities().isEmpty()) {
@@ -189,7 +189,7 @@ final class PrivilegeFindings {
         "check first that no other service relies on them");
   }
 
-  private Finding container() {
+  private Finding checkContainer() {
     boolean inUserNamespace = privileges.container().ownUserNamespace().orElse(false);
     List<String> containerIndicators = privileges.container().signs();
     String observation =

@@ -51,10 +51,10 @@ final class ProgramFinding {
           resolvedPath.get().toString(),
           "needs no file capabilities, because it must be started as root");
     }
-    return capabilities(resolvedPath.get());
+    return checkCapabilities(resolvedPath.get());
   }
 
-  private Finding capabilities(Path program) {
+  private Finding checkCapabilities(Path program) {
     Path realPath;
     long permitted;
     try {

@@ -29,11 +29,11 @@ final class ValidatorFindings {
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
     findings.add(checkDriver());
-    findings.add(program());
+    findings.add(checkXdpProgram());
     findings.add(checkQueues());
     if (validator == Validator.FIREDANCER) {
-      findings.add(channels());
-      findings.add(offloads());
+      findings.add(checkChannels());
+      findings.add(checkOffloads());
     }
     return findings;
   }
@@ -100,7 +100,7 @@ final class ValidatorFindings {
   }
 
   /// Checks that no XDP program is attached to the interface.
-  private Finding program() {
+  private Finding checkXdpProgram() {
     if (device.program().isEmpty()) {
       return finding(
           "xdp_program", State.OK, "none attached", "the validator can attach its program");
@@ -144,7 +144,7 @@ final class ValidatorFindings {
 
   /// Checks the interface's channel (queue) count. Firedancer needs one channel per net tile, which
   /// is one of its networking processes. `fdctl configure init ethtool-channels` sets the count.
-  private Finding channels() {
+  private Finding checkChannels() {
     int queues = device.receiveQueues();
     boolean isCountConfigurable =
         device.channels().map(Channels::maxCombined).filter(max -> max > 0).isPresent();
@@ -158,7 +158,7 @@ final class ValidatorFindings {
             : "the channel count is fixed: layout.net_tile_count must be " + queues);
   }
 
-  private Finding offloads() {
+  private Finding checkOffloads() {
     String quotedName = ShellWord.quoteIfNeeded(interfaceName);
     return device.has("rx-udp-gro-forwarding")
         ? finding(

@@ -132,7 +132,7 @@ final class MemoryEngine implements PacketEngine {
   }
 
   /// Removes a port that has been closed.
-  void closed(MemoryPort port) {
+  void onPortClosed(MemoryPort port) {
     ports.remove(port);
   }
 }

@@ -189,6 +189,6 @@ final class MemoryPort extends RingPort {
       counters().dropped(DropReason.RECEIVE_PORT_CLOSED, receiveQueue.size());
       receiveQueue.clear();
     }
-    engine.closed(this);
+    engine.onPortClosed(this);
   }
 }

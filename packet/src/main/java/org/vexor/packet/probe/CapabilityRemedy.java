@@ -28,16 +28,17 @@ public final class CapabilityRemedy {
   private static final String HELPER_PATH_PREFIX = "/usr/local/libexec/vexor/xdp-";
 
   private final Privileges privileges;
-  private final Optional<JavaLauncher> launcher;
+  private final Optional<JavaLauncher> javaExecutable;
   private final AsRoot root;
 
   /// Creates the suggestions for a process with these privileges.
   ///
-  /// @param launcher the `java` executable, or empty if it is unknown
+  /// @param javaExecutable the `java` executable, or empty if it is unknown
   /// @param root how the user runs a command as root
-  public CapabilityRemedy(Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
+  public CapabilityRemedy(
+      Privileges privileges, Optional<JavaLauncher> javaExecutable, AsRoot root) {
     this.privileges = privileges;
-    this.launcher = launcher;
+    this.javaExecutable = javaExecutable;
     this.root = root;
   }
 
@@ -143,7 +144,7 @@ public final class CapabilityRemedy {
   /// Returns whether the `java` executable has all required file capabilities. If it does and the
   /// process still lacks capabilities, the kernel has ignored the file capabilities.
   public boolean isGivenInVain() {
-    return launcher
+    return javaExecutable
         .flatMap(JavaLauncher::capabilities)
         .map(FileCapabilities::permitted)
         .map(mask -> wanted().stream().allMatch(capability -> capability.in(mask)))

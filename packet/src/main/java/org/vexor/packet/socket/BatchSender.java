@@ -66,7 +66,7 @@ public final class BatchSender {
 
   /// Whether the first message is being retried after an error that may belong to an earlier
   /// datagram.
-  private boolean retried;
+  private boolean isRetrying;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
     this.socket = socket;
@@ -196,7 +196,7 @@ public final class BatchSender {
 
   /// Counts the datagrams of a sent message, removes them from the ring, and returns their number.
   private int completeMessage(int message) {
-    retried = false;
+    isRetrying = false;
     int count = segmentCounts[message];
     for (int i = 0; i < count; i++) {
       counters.sent(ring.length(ring.slot(i)));
@@ -213,14 +213,14 @@ public final class BatchSender {
     if (isTransient(errno)) {
       return false;
     }
-    if (errno == Errno.ECONNREFUSED || (recvErrEnabled && !retried)) {
+    if (errno == Errno.ECONNREFUSED || (recvErrEnabled && !isRetrying)) {
       // This may be the pending error of an earlier datagram. The failed call has cleared it, so
       // retry.
       sawPendingError = true;
-      retried = true;
+      isRetrying = true;
       return true;
     }
-    retried = false;
+    isRetrying = false;
     if (hasExplicitSource(ring.slot(0)) && isSourceAddressError(errno)) {
       // The source address may not be a local address: retry with the default source address.
       for (int i = 0; i < segmentCounts[0]; i++) {

@@ -118,15 +118,15 @@ final class UringReceiver {
   /// @return the number of datagrams received for open ports, including those that were dropped
   int receive() {
     buffers.ledger().reclaim();
-    int work = 0;
+    int datagramCount = 0;
     boolean hasMoreWork = true;
-    while (hasMoreWork && work < MAX_PER_CYCLE) {
+    while (hasMoreWork && datagramCount < MAX_PER_CYCLE) {
       prepare();
       int delivered = handleCompletions();
-      work += delivered;
+      datagramCount += delivered;
       hasMoreWork = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
     }
-    return work;
+    return datagramCount;
   }
 
   /// Sets whether completions signal the eventfd.
@@ -221,16 +221,16 @@ final class UringReceiver {
   private int handleCompletions() {
     int available = Math.min(ring.available(), MAX_PER_CYCLE);
     long receivedNs = available > 0 ? System.nanoTime() : 0;
-    int work = 0;
+    int datagramCount = 0;
     for (int i = 0; i < available && !closed; i++) {
       long requestId = ring.userData(0);
       int result = ring.result(0);
       int flags = ring.flags(0);
       // Consume the completion first, because the handler may throw.
       ring.advance(1);
-      work += handleCompletion(requestId, result, flags, receivedNs);
+      datagramCount += handleCompletion(requestId, result, flags, receivedNs);
     }
-    return work;
+    return datagramCount;
   }
 
   /// Handles one completion, and returns 1 if it carried a datagram for an open port, or else 0.

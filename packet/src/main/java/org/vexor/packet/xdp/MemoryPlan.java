@@ -23,7 +23,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdpOptions, EngineOptions options) {
-    int maxFrameBytes =
+    int requiredFrameBytes =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
@@ -35,7 +35,9 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         // Allocate enough transmit frames for a port to fill its send queue while the TX ring is
         // full of other ports' frames.
         xdpOptions.transmitEntries() + 2 * options.sendFrames(),
-        maxFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
+        requiredFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy
+            ? SMALL_FRAME_BYTES
+            : LARGE_FRAME_BYTES);
   }
 
   /// Returns the number of frames, over all queues, that stay with the driver in zero-copy mode so

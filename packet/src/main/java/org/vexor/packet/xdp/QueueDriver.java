@@ -21,7 +21,7 @@ import org.vexor.packet.xdp.device.XdpQueue;
 /// An *attachment* is the generation number of the interface's XDP program, which changes when the
 /// program is reloaded. A session of an earlier generation is *stale*.
 final class QueueDriver {
-  private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
+  private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   /// The NIC driver is considered hung if packets are in flight and none completes for this many
   /// seconds. A NIC reset takes only one or two seconds.
@@ -30,14 +30,14 @@ final class QueueDriver {
   private final XdpQueue queue;
   private final XdpDevice device;
   private final TrafficCounters counters;
-  private XdpStatistics countedStatistics = ZERO;
+  private XdpStatistics countedStatistics = ZERO_STATISTICS;
   private int activeAttachment;
 
   /// Whether [#poll] found a stale session that [#giveUpIfStale] has not handed back yet.
-  private boolean stale;
+  private boolean isSessionStale;
 
   private long completedAtLastTick;
-  private FilterDrops countedDrops = FilterDrops.NONE;
+  private FilterDrops countedFilterDrops = FilterDrops.NONE;
   private TrafficCounters filterDropCounters;
   private int stalledTicks;
 
@@ -77,7 +77,7 @@ final class QueueDriver {
           return current;
         }
         activeAttachment = 0;
-        stale = true;
+        isSessionStale = true;
       }
       case OPENED -> {
         session.fill();
@@ -105,8 +105,8 @@ final class QueueDriver {
   /// Hands the session back to the control thread for closing if [#poll] found it stale. No thread
   /// may be waiting on the session's descriptor.
   void giveUpIfStale() {
-    if (stale) {
-      stale = false;
+    if (isSessionStale) {
+      isSessionStale = false;
       queue.session().ifPresent(QueueSession::giveUp);
       device.nudge();
     }
@@ -158,23 +158,25 @@ final class QueueDriver {
   void countDrops(XdpStatistics statistics) {
     addDrops(
         DropReason.RECEIVE_BUFFER_FULL, statistics.rxRingFull() - countedStatistics.rxRingFull());
-    long dropped = statistics.rxDropped() - countedStatistics.rxDropped();
+    long socketDrops = statistics.rxDropped() - countedStatistics.rxDropped();
     // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
     long noFrameDrops =
         device.asked() == DeviceMode.ZERO_COPY
             ? 0
             : statistics.fillRingEmpty() - countedStatistics.fillRingEmpty();
     addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);
-    addDrops(DropReason.RECEIVE_TRUNCATED, dropped - noFrameDrops);
+    addDrops(DropReason.RECEIVE_TRUNCATED, socketDrops - noFrameDrops);
     countedStatistics = statistics;
 
-    FilterDrops drops = queue.drops();
-    addDrops(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());
-    addDrops(DropReason.RECEIVE_BUFFER_FULL, drops.noCredit() - countedDrops.noCredit());
+    FilterDrops filterDrops = queue.drops();
+    addDrops(
+        DropReason.RECEIVE_NOT_ALLOWED, filterDrops.notAllowed() - countedFilterDrops.notAllowed());
+    addDrops(
+        DropReason.RECEIVE_BUFFER_FULL, filterDrops.noCredit() - countedFilterDrops.noCredit());
     filterDropCounters.filtered(
-        drops.tooShort() - countedDrops.tooShort(),
-        drops.wrongVersion() - countedDrops.wrongVersion());
-    countedDrops = drops;
+        filterDrops.tooShort() - countedFilterDrops.tooShort(),
+        filterDrops.wrongVersion() - countedFilterDrops.wrongVersion());
+    countedFilterDrops = filterDrops;
   }
 
   private void addDrops(DropReason reason, long datagrams) {

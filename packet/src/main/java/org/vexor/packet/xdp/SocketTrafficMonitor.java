@@ -24,11 +24,11 @@ final class SocketTrafficMonitor {
     /// There is no known reason.
     NONE("the cause is unknown", "");
 
-    private final String text;
+    private final String causeFormat;
     private final String remedy;
 
-    Reason(String text, String remedy) {
-      this.text = text;
+    Reason(String causeFormat, String remedy) {
+      this.causeFormat = causeFormat;
       this.remedy = remedy;
     }
   }
@@ -44,7 +44,7 @@ final class SocketTrafficMonitor {
 
   /// The interval at which the recent datagram counts, on which the [#note] is based, are aged. The
   /// socket counts are halved, and the AF_XDP count keeps only the interval that just ended.
-  private static final int HALF_LIFE_SECONDS = 30;
+  private static final int DECAY_INTERVAL_SECONDS = 30;
 
   private final TrafficCounters totalCounters;
   private final TrafficCounters socketCounters;
@@ -57,16 +57,16 @@ final class SocketTrafficMonitor {
   private long previousUnexplainedCount;
   private long previousXdpCount;
   private long xdpCountAtDecay;
-  private long recentXdpCount;
+  private long lastIntervalXdpCount;
   private int faultySeconds;
-  private int seconds;
+  private int elapsedSeconds;
 
   /// The upper half of the last destination address that was counted as [Reason#ADDRESS]. The note
   /// gives that address as an example.
-  private long sampleHigh;
+  private long exampleTargetHigh;
 
   /// The lower half of that address.
-  private long sampleLow;
+  private long exampleTargetLow;
 
   private volatile Optional<Note> note = Optional.empty();
 
@@ -91,15 +91,15 @@ final class SocketTrafficMonitor {
   /// @return whether it was sent to a local unicast address
   boolean classify(Datagram datagram) {
     boolean hasTarget = (datagram.targetHigh() | datagram.targetLow()) != 0;
-    boolean isLocal =
+    boolean isTargetLocal =
         hasTarget && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
     Reason reason = reason(datagram, hasTarget);
     countsByReason[reason.ordinal()]++;
     if (reason == Reason.ADDRESS) {
-      sampleHigh = datagram.targetHigh();
-      sampleLow = datagram.targetLow();
+      exampleTargetHigh = datagram.targetHigh();
+      exampleTargetLow = datagram.targetLow();
     }
-    return isLocal;
+    return isTargetLocal;
   }
 
   private Reason reason(Datagram datagram, boolean hasTarget) {
@@ -132,14 +132,14 @@ final class SocketTrafficMonitor {
     previousXdpCount = xdpCount;
     previousUnexplainedCount = unexplainedCount;
     note = buildNote(xdpCount);
-    if (++seconds % HALF_LIFE_SECONDS == 0) {
+    if (++elapsedSeconds % DECAY_INTERVAL_SECONDS == 0) {
       decay(xdpCount);
     }
     return faultySeconds == FAULT_SECONDS;
   }
 
   private void decay(long xdpCount) {
-    recentXdpCount = xdpCount - xdpCountAtDecay;
+    lastIntervalXdpCount = xdpCount - xdpCountAtDecay;
     xdpCountAtDecay = xdpCount;
     for (int i = 0; i < countsByReason.length; i++) {
       long recentCount = countsByReason[i] - decayedCounts[i];
@@ -150,14 +150,15 @@ final class SocketTrafficMonitor {
   /// Returns a note with the most frequent reason if AF_XDP is active, but the majority of the
   /// recent datagrams, and at least [#MIN_UNEXPLAINED_PER_SECOND], arrived through kernel sockets.
   private Optional<Note> buildNote(long xdpCount) {
-    Reason dominant = Reason.NONE;
+    Reason mostFrequentReason = Reason.NONE;
     long socketDatagrams = 0;
     for (Reason reason : Reason.values()) {
       long recentCount = recentCount(reason);
       socketDatagrams += recentCount;
-      dominant = recentCount > recentCount(dominant) ? reason : dominant;
+      mostFrequentReason =
+          recentCount > recentCount(mostFrequentReason) ? reason : mostFrequentReason;
     }
-    long xdpDatagrams = xdpCount - xdpCountAtDecay + recentXdpCount;
+    long xdpDatagrams = xdpCount - xdpCountAtDecay + lastIntervalXdpCount;
     if (!device.carrying()
         || socketDatagrams < MIN_UNEXPLAINED_PER_SECOND
         || socketDatagrams <= xdpDatagrams) {
@@ -167,8 +168,9 @@ final class SocketTrafficMonitor {
         new Note(
             ("most datagrams (%d of the last %d) arrive through kernel sockets instead of"
                     + " AF_XDP: %s")
-                .formatted(socketDatagrams, socketDatagrams + xdpDatagrams, cause(dominant)),
-            dominant.remedy,
+                .formatted(
+                    socketDatagrams, socketDatagrams + xdpDatagrams, cause(mostFrequentReason)),
+            mostFrequentReason.remedy,
             true));
   }
 
@@ -182,9 +184,9 @@ final class SocketTrafficMonitor {
     }
     return String.format(
         Locale.ROOT,
-        reason.text,
+        reason.causeFormat,
         device.link().name(),
-        Endpoint.address(sampleHigh, sampleLow).getHostAddress());
+        Endpoint.address(exampleTargetHigh, exampleTargetLow).getHostAddress());
   }
 
   private long recentCount(Reason reason) {

@@ -76,37 +76,38 @@ final class Transmitter {
   }
 
   private int sendViaXdp(XdpPort port, QueueRings rings) {
-    SendQueue pending = port.queue();
+    SendQueue sendQueue = port.queue();
     PacketPort socket = port.socket();
     int sent = 0;
     int copiedToSocket = 0;
-    while (pending.size() > 0) {
-      int ringSpace = rings.room(pending.size());
+    while (sendQueue.size() > 0) {
+      int ringSpace = rings.room(sendQueue.size());
       int xdpCount = 0;
       int dequeued = 0;
       long bytes = 0;
       // Preserve order: datagrams queued on the socket are older, and may have the same
       // destination.
       boolean useXdp = device.carrying() && port.canUseXdp() && socket.queued() == 0;
-      while (dequeued < pending.size()) {
-        int slot = pending.slot(dequeued);
-        int length = pending.length(slot);
+      while (dequeued < sendQueue.size()) {
+        int slot = sendQueue.slot(dequeued);
+        int length = sendQueue.length(slot);
         Destination destination =
             destinations.find(
-                pending.high(slot),
-                pending.low(slot),
-                pending.fromHigh(slot),
-                pending.fromLow(slot));
+                sendQueue.high(slot),
+                sendQueue.low(slot),
+                sendQueue.fromHigh(slot),
+                sendQueue.fromLow(slot));
         if (useXdp
             && destination.takes(length)
-            && pending.port(slot) != 0
+            && sendQueue.port(slot) != 0
             && port.hasFamily(destination.header().isIpv4())) {
           if (xdpCount == ringSpace) {
             break;
           }
-          putOnTxRing(rings, xdpCount++, pending, slot, port.headerWriter(), destination.header());
+          putOnTxRing(
+              rings, xdpCount++, sendQueue, slot, port.headerWriter(), destination.header());
           bytes += length;
-        } else if (copyToSocket(pending, slot, socket)) {
+        } else if (copyToSocket(sendQueue, slot, socket)) {
           copiedToSocket++;
           useXdp = false;
         } else {
@@ -119,7 +120,7 @@ final class Transmitter {
         port.counters().sent(xdpCount, bytes);
         sent += xdpCount;
       }
-      pending.pop(dequeued);
+      sendQueue.pop(dequeued);
       if (copiedToSocket > 0) {
         // Preserve order: frames on the TX ring are older, and may have the same destination.
         int _ = kick();
@@ -137,28 +138,28 @@ final class Transmitter {
   private void putOnTxRing(
       QueueRings rings,
       int index,
-      SendQueue pending,
+      SendQueue sendQueue,
       int slot,
       HeaderWriter writer,
       FrameHeader header) {
-    int frame = pending.frame(slot);
-    int length = pending.length(slot);
+    int frame = sendQueue.frame(slot);
+    int length = sendQueue.length(slot);
     long payloadOffset = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
-    writer.write(segment, payloadOffset, length, header, pending.port(slot));
+    writer.write(segment, payloadOffset, length, header, sendQueue.port(slot));
     int headerBytes = HeaderWriter.frameBytes(header.isIpv4());
     rings.put(index, frame, payloadOffset - headerBytes, headerBytes + length);
   }
 
   private int sendViaSocket(XdpPort port) {
-    SendQueue pending = port.queue();
+    SendQueue sendQueue = port.queue();
     int sent = 0;
-    while (pending.size() > 0) {
+    while (sendQueue.size() > 0) {
       int dequeued = 0;
-      while (dequeued < pending.size()
-          && copyToSocket(pending, pending.slot(dequeued), port.socket())) {
+      while (dequeued < sendQueue.size()
+          && copyToSocket(sendQueue, sendQueue.slot(dequeued), port.socket())) {
         dequeued++;
       }
-      pending.pop(dequeued);
+      sendQueue.pop(dequeued);
       int accepted = port.socket().flush();
       sent += accepted;
       if (accepted == 0 && dequeued == 0) {
@@ -172,23 +173,23 @@ final class Transmitter {
   /// discarded if the socket is closed or rejects its size.
   ///
   /// @return false if the socket's send queue is full, in which case the datagram keeps its frame
-  private boolean copyToSocket(SendQueue pending, int slot, PacketPort socket) {
-    int length = pending.length(slot);
+  private boolean copyToSocket(SendQueue sendQueue, int slot, PacketPort socket) {
+    int length = sendQueue.length(slot);
     long offset = socket.reserve(length);
     if (offset == PacketPort.FULL) {
       return false;
     }
-    int frame = pending.frame(slot);
+    int frame = sendQueue.frame(slot);
     if (offset >= 0) {
       long payloadOffset = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
       MemorySegment.copy(segment, payloadOffset, socket.sendSegment(), offset, length);
       socket.commit(
           length,
-          pending.high(slot),
-          pending.low(slot),
-          pending.port(slot),
-          pending.fromHigh(slot),
-          pending.fromLow(slot));
+          sendQueue.high(slot),
+          sendQueue.low(slot),
+          sendQueue.port(slot),
+          sendQueue.fromHigh(slot),
+          sendQueue.fromLow(slot));
     }
     memory.giveTransmit(frame);
     return true;

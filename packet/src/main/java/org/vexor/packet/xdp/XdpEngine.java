@@ -73,11 +73,11 @@ public final class XdpEngine implements PacketEngine {
   private final Destinations destinations;
   private final Transmitter transmitter;
   private final Receiver receiver;
-  private final SocketTrafficMonitor traffic;
+  private final SocketTrafficMonitor trafficMonitor;
   private final PortTable ports = new PortTable();
   private final TrafficCounters counters = new TrafficCounters();
   private DeviceState deviceState;
-  private long ticks;
+  private long lastDeviceTick;
   private long lastSocketPollNs = System.nanoTime() - MIN_SOCKET_POLL_NS;
   private long socketPollIntervalNs = MIN_SOCKET_POLL_NS;
   private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
@@ -101,10 +101,10 @@ public final class XdpEngine implements PacketEngine {
             .toArray(QueueDriver[]::new);
     deviceState = device.state();
     activeDrivers = findActiveDrivers();
-    ticks = device.ticks();
+    lastDeviceTick = device.ticks();
     destinations = new Destinations(deviceState.network(), deviceState.link());
     transmitter = new Transmitter(memory, queues.getFirst(), destinations, deviceState);
-    traffic = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
+    trafficMonitor = new SocketTrafficMonitor(counters, socketEngine.counters(), deviceState);
     receiver =
         new Receiver(
             memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
@@ -166,7 +166,7 @@ public final class XdpEngine implements PacketEngine {
       SharedNumber.check(portOptions.bind());
     }
     var portCounters = new TrafficCounters(counters);
-    var adapter = new SocketHandlerAdapter(handler, traffic);
+    var adapter = new SocketHandlerAdapter(handler, trafficMonitor);
     PacketPort socket = socketEngine.open(portOptions, adapter, portCounters);
     int maxPayloadBytes =
         Math.min(
@@ -221,19 +221,19 @@ public final class XdpEngine implements PacketEngine {
     if (latestState.version() != deviceState.version()) {
       deviceState = latestState;
       transmitter.setDevice(latestState);
-      traffic.setDevice(latestState);
+      trafficMonitor.setDevice(latestState);
       receiver.setDevice(latestState, device.driver());
       activeDrivers = findActiveDrivers();
     }
-    if (device.ticks() != ticks) {
+    if (device.ticks() != lastDeviceTick) {
       tick();
     }
     int _ = memory.receive().reclaim();
     int work = 0;
     for (QueueDriver driver : activeDrivers) {
-      int before = driver.activeAttachment();
+      int previousAttachment = driver.activeAttachment();
       Optional<QueueSession> session = driver.poll(deviceState.attachment());
-      if (driver.activeAttachment() != before) {
+      if (driver.activeAttachment() != previousAttachment) {
         QueueDriver.updatePollSet(activeDrivers, socketEngine);
       }
       driver.giveUpIfStale();
@@ -263,11 +263,11 @@ public final class XdpEngine implements PacketEngine {
   }
 
   private QueueDriver[] findActiveDrivers() {
-    int activeQueues = device.queues();
+    int activeQueueCount = device.queues();
     return Arrays.stream(drivers)
         .filter(
             driver ->
-                driver.queue().number() < activeQueues || driver.queue().session().isPresent())
+                driver.queue().number() < activeQueueCount || driver.queue().session().isPresent())
         .toArray(QueueDriver[]::new);
   }
 
@@ -293,17 +293,17 @@ public final class XdpEngine implements PacketEngine {
   }
 
   private void tick() {
-    ticks = device.ticks();
+    lastDeviceTick = device.ticks();
     for (QueueDriver driver : activeDrivers) {
       driver.tick(deviceState.carrying());
     }
-    if (traffic.tick()) {
+    if (trafficMonitor.tick()) {
       device.missing(
           "all datagrams for the open ports of "
               + device.name()
               + " arrive through kernel sockets");
     }
-    if (ticks % NEXT_HOP_REPORT_TICKS == 0) {
+    if (lastDeviceTick % NEXT_HOP_REPORT_TICKS == 0) {
       device.inUse(nextHopBuffer, destinations.takeUsed(nextHopBuffer));
     }
   }
@@ -313,9 +313,9 @@ public final class XdpEngine implements PacketEngine {
     if (closed) {
       return;
     }
-    boolean retry = transmitter.hasPending();
+    boolean hasUnsentDatagrams = transmitter.hasPending();
     for (XdpPort port : ports.all()) {
-      retry |= port.queue().size() > 0;
+      hasUnsentDatagrams |= port.queue().size() > 0;
     }
     for (QueueDriver driver : activeDrivers) {
       if (hasPacket(driver.queue().session())) {
@@ -323,7 +323,7 @@ public final class XdpEngine implements PacketEngine {
       }
     }
     hasWaitedSinceSocketPoll = true;
-    socketEngine.await(retry ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
+    socketEngine.await(hasUnsentDatagrams ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
   }
 
   /// Returns whether a bound session's RX ring has a packet, after waking the NIC driver if needed.
@@ -362,7 +362,7 @@ public final class XdpEngine implements PacketEngine {
   @Override
   public BackendReport report() {
     List<Note> notes = new ArrayList<>(device.notes());
-    traffic.note().ifPresent(notes::add);
+    trafficMonitor.note().ifPresent(notes::add);
     if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
       notes.add(FIREWALL_BYPASS_NOTE);
     }

@@ -32,13 +32,13 @@ final class XdpPort implements PacketPort {
   /// address.
   private final AskedAddresses replyAddresses;
 
-  private long deviceVersion = -1;
+  private long deviceStateVersion = -1;
   private boolean canUseXdp;
 
   /// The number of datagrams received since the last [#publishCounts].
   private int unpublishedDatagrams;
 
-  private long receivedBytes;
+  private long unpublishedBytes;
   private volatile boolean open = true;
 
   XdpPort(
@@ -98,23 +98,23 @@ final class XdpPort implements PacketPort {
   /// Adds a received datagram to the counts that [#publishCounts] publishes later.
   void countReceived(int bytes) {
     unpublishedDatagrams++;
-    receivedBytes += bytes;
+    unpublishedBytes += bytes;
   }
 
   /// Adds the accumulated counts to the port's counters. It is called once per batch rather than
   /// per datagram, because writing a cache line that other threads read is slow.
   void publishCounts() {
     if (unpublishedDatagrams > 0) {
-      counters.received(unpublishedDatagrams, receivedBytes);
+      counters.received(unpublishedDatagrams, unpublishedBytes);
       unpublishedDatagrams = 0;
-      receivedBytes = 0;
+      unpublishedBytes = 0;
     }
   }
 
   /// Determines whether the port may send through AF_XDP. It may if it is bound to the wildcard
   /// address, an address of the interface, or a [service address][DeviceState#isServiceAddress].
   void updateDevice(DeviceState device) {
-    deviceVersion = device.version();
+    deviceStateVersion = device.version();
     canUseXdp = !hasSpecificAddress;
     for (int i = 0; !canUseXdp && i < device.network().addresses().size(); i++) {
       OwnAddress localAddress = device.network().addresses().get(i);
@@ -128,7 +128,7 @@ final class XdpPort implements PacketPort {
 
   /// Returns whether the device's state has changed since the last call of [#updateDevice].
   boolean isDeviceStale(DeviceState device) {
-    return deviceVersion != device.version();
+    return deviceStateVersion != device.version();
   }
 
   /// Returns whether the port may send through AF_XDP.

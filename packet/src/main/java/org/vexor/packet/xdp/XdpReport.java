@@ -37,7 +37,7 @@ final class XdpReport {
                     .toList(),
                 device.asked().label(),
                 state.mode()));
-    Map<String, Long> counters = sumStatistics(queues);
+    Map<String, Long> kernelCounters = sumStatistics(queues);
     if (state.carrying()) {
       return new BackendReport(
           Backend.AF_XDP,
@@ -45,14 +45,14 @@ final class XdpReport {
           nic,
           state.since(),
           List.of(Attempt.inUse(Backend.AF_XDP)),
-          counters,
+          kernelCounters,
           notes);
     }
     List<Attempt> attempts = new ArrayList<>();
     attempts.add(new Attempt(Backend.AF_XDP, state.outcome(), state.remedy()));
     attempts.addAll(socketReport.attempts());
     return new BackendReport(
-        socketReport.backend(), socketReport.mode(), nic, state.since(), attempts, counters);
+        socketReport.backend(), socketReport.mode(), nic, state.since(), attempts, kernelCounters);
   }
 
   /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.

@@ -48,7 +48,7 @@ final class GroTest {
     int[] lengths = {700, 700, 700, 90, 0, 1_000, 1_000, 0, 0, 1, 1, 999};
     for (int i = 0; i < 10 * lengths.length; i++) {
       int length = lengths[i % lengths.length];
-      queue(port, length, i);
+      queueDatagram(port, length, i);
       expected.add(length == 0 ? "empty" : length + " bytes of " + i);
     }
     runUntil(() -> received.size() == expected.size());
@@ -59,9 +59,9 @@ final class GroTest {
   void countsEachOversizedDatagram() {
     PacketPort port = openWithGro((_, _) -> {});
     for (int i = 0; i < 5; i++) {
-      queue(port, MAX_PAYLOAD_BYTES + 1, i);
+      queueDatagram(port, MAX_PAYLOAD_BYTES + 1, i);
     }
-    queue(port, MAX_PAYLOAD_BYTES, 5);
+    queueDatagram(port, MAX_PAYLOAD_BYTES, 5);
     runUntil(() -> port.counters().received() == 1);
     assertEquals(5, port.counters().dropped(DropReason.RECEIVE_TRUNCATED));
   }
@@ -80,7 +80,7 @@ final class GroTest {
     PacketPort groPort = openWithGro(retaining);
     PacketPort plainPort = engine.open(LOOPBACK, retaining);
     for (int i = 0; i < 100; i++) {
-      queue(i / 5 % 2 == 0 ? groPort : plainPort, 500, i);
+      queueDatagram(i / 5 % 2 == 0 ? groPort : plainPort, 500, i);
     }
     runUntil(() -> engine.counters().received() == 100);
     assertTrue(retained.size() > FRAMES / 2, "retained only " + retained.size());
@@ -99,7 +99,7 @@ final class GroTest {
               }
             });
     for (int i = 0; i < 4; i++) {
-      queue(port, 500, i);
+      queueDatagram(port, 500, i);
     }
     assertThrows(IllegalStateException.class, () -> runUntil(() -> received.size() == 4));
     runUntil(() -> received.size() == 4);
@@ -110,14 +110,14 @@ final class GroTest {
   void countsTheRestOfABufferWhenTheHandlerClosesThePort() {
     PacketPort port = openWithGro((receivingPort, _) -> receivingPort.close());
     for (int i = 0; i < 10; i++) {
-      queue(port, 500, i);
+      queueDatagram(port, 500, i);
     }
     runUntil(() -> port.counters().received() == 1);
     assertEquals(9, port.counters().dropped(DropReason.RECEIVE_PORT_CLOSED));
   }
 
   @Test
-  void refusesThePortOfAnotherEngine() {
+  void cannotEnableGroForPortOfAnotherEngine() {
     assertFalse(engine.enableGro(sender));
   }
 
@@ -128,7 +128,7 @@ final class GroTest {
   }
 
   /// Queues a datagram whose bytes all equal `value`.
-  private void queue(PacketPort receiver, int length, int value) {
+  private void queueDatagram(PacketPort receiver, int length, int value) {
     MemorySegment payload = MemorySegment.ofArray(new byte[length]).fill((byte) value);
     assertTrue(sender.send(payload, 0, length, receiver.localEndpoint()));
   }

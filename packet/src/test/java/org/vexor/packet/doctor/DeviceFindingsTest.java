@@ -89,7 +89,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void healthyInterfacePassesAllChecks() {
+  void healthyInterfacePassesBasicChecks() {
     for (String topic : List.of("link", "driver", "xdp_program", "mtu", "rss", "offloads")) {
       assertEquals(State.OK, find(healthy(), topic).state(), topic);
     }

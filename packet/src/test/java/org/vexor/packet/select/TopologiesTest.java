@@ -298,7 +298,7 @@ final class TopologiesTest {
       topology.addresses().forEach(lab::warmUp);
       // Test one server address at a time.
       for (String serverAddress : topology.addresses()) {
-        long kernelDatagramsBefore = kernelDatagrams(hosts.left());
+        long kernelDatagramsBefore = readKernelDatagramCount(hosts.left());
         long receivedBefore = port.counters().received();
         PacketPort client = lab.client(topology.clientAddress(), serverAddress);
         for (int i = 0; i < REQUESTS; i += BATCH_SIZE) {
@@ -310,7 +310,9 @@ final class TopologiesTest {
         boolean encapsulated =
             topology == Topology.VXLAN && serverAddress.equals(topology.addresses().getFirst());
         long viaKernelSockets =
-            kernelDatagrams(hosts.left()) - kernelDatagramsBefore - (encapsulated ? REQUESTS : 0);
+            readKernelDatagramCount(hosts.left())
+                - kernelDatagramsBefore
+                - (encapsulated ? REQUESTS : 0);
         if (viaKernelSockets > 0) {
           // Send more requests. The report's note about kernel sockets appears only if the majority
           // of recent datagrams, including those to other addresses, arrived through them.
@@ -349,7 +351,7 @@ final class TopologiesTest {
 
   /// Returns the number of UDP datagrams that the host's kernel has delivered to sockets
   /// (InDatagrams).
-  private static long kernelDatagrams(VirtualHosts.Host host) {
+  private static long readKernelDatagramCount(VirtualHosts.Host host) {
     Matcher counts = Pattern.compile("(?m)^Udp: (\\d+)").matcher(host.run("cat", "/proc/net/snmp"));
     assertTrue(counts.find());
     return Long.parseLong(counts.group(1));

@@ -232,7 +232,7 @@ public abstract class SocketEngineContract {
   void companionEndsAwaitAndIsPolledUntilRemoved() {
     try (PacketEngine engine = engine(OPTIONS);
         var signal = new EventFd()) {
-      var pollCount = new int[1];
+      var handledSignalCount = new int[1];
       var companion =
           new Companion() {
             @Override
@@ -243,7 +243,7 @@ public abstract class SocketEngineContract {
             @Override
             public int doWork() {
               int work = signal.drain() ? 1 : 0;
-              pollCount[0] += work;
+              handledSignalCount[0] += work;
               return work;
             }
           };
@@ -253,14 +253,14 @@ public abstract class SocketEngineContract {
         signal.signal();
         engine.await(TIMEOUT_NS);
         int expectedCount = i;
-        drive(() -> pollCount[0] == expectedCount, engine);
+        drive(() -> handledSignalCount[0] == expectedCount, engine);
       }
       engine.leave(companion);
       signal.signal();
       engine.await(1);
       assertTrue(send(port, 40, port.localEndpoint()));
       drive(() -> port.counters().received() == 1, engine);
-      assertEquals(3, pollCount[0]);
+      assertEquals(3, handledSignalCount[0]);
     }
   }
 

@@ -29,7 +29,7 @@ final class SocketPortTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(16, 16);
 
-  private final List<Integer> lengths = new ArrayList<>();
+  private final List<Integer> receivedLengths = new ArrayList<>();
 
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0:0|239.4.3.2", "[::]:0|ff01::4321"})
@@ -39,7 +39,8 @@ final class SocketPortTest {
     int interfaceIndex = multicastInterface(wildcard.isIpv4());
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort member =
-          engine.open(PortOptions.bind(wildcard), (_, datagram) -> lengths.add(datagram.length()));
+          engine.open(
+              PortOptions.bind(wildcard), (_, datagram) -> receivedLengths.add(datagram.length()));
       PacketPort sender = engine.open(PortOptions.bind(wildcard), (_, _) -> {});
       assertTrue(sender.set(PortSetting.MULTICAST_INTERFACE, interfaceIndex));
       Endpoint target =
@@ -55,7 +56,7 @@ final class SocketPortTest {
       Endpoint unicastTarget = wildcard.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
       send(sender, 3, unicastTarget.withPort(target.port()));
       drive(engine, 2);
-      assertEquals(List.of(1, 3), lengths);
+      assertEquals(List.of(1, 3), receivedLengths);
     }
   }
 
@@ -100,12 +101,12 @@ final class SocketPortTest {
   @Test
   void reuseAddressAllowsSamePortOnAnotherAddress() {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
-      PortOptions loopback = PortOptions.bind(Endpoint.loopback(0)).withReuseAddress();
-      PacketPort first = engine.open(loopback, (_, _) -> {});
-      Endpoint wildcard = Endpoint.parse("0.0.0.0:" + first.localEndpoint().port());
-      PortOptions second = PortOptions.bind(wildcard);
-      assertThrows(PortException.class, () -> engine.open(second, (_, _) -> {}));
-      engine.open(second.withReuseAddress(), (_, _) -> {}).close();
+      PortOptions loopbackOptions = PortOptions.bind(Endpoint.loopback(0)).withReuseAddress();
+      PacketPort loopbackPort = engine.open(loopbackOptions, (_, _) -> {});
+      Endpoint wildcard = Endpoint.parse("0.0.0.0:" + loopbackPort.localEndpoint().port());
+      PortOptions wildcardOptions = PortOptions.bind(wildcard);
+      assertThrows(PortException.class, () -> engine.open(wildcardOptions, (_, _) -> {}));
+      engine.open(wildcardOptions.withReuseAddress(), (_, _) -> {}).close();
     }
   }
 
@@ -116,11 +117,11 @@ final class SocketPortTest {
   /// Polls the engine until the given total number of datagrams has been received.
   private void drive(PacketEngine engine, int datagrams) {
     long start = System.nanoTime();
-    while (lengths.size() < datagrams) {
+    while (receivedLengths.size() < datagrams) {
       if (engine.doWork() == 0) {
         engine.await(TIMEOUT_NS);
       }
-      assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> "received only " + lengths);
+      assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> "received only " + receivedLengths);
     }
   }
 }

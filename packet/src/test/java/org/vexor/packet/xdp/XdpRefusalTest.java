@@ -129,7 +129,7 @@ final class XdpRefusalTest {
 
   @Test
   void reportsQueueAndModeConflicts() {
-    try (XdpEngine first = open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC))) {
+    try (XdpEngine firstEngine = open(XdpLab.smallRingOptions().withMode(DeviceMode.GENERIC))) {
       PortException queueError =
           assertThrows(
               PortException.class,
@@ -138,7 +138,7 @@ final class XdpRefusalTest {
       PortException modeError =
           assertThrows(PortException.class, () -> open(XdpLab.smallRingOptions()).close());
       assertMessageContains(modeError, "attached in mode generic");
-      assertTrue(first.report().toText().startsWith("AF_XDP"));
+      assertTrue(firstEngine.report().toText().startsWith("AF_XDP"));
     }
   }
 

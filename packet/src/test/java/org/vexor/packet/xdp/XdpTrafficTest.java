@@ -124,13 +124,13 @@ final class XdpTrafficTest {
   @Test
   void dispatchesByAddressWhenAddressIsAdded() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      String first = lab.hosts().left().ipv4();
+      String firstAddress = lab.hosts().left().ipv4();
       String secondAddress = "10.77.0.9";
       PacketPort wildcardPort = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort boundPort = lab.openXdpPort(first, 7000);
+      PacketPort boundPort = lab.openXdpPort(firstAddress, 7000);
       PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
-      lab.exchange(peerPort, "wildcard, first", lab.endpointOf(first, wildcardPort));
-      lab.exchange(peerPort, "bound, first", lab.endpointOf(first, boundPort));
+      lab.exchange(peerPort, "wildcard, first", lab.endpointOf(firstAddress, wildcardPort));
+      lab.exchange(peerPort, "bound, first", lab.endpointOf(firstAddress, boundPort));
       lab.hosts().left().ip("addr", "add", secondAddress + "/24", "dev", "v0");
       try (BatchEngine otherEngine =
           lab.register(

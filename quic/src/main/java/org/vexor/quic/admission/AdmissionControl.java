@@ -69,7 +69,7 @@ public final class AdmissionControl {
   synchronized Optional<AdmissionOutcome> exceededLimit(InetAddress client) {
     var network = ClientNetwork.of(client);
     Usage clientUsage = usageByNetwork.getOrDefault(network, Usage.NONE);
-    if (!rates.allow(network)) {
+    if (!rates.allows(network)) {
       return Optional.of(AdmissionOutcome.TOO_OFTEN);
     }
     if (total.connections >= limits.connections()) {

@@ -35,7 +35,7 @@ final class ArrivalRates {
 
   /// Returns whether another handshake from `client` is within the rate limits. Also returns false
   /// if the client is not tracked yet and the address table is full.
-  boolean allow(ClientNetwork client) {
+  boolean allows(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
     if (totalWindow.used(nowNs) >= limits.newPerSecond()) {
       return false;

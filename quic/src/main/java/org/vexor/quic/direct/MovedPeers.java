@@ -26,14 +26,14 @@ public final class MovedPeers {
 
   /// Records a migration. Called when quiche has validated the peer's new address. The address is
   /// read from the channel, because the port in Netty's event is byte-swapped before Netty 4.2.22.
-  public void moved(QuicChannel peer) {
-    DirectConnection direct = peer.attr(DirectConnection.KEY).get();
+  public void moved(QuicChannel channel) {
+    DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     if (direct != null
-        && peer.remoteSocketAddress() instanceof InetSocketAddress currentAddress
+        && channel.remoteSocketAddress() instanceof InetSocketAddress currentAddress
         && !currentAddress.equals(direct.initialAddress())) {
       direct.setMigratedAddress(currentAddress);
       if (redirects.put(direct.initialAddress(), currentAddress) == null) {
-        var _ = peer.closeFuture().addListener(_ -> redirects.remove(direct.initialAddress()));
+        var _ = channel.closeFuture().addListener(_ -> redirects.remove(direct.initialAddress()));
       }
     }
   }
@@ -42,12 +42,12 @@ public final class MovedPeers {
   /// Thread-safe.
   ///
   /// @param initialAddress the peer's address during the handshake
-  public static InetSocketAddress placeOf(QuicChannel peer, InetSocketAddress initialAddress) {
-    DirectConnection direct = peer.attr(DirectConnection.KEY).get();
+  public static InetSocketAddress placeOf(QuicChannel channel, InetSocketAddress initialAddress) {
+    DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     if (direct != null && direct.migratedAddress().isPresent()) {
       return direct.migratedAddress().get();
     }
-    return peer.remoteSocketAddress() instanceof InetSocketAddress currentAddress
+    return channel.remoteSocketAddress() instanceof InetSocketAddress currentAddress
         ? currentAddress
         : initialAddress;
   }

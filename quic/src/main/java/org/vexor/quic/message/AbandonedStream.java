@@ -14,8 +14,8 @@ public final class AbandonedStream {
 
   /// Opens and resets a stream, if the peer's limit allows one. Event loop only.
   public static void send(QuicChannel channel) {
-    Object connection = QuicheCalls.connection(channel);
-    long address = QuicheCalls.address(connection);
+    Object quicheConnection = QuicheCalls.connection(channel);
+    long address = QuicheCalls.address(quicheConnection);
     if (address == -1 || QuicheCalls.streamsLeft(address) <= 0) {
       return;
     }

@@ -15,7 +15,7 @@ public final class MessageReceiver {
   private static final int STOP_SENDING_CODE = 0;
 
   private final QuicChannel channel;
-  private final Object connection;
+  private final Object quicheConnection;
   private final Scratch scratch;
   private final int maxBytes;
   private final long timeoutNs;
@@ -40,7 +40,7 @@ public final class MessageReceiver {
               + " bytes");
     }
     this.channel = channel;
-    this.connection = QuicheCalls.connection(channel);
+    this.quicheConnection = QuicheCalls.connection(channel);
     this.scratch = Scratch.ofThread();
     this.maxBytes = maxBytes;
     this.timeoutNs = timeoutNs;
@@ -52,7 +52,7 @@ public final class MessageReceiver {
   /// @return whether reading stopped at that limit, in which case more streams may be readable
   public boolean read(long nowNs) {
     int remaining = sink.allowance();
-    long address = QuicheCalls.address(connection);
+    long address = QuicheCalls.address(quicheConnection);
     if (address == -1) {
       return false;
     }
@@ -78,7 +78,7 @@ public final class MessageReceiver {
       count = QuicheCalls.next(iterator, streams);
       for (int i = 0; i < count; i++) {
         // The sink may have closed the connection, in which case the address is -1.
-        long address = QuicheCalls.address(connection);
+        long address = QuicheCalls.address(quicheConnection);
         if (remaining-- == 0 || address == -1) {
           return address != -1;
         }
@@ -155,7 +155,7 @@ public final class MessageReceiver {
   /// Discards the incomplete messages whose timeout has expired, and sends STOP_SENDING for their
   /// streams.
   public void expire(long nowNs) {
-    long address = QuicheCalls.address(connection);
+    long address = QuicheCalls.address(quicheConnection);
     if (address == -1 || partialMessages.isEmpty()) {
       return;
     }
@@ -184,7 +184,7 @@ public final class MessageReceiver {
   /// Sends the flow control updates that result from reading. This is needed only if [#read] was
   /// called outside the event loop's processing of received packets.
   public void flush() {
-    if (QuicheCalls.address(connection) != -1) {
+    if (QuicheCalls.address(quicheConnection) != -1) {
       QuicheCalls.sendAndFlush(channel);
     }
   }

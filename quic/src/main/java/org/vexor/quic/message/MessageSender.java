@@ -42,7 +42,7 @@ public final class MessageSender<T> {
   private static final int INITIAL_SLOTS = 16;
 
   private final QuicChannel channel;
-  private final Object connection;
+  private final Object quicheConnection;
   private final Scratch scratch;
   private final Outcome<T> outcome;
   private final int maxInFlight;
@@ -79,7 +79,7 @@ public final class MessageSender<T> {
       QuicChannel channel, int maxInFlight, Outcome<T> outcome, Runnable sendPackets) {
     this.sendPackets = sendPackets;
     this.channel = channel;
-    this.connection = QuicheCalls.connection(channel);
+    this.quicheConnection = QuicheCalls.connection(channel);
     this.scratch = Scratch.ofThread();
     this.outcome = outcome;
     this.maxInFlight = maxInFlight;
@@ -87,7 +87,7 @@ public final class MessageSender<T> {
 
   /// Returns how many more streams the peer allows.
   public long credit() {
-    long address = QuicheCalls.address(connection);
+    long address = QuicheCalls.address(quicheConnection);
     return address == -1 ? 0 : QuicheCalls.streamsLeft(address);
   }
 
@@ -97,7 +97,7 @@ public final class MessageSender<T> {
   /// @param bytes the content, 1 to 65,535 bytes, which must not change until it is acknowledged
   /// @param nowNs the current time, which is passed back with the outcome
   public Taken offer(T message, byte[] bytes, long nowNs) {
-    long address = QuicheCalls.address(connection);
+    long address = QuicheCalls.address(quicheConnection);
     if (address == -1) {
       return Taken.CLOSED;
     }
@@ -164,7 +164,7 @@ public final class MessageSender<T> {
   /// written message. Call it when packets have arrived.
   public void settle() {
     while (head != tail) {
-      long address = QuicheCalls.address(connection);
+      long address = QuicheCalls.address(quicheConnection);
       if (address == -1) {
         return;
       }
@@ -201,7 +201,7 @@ public final class MessageSender<T> {
   /// Sends the accepted messages. This is not needed while the event loop is processing received
   /// packets, because it flushes afterwards.
   public void flush() {
-    if (QuicheCalls.address(connection) != -1) {
+    if (QuicheCalls.address(quicheConnection) != -1) {
       sendPackets.run();
     }
   }

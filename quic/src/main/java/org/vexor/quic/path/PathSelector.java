@@ -19,7 +19,7 @@ public final class PathSelector {
   /// success in between, direct traffic is assumed to be blocked. Under
   /// [RoutePolicy#TUNNEL_IF_DIRECT_FAILS], new connections then go straight to the tunnel, if one
   /// is available, until a direct connection succeeds again.
-  private static final int BLOCKED_AFTER_PEERS = 3;
+  private static final int BLOCKED_AFTER_FALLBACKS = 3;
 
   private final Route direct;
   private final Supplier<Optional<Route>> tunnel;
@@ -33,7 +33,7 @@ public final class PathSelector {
   /// [PathOptions#returnInterval].
   private final ExpiringAddressSet recentlyTried;
 
-  private final AtomicInteger consecutiveTunnelOnlyPeers = new AtomicInteger();
+  private final AtomicInteger consecutiveFallbacks = new AtomicInteger();
 
   /// Creates a selector.
   ///
@@ -75,7 +75,7 @@ public final class PathSelector {
           selection.connectWithoutFallback(direct);
         } else if (recentlyFailed.contains(request.remote(), timer.nowNs())) {
           selection.skipDirect(tunnelRoute.get(), Reason.DIRECT_FAILED_RECENTLY);
-        } else if (consecutiveTunnelOnlyPeers.get() >= BLOCKED_AFTER_PEERS) {
+        } else if (consecutiveFallbacks.get() >= BLOCKED_AFTER_FALLBACKS) {
           selection.skipDirect(tunnelRoute.get(), Reason.DIRECT_DOWN);
         } else {
           selection.withFallback(direct, tunnelRoute.get(), options.directTimeout());
@@ -128,11 +128,11 @@ public final class PathSelector {
         switch (attempt.outcome()) {
           case CONNECTED -> {
             recentlyFailed.remove(remote);
-            consecutiveTunnelOnlyPeers.set(0);
+            consecutiveFallbacks.set(0);
           }
           case FAILED -> {
             if (anyRouteConnected(selection)) {
-              consecutiveTunnelOnlyPeers.incrementAndGet();
+              consecutiveFallbacks.incrementAndGet();
             }
             recentlyFailed.add(remote, timer.nowNs());
             recentlyTried.add(remote, timer.nowNs());

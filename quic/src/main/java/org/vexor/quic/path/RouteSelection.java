@@ -153,14 +153,14 @@ final class RouteSelection {
             .whenComplete(
                 (connection, failure) -> {
                   if (failure == null) {
-                    connected(runningAttempt, connection, successReason);
+                    onAttemptConnected(runningAttempt, connection, successReason);
                   } else {
-                    failed(runningAttempt, failure, onFailure);
+                    onAttemptFailed(runningAttempt, failure, onFailure);
                   }
                 });
   }
 
-  private void connected(RunningAttempt winner, QuicConnection connection, Reason reason) {
+  private void onAttemptConnected(RunningAttempt winner, QuicConnection connection, Reason reason) {
     synchronized (this) {
       running.remove(winner);
       if (!decided) {
@@ -177,7 +177,8 @@ final class RouteSelection {
     result.complete(new RoutedConnection(connection, decision));
   }
 
-  private void failed(RunningAttempt failedAttempt, Throwable failure, FailureAction onFailure) {
+  private void onAttemptFailed(
+      RunningAttempt failedAttempt, Throwable failure, FailureAction onFailure) {
     synchronized (this) {
       running.remove(failedAttempt);
       if (decided) {

@@ -38,12 +38,12 @@ final class RetryTokensTest {
   @Property(tries = 200)
   void aTokenIsValidOnlyForItsAddress(
       @ForAll @Size(max = 20) byte[] connectionId,
-      @ForAll @IntRange(min = 1, max = 100) int host,
+      @ForAll @IntRange(min = 1, max = 100) int lastOctet,
       @ForAll @IntRange(min = 1, max = 65_534) int port) {
-    byte[] token = tokens.issue(address(host, port), connectionId);
-    assertEquals(TokenVerdict.VALID, tokens.check(token, address(host, port)));
-    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(host + 1, port)));
-    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(host, port + 1)));
+    byte[] token = tokens.issue(address(lastOctet, port), connectionId);
+    assertEquals(TokenVerdict.VALID, tokens.check(token, address(lastOctet, port)));
+    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(lastOctet + 1, port)));
+    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(lastOctet, port + 1)));
   }
 
   @Property(tries = 500)

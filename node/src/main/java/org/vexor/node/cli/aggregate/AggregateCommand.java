@@ -94,7 +94,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   @Override
   public List<?> validate() throws UserException, ConfigException {
     var registry = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, () -> 0);
-    return List.of(registry, authenticator(), certificate());
+    return List.of(registry, authenticator(), loadTlsIdentity());
   }
 
   @Override
@@ -102,7 +102,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
     Optional<TcpTlsContext> tls =
-        certificate().map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
+        loadTlsIdentity().map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
     if (tls.isEmpty() && !listensOnLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
@@ -112,7 +112,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     var termination = new CompletableFuture<Optional<NodeFailure>>();
     StopSignal stopSignal =
         StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
-    try (var feed = MetricsOption.feed("aggregate", components)) {
+    try (var feed = MetricsOption.createFeed("aggregate", components)) {
       var aggregator = new Aggregator(authenticator, registry, feed);
       try (var httpPort = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
           var supervisor = new Supervisor(System::nanoTime, log)) {
@@ -180,7 +180,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return reportSecret.map(secret -> new TokenAuthenticator(secret, readSecret));
   }
 
-  private Optional<TlsIdentity> certificate() throws UserException {
+  private Optional<TlsIdentity> loadTlsIdentity() throws UserException {
     if (cert == null && key == null) {
       return Optional.empty();
     }
@@ -200,7 +200,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     HangupSignal.on(
         () -> {
           try {
-            certificate().ifPresent(currentIdentity::set);
+            loadTlsIdentity().ifPresent(currentIdentity::set);
             log.info("certificate reloaded");
           } catch (UserException e) {
             log.warn("keeping the old certificate: " + e.getMessage());

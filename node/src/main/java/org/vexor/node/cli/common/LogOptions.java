@@ -93,7 +93,7 @@ public final class LogOptions {
     command.addMixin(MIXIN_NAME, CommandSpec.forAnnotatedObject(new LogOptions()));
   }
 
-  private static Optional<LogOptions> of(CommandSpec command) {
+  private static Optional<LogOptions> optionsOf(CommandSpec command) {
     return Optional.ofNullable(command.mixins().get(MIXIN_NAME))
         .map(mixin -> (LogOptions) mixin.userObject());
   }
@@ -101,13 +101,13 @@ public final class LogOptions {
   /// Whether `--quiet` or `--log-format json` is set. Either one suppresses the line of text that
   /// `vexor run` prints for each slot.
   public static boolean isTerse(CommandSpec command) {
-    return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
+    return optionsOf(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
 
   /// Whether `--log` is set. If it is, `proxy` and `tunnel` write their status lines to the log
   /// instead of standard output, where scripts otherwise wait for them.
   public static boolean hasDestination(CommandSpec command) {
-    return of(command).filter(log -> log.file != null).isPresent();
+    return optionsOf(command).filter(log -> log.file != null).isPresent();
   }
 
   /// Redirects the output of `rootCommandLine`. If `command` has the logging options, this replaces
@@ -118,7 +118,7 @@ public final class LogOptions {
   /// @throws UserException if the log file cannot be opened
   public static void redirectOutput(CommandLine rootCommandLine, CommandSpec command)
       throws UserException {
-    Optional<LogOptions> options = of(command);
+    Optional<LogOptions> options = optionsOf(command);
     if (options.isPresent()) {
       options.get().install(rootCommandLine, command.name());
     } else if (!UNESCAPED_COMMANDS.contains(command.name())) {

@@ -111,7 +111,7 @@ public final class MasqueOptions implements Validated {
 
   /// Whether `--enable-masque` or `--masque-proxy-host` is set, either on the command line or
   /// through its environment variable. The `[masque]` table is not considered.
-  public boolean isOnCommandLine() {
+  public boolean isProxyOptionSet() {
     return enabled || host != null;
   }
 

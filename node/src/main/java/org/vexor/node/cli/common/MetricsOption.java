@@ -121,7 +121,8 @@ public class MetricsOption implements Validated {
 
   /// Creates the dashboard feed, and adds the status of the process's log and event outputs to
   /// `components`.
-  public static PageFeed feed(String commandName, Components components) throws UserException {
+  public static PageFeed createFeed(String commandName, Components components)
+      throws UserException {
     components.add(LineOutput::statusOfAll);
     try {
       return new PageFeed(commandName, BuildVersion.version(), components);

@@ -101,9 +101,9 @@ final class CertificateProbe implements BlockListener {
   /// Adds the result of the `certificate` check to `report`.
   void addResultTo(ClusterReport report) {
     if (isVerified()) {
-      report.ok("certificate", "verified the finalization of slot " + verifiedSlot.getAsLong());
+      report.addOk("certificate", "verified the finalization of slot " + verifiedSlot.getAsLong());
     } else {
-      report.problem(
+      report.addProblem(
           "certificate",
           lastRejection.orElse(
               "no certificate in " + completeBlockCount.sum() + " complete blocks"),

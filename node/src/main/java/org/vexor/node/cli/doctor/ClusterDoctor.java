@@ -39,7 +39,7 @@ public final class ClusterDoctor {
   private final ClusterReport report;
 
   /// An RPC query that returns the text to show in the report.
-  private interface RpcCheck {
+  private interface RpcQuery {
     String run() throws RpcException;
   }
 
@@ -70,16 +70,16 @@ public final class ClusterDoctor {
     Optional<EpochFollower> follower = checkRpc();
     try {
       if (plan.isEmpty()) {
-        report.skipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
+        report.addSkipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
       } else {
         new TrialNode(plan.get(), follower, clockNs).run(tvuAddress, timeout, report);
       }
     } catch (PortException e) {
-      report.problem(
+      report.addProblem(
           "gossip",
           String.valueOf(e.getMessage()),
           "if a port is in use, stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
-      report.skipped("needs gossip", "shreds", "repair", "certificate");
+      report.addSkipped("needs gossip", "shreds", "repair", "certificate");
     } finally {
       follower.ifPresent(EpochFollower::close);
     }
@@ -92,8 +92,8 @@ public final class ClusterDoctor {
     Entrypoints.Survey survey = config.entrypoints().query();
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
     if (survey.shredVersion().isEmpty()) {
-      report.problem("entrypoint", survey.problem(), fix);
-      report.skipped("needs an entrypoint", "gossip_port", "tvu_port");
+      report.addProblem("entrypoint", survey.problem(), fix);
+      report.addSkipped("needs an entrypoint", "gossip_port", "tvu_port");
       return Optional.empty();
     }
     int shredVersion = survey.shredVersion().getAsInt();
@@ -106,9 +106,9 @@ public final class ClusterDoctor {
                 shredVersion,
                 publicAddress.address().getHostAddress());
     if (survey.failures().isEmpty()) {
-      report.ok("entrypoint", summary);
+      report.addOk("entrypoint", summary);
     } else {
-      report.warn(
+      report.addWarning(
           "entrypoint",
           summary + "; no response from " + String.join(", ", survey.failures()),
           fix);
@@ -129,13 +129,13 @@ public final class ClusterDoctor {
     String port =
         bindAddress.port() == 0 ? "an ephemeral UDP port" : "UDP port " + bindAddress.port();
     switch (PortCheck.of(bindAddress, survey, PORT_CHECK_TIMEOUT)) {
-      case PortCheck.Reachable _ -> report.ok(checkName, "the entrypoint reaches " + port);
+      case PortCheck.Reachable _ -> report.addOk(checkName, "the entrypoint reaches " + port);
       case PortCheck.Unreachable _ ->
-          report.problem(
+          report.addProblem(
               checkName,
               "the entrypoint cannot reach " + port,
               "allow it in the firewall, and forward it if this host is behind NAT");
-      case PortCheck.Failed(String reason) -> report.skipped(reason, checkName);
+      case PortCheck.Failed(String reason) -> report.addSkipped(reason, checkName);
     }
   }
 
@@ -160,16 +160,16 @@ public final class ClusterDoctor {
                           orUnknown(() -> rpc.genesisHash().toString())));
       checkClock(client.clockOffset());
       if (!isResponding) {
-        report.skipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
+        report.addSkipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
         return Optional.empty();
       }
       if (!client.troubles().isEmpty()) {
-        report.warn("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
+        report.addWarning("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
       }
       checkLookupTables(rpc);
       EpochFollower follower = EpochFollower.start(clients.openWithPriority());
       EpochFollower.Known epochState = follower.known();
-      report.ok(
+      report.addOk(
           "leader_schedule",
           "slot %d, epoch %d; leaders known to slot %d; %d staked identities"
               .formatted(
@@ -180,15 +180,15 @@ public final class ClusterDoctor {
       checkValidatorSet(follower);
       return Optional.of(follower);
     } catch (RpcException e) {
-      report.problem("leader_schedule", String.valueOf(e.getMessage()), RPC_FIX);
-      report.skipped("needs the leader schedule", "validator_set");
+      report.addProblem("leader_schedule", String.valueOf(e.getMessage()), RPC_FIX);
+      report.addSkipped("needs the leader schedule", "validator_set");
       return Optional.empty();
     }
   }
 
   /// Returns the result of an optional RPC query, or `unknown` with the error code if the query
   /// fails. RPC providers may block methods that a node does not need.
-  private static String orUnknown(RpcCheck query) {
+  private static String orUnknown(RpcQuery query) {
     try {
       return query.run();
     } catch (RpcException e) {
@@ -198,12 +198,12 @@ public final class ClusterDoctor {
 
   /// Runs `query` as the check named `name`, reports the result, and returns whether the query
   /// succeeded.
-  private boolean runCheck(String name, RpcCheck query) {
+  private boolean runCheck(String name, RpcQuery query) {
     try {
-      report.ok(name, query.run());
+      report.addOk(name, query.run());
       return true;
     } catch (RpcException e) {
-      report.problem(name, String.valueOf(e.getMessage()), RPC_FIX);
+      report.addProblem(name, String.valueOf(e.getMessage()), RPC_FIX);
       return false;
     }
   }
@@ -211,23 +211,23 @@ public final class ClusterDoctor {
   private void checkLookupTables(ClusterRpc rpc) {
     try {
       var _ = rpc.addressTables(List.of(Pubkey.ZERO));
-      report.ok("lookup_tables", "getMultipleAccounts is available");
+      report.addOk("lookup_tables", "getMultipleAccounts is available");
     } catch (RpcException e) {
-      report.warn(
+      report.addWarning(
           "lookup_tables", "account filters will miss transactions: " + e.getMessage(), RPC_FIX);
     }
   }
 
   private void checkClock(Optional<Duration> offset) {
     if (offset.isEmpty()) {
-      report.skipped("no Date header from the RPC node", "clock");
+      report.addSkipped("no Date header from the RPC node", "clock");
       return;
     }
     ClockSkew.describe(offset.get())
         .ifPresentOrElse(
-            reason -> report.problem("clock", reason, ClockSkew.FIX),
+            reason -> report.addProblem("clock", reason, ClockSkew.FIX),
             () ->
-                report.ok(
+                report.addOk(
                     "clock",
                     "within %d s of the RPC node's".formatted(offset.get().abs().toSeconds() + 1)));
   }
@@ -235,14 +235,14 @@ public final class ClusterDoctor {
   private void checkValidatorSet(EpochFollower follower) {
     Optional<RankMap> validatorSet = follower.ranks(follower.known().slot());
     if (validatorSet.isPresent()) {
-      report.ok(
+      report.addOk(
           "validator_set",
           "%d validators in epoch %d"
               .formatted(validatorSet.get().validators().size(), validatorSet.get().epoch()));
     } else if (follower.terms().consensus() instanceof Consensus.Tower) {
-      report.skipped("the cluster runs Tower consensus", "validator_set");
+      report.addSkipped("the cluster runs Tower consensus", "validator_set");
     } else {
-      report.problem("validator_set", follower.ranksFailure().orElse("not available"), RPC_FIX);
+      report.addProblem("validator_set", follower.ranksFailure().orElse("not available"), RPC_FIX);
     }
   }
 }

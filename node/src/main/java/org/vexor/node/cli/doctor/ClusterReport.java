@@ -33,22 +33,22 @@ public final class ClusterReport {
   }
 
   /// Adds a finding that the check named `check` passed.
-  void ok(String check, String detail) {
+  void addOk(String check, String detail) {
     add(check, State.OK, detail);
   }
 
   /// Adds a warning with a suggested fix. A warning does not affect [#passed].
-  void warn(String check, String detail, String fix) {
+  void addWarning(String check, String detail, String fix) {
     add(check, State.WARN, detail, Remedy.advice(fix));
   }
 
   /// Adds a finding that the check named `check` failed, with a suggested fix.
-  void problem(String check, String detail, String fix) {
+  void addProblem(String check, String detail, String fix) {
     add(check, State.PROBLEM, detail, Remedy.advice(fix));
   }
 
   /// Adds a finding for each of `checks`, saying that it was not run for the given reason.
-  void skipped(String reason, String... checks) {
+  void addSkipped(String reason, String... checks) {
     for (String check : checks) {
       add(check, State.UNKNOWN, "not checked: " + reason);
     }

@@ -142,7 +142,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException, InterruptedException {
     RunOnlyOptions.reportIgnored(spec);
-    if (proxy == null && masque.isOnCommandLine()) {
+    if (proxy == null && masque.isProxyOptionSet()) {
       int proxyExitCode = examineNodeProxy();
       return cluster.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
     }

@@ -129,19 +129,19 @@ final class TrialNode implements Service {
       Membership membership, TvuReceiver receiver, RepairClient repair, ClusterReport report) {
     List<KnownContact> peers = membership.node().contacts();
     if (peers.isEmpty()) {
-      report.problem(
+      report.addProblem(
           "gossip",
           "no peers",
           "check the clock, and that UDP passes both ways on the gossip port");
     } else {
-      report.ok(
+      report.addOk(
           "gossip",
           "%d peers, %d of them staked"
               .formatted(
                   peers.size(), peers.stream().filter(peer -> peer.stakeLamports() > 0).count()));
     }
     if (follower.isEmpty()) {
-      report.skipped("needs the leader schedule", "shreds", "repair", "certificate");
+      report.addSkipped("needs the leader schedule", "shreds", "repair", "certificate");
       return;
     }
     Map<String, Long> drops = new TreeMap<>(receiver.counters().drops());
@@ -152,11 +152,11 @@ final class TrialNode implements Service {
             + (drops.isEmpty() ? "" : "; dropped " + drops);
     Optional<ReceiveHealth.Trouble> addressConflict = membership.sharedAddress();
     if (addressConflict.isPresent()) {
-      report.problem("shreds", addressConflict.get().why(), addressConflict.get().action());
+      report.addProblem("shreds", addressConflict.get().why(), addressConflict.get().action());
     } else if (turbineShredCount.sum() > 0) {
-      report.ok("shreds", shredSummary);
+      report.addOk("shreds", shredSummary);
     } else {
-      report.problem(
+      report.addProblem(
           "shreds",
           shredSummary,
           "check the TVU port, and that --rpc and --entrypoint belong to the same cluster");
@@ -165,24 +165,24 @@ final class TrialNode implements Service {
         "%d of %d requests answered; %d peers serve repair"
             .formatted(repair.answered(), repair.asked(), membership.repairPeers().size());
     if (repair.answered() > 0) {
-      report.ok("repair", repairSummary);
+      report.addOk("repair", repairSummary);
     } else if (!peers.isEmpty() && membership.repairPeers().isEmpty()) {
-      report.warn(
+      report.addWarning(
           "repair",
           "no peer advertises a repair port",
           "run a peer with --ledger, which serves repair");
     } else {
-      report.problem(
+      report.addProblem(
           "repair",
           repairSummary,
           "check the clock, and that outbound UDP and its replies are allowed");
     }
     if (addressConflict.isPresent() && !certificateProbe.isVerified()) {
-      report.skipped("needs shreds", "certificate");
+      report.addSkipped("needs shreds", "certificate");
     } else if (hasValidatorSet) {
       certificateProbe.addResultTo(report);
     } else {
-      report.skipped("needs the validator set", "certificate");
+      report.addSkipped("needs the validator set", "certificate");
     }
   }
 }

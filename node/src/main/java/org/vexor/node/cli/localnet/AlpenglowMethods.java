@@ -22,18 +22,18 @@ final class AlpenglowMethods {
   /// BLS keys and stakes. Its `value` is null if the requested slot is not in the epoch of
   /// `validatorSet`.
   ///
-  /// @param slot the slot parameter of the request
+  /// @param requestedSlot the slot parameter of the request
   /// @param contextSlot the slot to report in the `context` of the result
-  static JsonNode rankMap(RankMap ranks, JsonNode slot, long contextSlot) {
+  static JsonNode rankMap(RankMap validatorSet, JsonNode requestedSlot, long contextSlot) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.putObject("context").put("slot", contextSlot);
-    if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, slot.asLong())) != ranks.epoch()) {
+    if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, requestedSlot.asLong())) != validatorSet.epoch()) {
       return result.putNull("value");
     }
     ObjectNode value = result.putObject("value");
-    value.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
+    value.put("epoch", validatorSet.epoch()).put("totalStake", validatorSet.totalStake());
     ArrayNode validators = value.putArray("validators");
-    for (RankedValidator each : ranks.validators()) {
+    for (RankedValidator each : validatorSet.validators()) {
       validators
           .addObject()
           .put("rank", validators.size() - 1)
@@ -47,10 +47,10 @@ final class AlpenglowMethods {
 
   /// Returns the result of `getAgGenesisCert`: a certificate for the genesis block with an empty
   /// set of signers.
-  static JsonNode genesisCertificate(Hash genesis) {
+  static JsonNode genesisCertificate(Hash genesisHash) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     ObjectNode block = result.putObject("block").put("slot", 0);
-    addUnsignedBytes(block.putArray("blockId"), genesis.bytes());
+    addUnsignedBytes(block.putArray("blockId"), genesisHash.bytes());
     byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
     signature[0] = INFINITY_FLAG;
     ObjectNode aggregate = result.putObject("signature");

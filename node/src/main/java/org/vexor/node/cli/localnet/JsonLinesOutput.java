@@ -95,24 +95,24 @@ final class JsonLinesOutput implements LocalnetOutput {
   }
 
   /// Adds the nodes with these 0-based indexes to `array`, as 1-based node numbers.
-  private static void addNodeNumbers(ArrayNode array, List<Integer> nodes) {
-    nodes.forEach(index -> array.add(index + 1));
+  private static void addNodeNumbers(ArrayNode array, List<Integer> nodeIndexes) {
+    nodeIndexes.forEach(index -> array.add(index + 1));
   }
 
   /// Prints a slot that ended before its leader could start it.
   @Override
-  public void skipped(long slot, int leader, long lateNs) {
+  public void skipped(long slot, int leaderIndex, long lateNs) {
     print(
         newEvent("skipped")
             .put("slot", slot)
-            .put("leader", leader + 1)
+            .put("leader", leaderIndex + 1)
             .put("late_ms", lateNs / NS_PER_MS));
   }
 
   /// Prints a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String reason) {
-    print(newEvent("skipped").put("slot", slot).put("leader", leader + 1).put("why", reason));
+  public void passedOver(long slot, int leaderIndex, String reason) {
+    print(newEvent("skipped").put("slot", slot).put("leader", leaderIndex + 1).put("why", reason));
   }
 
   /// Prints that finalization has stalled or, if `durationNs` is 0, that it has resumed.

@@ -11,14 +11,14 @@ final class LiveTable extends TextOutput {
   private static final int MAX_ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
-  private int drawnLines;
-  private long slots;
+  private int drawnLineCount;
+  private long slotCount;
 
   /// The number of slots whose block every reachable node has and, with Alpenglow, has finalized.
-  private long completeSlots;
+  private long completeSlotCount;
 
-  private long transactions;
-  private long recoveredShreds;
+  private long transactionCount;
+  private long recoveredShredCount;
 
   LiveTable(PrintWriter out) {
     super(out);
@@ -26,10 +26,10 @@ final class LiveTable extends TextOutput {
 
   @Override
   public void slot(SlotReport report) {
-    slots++;
-    completeSlots += report.isGood() ? 1 : 0;
-    transactions += report.transactions();
-    recoveredShreds += report.recovered();
+    slotCount++;
+    completeSlotCount += report.isGood() ? 1 : 0;
+    transactionCount += report.transactions();
+    recoveredShredCount += report.recovered();
     addRowAndRedraw(LocalnetText.slotLine(report));
   }
 
@@ -57,15 +57,15 @@ final class LiveTable extends TextOutput {
     if (rows.size() > MAX_ROWS) {
       rows.removeFirst();
     }
-    if (drawnLines > 0) {
+    if (drawnLineCount > 0) {
       // Move the cursor up to the first row, and erase to the end of the screen.
-      out.print("\u001b[" + drawnLines + "F\u001b[J");
+      out.print("\u001b[" + drawnLineCount + "F\u001b[J");
     }
     rows.forEach(out::println);
     out.printf(
         "%d slots, %d complete on all nodes; %d transactions; %d shreds recovered. Ctrl-C to stop.%n",
-        slots, completeSlots, transactions, recoveredShreds);
+        slotCount, completeSlotCount, transactionCount, recoveredShredCount);
     out.flush();
-    drawnLines = rows.size() + 1;
+    drawnLineCount = rows.size() + 1;
   }
 }

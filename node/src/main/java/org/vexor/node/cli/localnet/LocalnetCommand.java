@@ -108,14 +108,14 @@ public final class LocalnetCommand implements Callable<Integer> {
     if (!(loss >= 0 && loss <= 1)) {
       throw new UserException("--loss " + loss + " is out of range: must be 0 to 1, such as 0.2");
     }
-    long slots =
+    long slotCount =
         runsUntilStopped
             ? LocalnetOptions.MAX_SLOTS
             : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
     return run(
         LocalnetOptions.DEFAULT
             .withNodes(nodes)
-            .withSlots(slots)
+            .withSlots(slotCount)
             .withSlotNs(slotNs)
             .withTransactionsPerSecond(tps)
             .withLoss(loss)
@@ -146,14 +146,14 @@ public final class LocalnetCommand implements Callable<Integer> {
     LocalnetSummary summary;
     MonitoringSources monitoring = LocalnetMonitoring.of(localnet, clusterStatus);
     try (@Nullable IpEchoServer _ = startIpEcho(localnet);
-        OptionalRpcServer rpc =
+        OptionalRpcServer rpcServer =
             OptionalRpcServer.open(
                 rpcPort == null ? OptionalRpcServer.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
                 () -> new LocalnetRpc(localnet),
                 monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {
       output.start(options, localnet);
-      rpc.address().ifPresent(output::rpc);
+      rpcServer.address().ifPresent(output::rpc);
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {

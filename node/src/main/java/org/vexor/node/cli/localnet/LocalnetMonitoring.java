@@ -27,7 +27,7 @@ final class LocalnetMonitoring {
     components.add(clusterStatus);
     TvuReceiver receiver = localnet.receiver();
     var rates = new RateSampler(receiver.engine().counters(), System::nanoTime);
-    var feed = HttpOptions.feed("localnet", components);
+    var feed = HttpOptions.createFeed("localnet", components);
     // The second argument of each feed.add call is the polling interval, in units of 500 ms.
     feed.add(
         "slots",

@@ -34,12 +34,12 @@ import org.vexor.solana.rpc.RpcException;
 /// Serves JSON-RPC from the state of a localnet's first node.
 public final class LocalnetRpc implements RpcSource {
   private final Localnet localnet;
-  private final ChainView view;
+  private final ChainView chainView;
   private final Optional<AccountMethods> accountMethods;
 
   public LocalnetRpc(Localnet localnet) {
     this.localnet = localnet;
-    view = localnet.view();
+    chainView = localnet.view();
     accountMethods =
         localnet.banks().map(banks -> new AccountMethods(localnet, banks, this::highestSlot));
   }
@@ -51,30 +51,30 @@ public final class LocalnetRpc implements RpcSource {
 
   private long highestSlot(Commitment commitment) {
     return switch (commitment) {
-      case PROCESSED -> view.blocks().latest().slot();
-      case CONFIRMED -> view.confirmedSlot();
-      case FINALIZED -> view.rootedSlot();
+      case PROCESSED -> chainView.blocks().latest().slot();
+      case CONFIRMED -> chainView.confirmedSlot();
+      case FINALIZED -> chainView.rootedSlot();
     };
   }
 
   @Override
   public OptionalLong blockHeight(Commitment commitment) {
-    return OptionalLong.of(view.blocks().at(highestSlot(commitment)).height());
+    return OptionalLong.of(chainView.blocks().at(highestSlot(commitment)).height());
   }
 
   @Override
   public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) {
-    RecentBlocks.Block block = view.blocks().at(highestSlot(commitment));
+    RecentBlocks.Block block = chainView.blocks().at(highestSlot(commitment));
     return Optional.of(
         new LatestBlockhash(
             block.blockhash(),
             block.height() + RecentBlocks.BLOCKHASH_LIFE,
-            view.blocks().latest().slot()));
+            chainView.blocks().latest().slot()));
   }
 
   @Override
   public Optional<Boolean> isBlockhashValid(Hash blockhash) {
-    return Optional.of(view.blocks().withBlockhash(blockhash).isPresent());
+    return Optional.of(chainView.blocks().withBlockhash(blockhash).isPresent());
   }
 
   @Override
@@ -87,7 +87,7 @@ public final class LocalnetRpc implements RpcSource {
 
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
-    OptionalLong slot = view.slotOf(signature);
+    OptionalLong slot = chainView.slotOf(signature);
     if (slot.isEmpty()) {
       return Optional.empty();
     }
@@ -98,7 +98,8 @@ public final class LocalnetRpc implements RpcSource {
         highestCommitment = commitment;
       }
     }
-    long confirmations = view.blocks().latest().height() - view.blocks().at(blockSlot).height();
+    long confirmations =
+        chainView.blocks().latest().height() - chainView.blocks().at(blockSlot).height();
     Optional<String> error =
         localnet.banks().flatMap(banks -> banks.at(blockSlot).error(signature));
     return Optional.of(new TransactionStatus(blockSlot, highestCommitment, confirmations, error));
@@ -108,7 +109,7 @@ public final class LocalnetRpc implements RpcSource {
   public Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     switch (method) {
       case "getVoteAccounts" -> {
-        return Optional.of(VoteAccountsJson.of(localnet.cluster(), view, params.path(0)));
+        return Optional.of(VoteAccountsJson.of(localnet.cluster(), chainView, params.path(0)));
       }
       case "getRecentPerformanceSamples" -> {
         return Optional.of(performanceSamples());
@@ -140,7 +141,7 @@ public final class LocalnetRpc implements RpcSource {
   private JsonNode performanceSamples() {
     ArrayNode samples = JsonNodeFactory.instance.arrayNode();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());
-    long latestSlot = view.blocks().latest().slot();
+    long latestSlot = chainView.blocks().latest().slot();
     if (seconds > 0 && latestSlot > 0) {
       samples
           .addObject()
@@ -187,7 +188,7 @@ public final class LocalnetRpc implements RpcSource {
 
   @Override
   public Optional<String> unhealthyReason() {
-    return view.blocks().latest().slot() == 0
+    return chainView.blocks().latest().slot() == 0
         ? Optional.of("no block has been produced yet")
         : Optional.empty();
   }
@@ -209,16 +210,17 @@ public final class LocalnetRpc implements RpcSource {
 
   @Override
   public void attach(Subscribers subscribers) {
-    view.onBlock(_ -> publish(subscribers));
-    view.onFinal(() -> publish(subscribers));
+    chainView.onBlock(_ -> publish(subscribers));
+    chainView.onFinal(() -> publish(subscribers));
   }
 
   /// Notifies subscribers of the latest slot and of signature statuses. It locks `subscribers`,
   /// because blocks and votes arrive on several threads.
   private void publish(Subscribers subscribers) {
     synchronized (subscribers) {
-      RecentBlocks.Block latest = view.blocks().latest();
-      subscribers.onSlot(new SlotNotification(latest.slot(), latest.parent(), view.rootedSlot()));
+      RecentBlocks.Block latest = chainView.blocks().latest();
+      subscribers.onSlot(
+          new SlotNotification(latest.slot(), latest.parent(), chainView.rootedSlot()));
       try {
         subscribers.pollSignatures();
       } catch (IOException e) {

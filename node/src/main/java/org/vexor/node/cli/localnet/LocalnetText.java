@@ -76,12 +76,12 @@ final class LocalnetText {
     return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
   }
 
-  static String discoveryLine(int nodes, long elapsedNs) {
+  static String discoveryLine(int nodeCount, long elapsedNs) {
     return String.format(
         Locale.ROOT,
         "  gossip: each of %d nodes knows the other %d after %.0f ms",
-        nodes,
-        nodes - 1,
+        nodeCount,
+        nodeCount - 1,
         elapsedNs / NS_PER_MS);
   }
 
@@ -133,8 +133,9 @@ final class LocalnetText {
   }
 
   /// Formats the line for a slot that the cluster voted to skip.
-  static String skippedByVotesLine(long slot, int leader, String reason) {
-    return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, reason);
+  static String skippedByVotesLine(long slot, int leaderIndex, String reason) {
+    return String.format(
+        Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leaderIndex + 1, reason);
   }
 
   /// Formats the line for stalled finalization. A duration of 0 means that finalization has
@@ -147,12 +148,12 @@ final class LocalnetText {
   }
 
   /// Formats the line for a slot that ended before its leader could start it.
-  static String skippedLateLine(long slot, int leader, long lateNs) {
+  static String skippedLateLine(long slot, int leaderIndex, long lateNs) {
     return String.format(
         Locale.ROOT,
         "%6d  %6d  skipped: the leader was %.0f ms late",
         slot,
-        leader + 1,
+        leaderIndex + 1,
         lateNs / NS_PER_MS);
   }
 

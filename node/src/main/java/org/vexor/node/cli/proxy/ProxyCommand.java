@@ -201,7 +201,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
                 .toList());
     // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
     return new MonitoringSources(
-        HttpOptions.feed("proxy", components)
+        HttpOptions.createFeed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
         () -> readinessComponents.worse(State.READY));

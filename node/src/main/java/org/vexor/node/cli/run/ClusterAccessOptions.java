@@ -95,7 +95,7 @@ public final class ClusterAccessOptions {
   }
 
   /// Returns the value of `--cluster`, or an empty string.
-  String name() {
+  String clusterName() {
     return cluster == null ? "" : cluster;
   }
 }

@@ -84,8 +84,8 @@ final class ClusterOptions {
   }
 
   /// The name given with `--cluster`, or an empty string.
-  String name() {
-    return access.name();
+  String clusterName() {
+    return access.clusterName();
   }
 
   /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local

@@ -40,7 +40,7 @@ final class NodePublisher implements MonitoringService.Publisher {
   @Override
   public PageFeed createFeed(Components components) throws ConfigException {
     try {
-      return HttpOptions.feed("run", components);
+      return HttpOptions.createFeed("run", components);
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

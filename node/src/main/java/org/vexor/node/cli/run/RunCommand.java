@@ -79,7 +79,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
           .service(signals.service())
           .service(
               new MonitoringService(
-                  options.cluster.name(),
+                  options.cluster.clusterName(),
                   options.ledger.directory(),
                   rpcProxyService,
                   new NodePublisher(http, status, environment, messages)));

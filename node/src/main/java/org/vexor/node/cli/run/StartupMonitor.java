@@ -36,7 +36,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
     for (Map.Entry<String, String> listenOption : http.listenAddresses().entrySet()) {
-      PageFeed feed = HttpOptions.feed("run", new Components());
+      PageFeed feed = HttpOptions.createFeed("run", new Components());
       feed.addComponent(this);
       servers.push(feed::close);
       try {

@@ -142,7 +142,7 @@ public final class LandingOptions {
   }
 
   /// Creates a client for the configured RPC nodes. The caller must close it.
-  public RpcClient rpc() throws UserException {
+  public RpcClient createRpcClient() throws UserException {
     return RpcUrls.client(requireUrls(), RPC_TIMEOUT);
   }
 
@@ -168,7 +168,7 @@ public final class LandingOptions {
 
   /// Returns the local address to send from: loopback if the first RPC node is on loopback,
   /// otherwise the wildcard address.
-  public Endpoint local() throws UserException {
+  public Endpoint localAddress() throws UserException {
     try {
       InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
       return rpcAddress.isLoopbackAddress()
@@ -181,23 +181,24 @@ public final class LandingOptions {
     }
   }
 
-  /// Like [#link(Keypair, PrintWriter)], with a newly generated gossip identity.
-  public Optional<ClusterLink> link(PrintWriter messages) throws UserException {
-    return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
+  /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity.
+  public Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
+    return hasEntrypoints() ? createLink(Keypair.generate(), messages) : Optional.empty();
   }
 
   /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity; it must not be in use by another gossip node
-  public Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
-    return linkOptions.link(identity, local(), messages);
+  public Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages)
+      throws UserException {
+    return linkOptions.createLink(identity, localAddress(), messages);
   }
 
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.
   ///
   /// @param schedule the leader schedule, if one is configured
   /// @throws UserException if `--entrypoint` is not set, or no target is found
-  Broadcast broadcast(
+  Broadcast startBroadcast(
       Optional<SlotLeaders> schedule,
       Egress egress,
       Keypair identity,
@@ -214,7 +215,7 @@ public final class LandingOptions {
       sender =
           Broadcast.join(
               new Broadcast.Dependencies(
-                  linkOptions.linkWithoutRpc(Keypair.generate(), messages),
+                  linkOptions.createLinkWithoutRpc(Keypair.generate(), messages),
                   schedule,
                   maxTargets,
                   linkOptions.defaultBindAddress().toSocketAddress(),
@@ -259,7 +260,7 @@ public final class LandingOptions {
   /// @param warnings receives messages about slow start-up steps, and the sender's later warnings
   /// @throws UserException if the sender cannot be started, or no leader is known before the
   ///   timeout
-  public Landing landing(
+  public Landing startSender(
       ClusterRpc clusterRpc,
       Optional<ClusterLink> clusterLink,
       Egress egress,
@@ -315,7 +316,7 @@ public final class LandingOptions {
       Consumer<String> warnings)
       throws UserException {
     try {
-      InetSocketAddress bindAddress = local().toSocketAddress();
+      InetSocketAddress bindAddress = localAddress().toSocketAddress();
       return new Landing(
           clusterRpc,
           clusterLink,

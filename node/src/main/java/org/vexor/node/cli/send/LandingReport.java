@@ -133,14 +133,14 @@ final class LandingReport {
     Map<Stage, Integer> stageCounts = new EnumMap<>(Stage.class);
     long firstSlot = Long.MAX_VALUE;
     long lastSlot = 0;
-    int failed = 0;
-    int duplicates = 0;
-    int unconfirmed = 0;
+    int failedCount = 0;
+    int duplicateCount = 0;
+    int unconfirmedCount = 0;
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
       boolean isRepeated = !reported.add(signature);
       if (isRepeated || landedBefore.test(signature)) {
-        duplicates++;
+        duplicateCount++;
       }
       if (isRepeated) {
         continue;
@@ -151,36 +151,38 @@ final class LandingReport {
       if (inclusion.isPresent()) {
         firstSlot = Math.min(firstSlot, inclusion.get().slot());
         lastSlot = Math.max(lastSlot, inclusion.get().slot());
-        failed += inclusion.get().error().isPresent() ? 1 : 0;
-        unconfirmed += isSufficientCommitment.test(story.get().commitment()) ? 0 : 1;
+        failedCount += inclusion.get().error().isPresent() ? 1 : 0;
+        unconfirmedCount += isSufficientCommitment.test(story.get().commitment()) ? 0 : 1;
       }
     }
-    int landed = stageCounts.getOrDefault(Stage.SEEN, 0);
+    int landedCount = stageCounts.getOrDefault(Stage.SEEN, 0);
     out.printf(
         Locale.ROOT,
         "%d transactions: %d landed%s%s%n",
         signatures.size(),
-        landed,
-        landed == 0 ? "" : " in slots " + firstSlot + " to " + lastSlot,
-        failed == 0 ? "" : ", " + failed + " of them with an execution error");
-    if (unconfirmed > 0) {
+        landedCount,
+        landedCount == 0 ? "" : " in slots " + firstSlot + " to " + lastSlot,
+        failedCount == 0 ? "" : ", " + failedCount + " of them with an execution error");
+    if (unconfirmedCount > 0) {
       out.println(
           "  "
-              + unconfirmed
+              + unconfirmedCount
               + " in a block, but with an UNKNOWN result: no RPC node reported the required commitment level");
     }
-    if (duplicates > 0) {
+    if (duplicateCount > 0) {
       out.println(
-          "  " + duplicates + " duplicates not sent: already in a block, or repeated in the input");
+          "  "
+              + duplicateCount
+              + " duplicates not sent: already in a block, or repeated in the input");
     }
-    long resentCount =
+    long deadForkCount =
         reported.stream()
             .filter(
                 signature ->
                     history.find(signature).filter(entry -> !entry.dropped().isEmpty()).isPresent())
             .count();
-    if (resentCount > 0) {
-      out.println("  " + resentCount + " were included in a dead fork");
+    if (deadForkCount > 0) {
+      out.println("  " + deadForkCount + " were included in a dead fork");
     }
     stageCounts.forEach(
         (stage, count) -> {

@@ -59,11 +59,11 @@ final class LinkOptions {
 
   /// Creates a cluster link for use without an RPC node. Transactions can then be confirmed only
   /// from received blocks, so `--tvu-bind` is set to [#defaultBindAddress] if it is absent.
-  ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
+  ClusterLink createLinkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
       tvuBind = defaultBindAddress().toString();
     }
-    return link(identity, defaultBindAddress(), messages).orElseThrow();
+    return createLink(identity, defaultBindAddress(), messages).orElseThrow();
   }
 
   /// Creates a cluster link that is not yet started, after querying the entrypoints for the shred
@@ -71,8 +71,8 @@ final class LinkOptions {
   ///
   /// @param identity the gossip identity
   /// @param defaultGossipAddress the gossip address to bind if `--gossip-bind` is not set
-  Optional<ClusterLink> link(Keypair identity, Endpoint defaultGossipAddress, PrintWriter messages)
-      throws UserException {
+  Optional<ClusterLink> createLink(
+      Keypair identity, Endpoint defaultGossipAddress, PrintWriter messages) throws UserException {
     if (entrypoints.isEmpty()) {
       if (gossipBind != null || tvuBind != null) {
         throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");

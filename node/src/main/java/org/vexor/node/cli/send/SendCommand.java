@@ -70,40 +70,40 @@ public final class SendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    List<TransactionView> views = new ArrayList<>();
+    List<TransactionView> parsedTransactions = new ArrayList<>();
     for (String transaction : transactions) {
-      views.addAll(TransactionFiles.transactions(transaction, System.in));
+      parsedTransactions.addAll(TransactionFiles.transactions(transaction, System.in));
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
     cluster.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
     // Each delivery step is printed only for a single transaction, and not with --json.
     HistoryListener stepListener =
-        json || views.size() > 1
+        json || parsedTransactions.size() > 1
             ? HistoryListener.NONE
             : (transactionSignature, step, detail) -> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
               out.flush();
             };
     if (!cluster.hasRpc()) {
-      return sendWithoutRpc(views, stepListener, out, messages);
+      return sendWithoutRpc(parsedTransactions, stepListener, out, messages);
     }
     if (leaders.isSet()) {
       throw new UserException(
           "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc");
     }
-    try (RpcClient client = cluster.rpc();
+    try (RpcClient client = cluster.createRpcClient();
         MasqueOptions.Outbound outbound = masque.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
-          cluster.landing(
+          cluster.startSender(
               rpc,
-              cluster.link(messages),
+              cluster.createLink(messages),
               outbound.egress(),
               identity.keypair(),
               stepListener,
               messages::println)) {
-        return sendWithRpc(views, rpc, landing, out);
+        return sendWithRpc(parsedTransactions, rpc, landing, out);
       }
     } catch (RpcException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -112,22 +112,22 @@ public final class SendCommand implements Callable<Integer> {
 
   /// Sends without an RPC node, finding the targets through gossip, and returns the exit code.
   private int sendWithoutRpc(
-      List<TransactionView> views,
+      List<TransactionView> parsedTransactions,
       HistoryListener stepListener,
       PrintWriter out,
       PrintWriter messages)
       throws UserException {
     try (MasqueOptions.Outbound outbound = masque.open(messages);
         Broadcast broadcast =
-            cluster.broadcast(
+            cluster.startBroadcast(
                 leaders.slotLeaders(),
                 outbound.egress(),
                 identity.keypair(),
                 stepListener,
                 messages)) {
-      List<Signature> signatures = firstSignatures(views);
-      for (int i = 0; i < views.size(); i++) {
-        Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
+      List<Signature> signatures = firstSignatures(parsedTransactions);
+      for (int i = 0; i < parsedTransactions.size(); i++) {
+        Submission _ = broadcast.submit(signatures.get(i), parsedTransactions.get(i).bytes());
       }
       while (broadcast.pendingCount() > 0) {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
@@ -146,8 +146,10 @@ public final class SendCommand implements Callable<Integer> {
   }
 
   /// Returns the first signature of each transaction, which identifies it.
-  private static List<Signature> firstSignatures(List<TransactionView> views) {
-    return views.stream().map(view -> Signature.of(view.bytes(), view.signatureOffset(0))).toList();
+  private static List<Signature> firstSignatures(List<TransactionView> parsedTransactions) {
+    return parsedTransactions.stream()
+        .map(view -> Signature.of(view.bytes(), view.signatureOffset(0)))
+        .toList();
   }
 
   private void printReport(LandingReport report, List<Signature> signatures, PrintWriter out) {
@@ -164,24 +166,24 @@ public final class SendCommand implements Callable<Integer> {
   /// Sends the transactions that have not yet landed at the required commitment level, waits for
   /// their outcomes, and returns the exit code.
   private int sendWithRpc(
-      List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
+      List<TransactionView> parsedTransactions, ClusterRpc rpc, Landing landing, PrintWriter out)
       throws UserException, RpcException {
-    List<Signature> signatures = firstSignatures(views);
+    List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     LandingRules rules = cluster.rules();
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
-    for (int i = 0; i < views.size(); i++) {
+    for (int i = 0; i < parsedTransactions.size(); i++) {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
       if (status == null) {
-        cluster.preflight(rpc, views.get(i).bytes());
+        cluster.preflight(rpc, parsedTransactions.get(i).bytes());
       }
       if (status != null && rules.isSatisfiedBy(status.commitment())) {
         landing.landedBefore(signature, status);
       } else {
-        landing.submit(signature, views.get(i).bytes(), lastValidSlot);
+        landing.submit(signature, parsedTransactions.get(i).bytes(), lastValidSlot);
       }
     }
     while (landing.unconfirmedCount() > 0) {

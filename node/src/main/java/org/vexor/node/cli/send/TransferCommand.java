@@ -122,13 +122,13 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               out.flush();
             }
             : HistoryListener.NONE;
-    try (RpcClient client = cluster.rpc();
+    try (RpcClient client = cluster.createRpcClient();
         MasqueOptions.Outbound outbound = masque.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
-          cluster.landing(
+          cluster.startSender(
               rpc,
-              cluster.link(messages),
+              cluster.createLink(messages),
               outbound.egress(),
               payer,
               stepListener,

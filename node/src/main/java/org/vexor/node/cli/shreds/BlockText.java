@@ -68,7 +68,7 @@ public final class BlockText {
         block.batches().size(),
         content.ticks(),
         content.sumNumHashes(),
-        DecodedBlock.name(content.poh()));
+        DecodedBlock.lowerCaseName(content.poh()));
     out.printf(
         "  transactions  %d%s%n",
         content.transactions(),

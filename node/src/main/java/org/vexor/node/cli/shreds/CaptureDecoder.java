@@ -122,7 +122,7 @@ public final class CaptureDecoder {
     outcomeCounts.forEach(
         (outcome, count) -> {
           if (outcome.isDropped() && outcome != ShredFate.LEGACY) {
-            dropCounts.put(DecodedBlock.name(outcome), count);
+            dropCounts.put(DecodedBlock.lowerCaseName(outcome), count);
           }
         });
     for (BlockSummary block : blocks) {
@@ -130,7 +130,7 @@ public final class CaptureDecoder {
           .rejected()
           .forEach(
               (outcome, count) ->
-                  dropCounts.merge(DecodedBlock.name(outcome), -count, Integer::sum));
+                  dropCounts.merge(DecodedBlock.lowerCaseName(outcome), -count, Integer::sum));
       badSignaturesBySlot.remove(block.slot());
     }
     badSignaturesBySlot

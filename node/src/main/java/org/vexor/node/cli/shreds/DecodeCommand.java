@@ -55,13 +55,13 @@ public final class DecodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Optional<Pubkey> key = leader.map(this::parseLeader);
+    Optional<Pubkey> leaderKey = leader.map(this::parseLeader);
     PrintWriter err = spec.commandLine().getErr();
     var blocks = new ArrayList<DecodedBlock>();
     boolean anyFileFailed = false;
     for (Path file : files) {
       try {
-        DecodedCapture decoded = decode(file, key, err);
+        DecodedCapture decoded = decode(file, leaderKey, err);
         reportRejected(file, decoded, err);
         anyFileFailed |= decoded.blocks().isEmpty();
         blocks.addAll(decoded.blocks());
@@ -88,9 +88,10 @@ public final class DecodeCommand implements Callable<Integer> {
       throws UserException {
     var ed25519 = new Ed25519Verifier();
     LeaderCheck.Verifier rootVerifier =
-        (key, root, signature) -> ed25519.verify(root.bytes(), signature, key);
+        (leaderKey, root, signature) -> ed25519.verify(root.bytes(), signature, leaderKey);
     var decoder =
-        new CaptureDecoder(checks(), leader.map(key -> new LeaderCheck(key, rootVerifier)));
+        new CaptureDecoder(
+            checks(), leader.map(leaderKey -> new LeaderCheck(leaderKey, rootVerifier)));
     CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::add), err);
     return decoder.finish();
   }

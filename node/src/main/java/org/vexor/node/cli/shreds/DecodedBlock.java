@@ -31,7 +31,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
   /// The counts of dropped shreds, by reason.
   SortedMap<String, Integer> rejected() {
     var rejected = new TreeMap<String, Integer>();
-    block.rejected().forEach((outcome, count) -> rejected.put(name(outcome), count));
+    block.rejected().forEach((outcome, count) -> rejected.put(lowerCaseName(outcome), count));
     if (badSignatures > 0) {
       rejected.put(BAD_SIGNATURE, badSignatures);
     }
@@ -39,7 +39,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
   }
 
   /// Returns the name of an enum constant in lower case, as it appears in reports.
-  static String name(Enum<?> constant) {
+  static String lowerCaseName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 

@@ -122,11 +122,12 @@ final class TpuSendCommand implements Callable<Integer> {
     List<TpuTarget> targets = parseTargets();
     Keypair keypair = identity.keypair();
     PacedLoad load = createLoad(keypair, targets);
-    InetSocketAddress local =
+    InetSocketAddress localAddress =
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
-    Selection selection = backend.selection(Endpoint.of(local), EngineOptions.DEFAULT);
+    Selection backendSelection =
+        backend.selection(Endpoint.of(localAddress), EngineOptions.DEFAULT);
     var meter = new SendMeter();
-    SendResult result = send(load, targets, keypair, local, selection, meter);
+    SendResult result = send(load, targets, keypair, localAddress, backendSelection, meter);
     var report =
         new LoadReport(
             result.counters(), meter, load.transactionBytes(), targets.size(), result.seconds());
@@ -167,16 +168,17 @@ final class TpuSendCommand implements Callable<Integer> {
       PacedLoad load,
       List<TpuTarget> targets,
       Keypair keypair,
-      InetSocketAddress local,
-      Selection selection,
+      InetSocketAddress localAddress,
+      Selection backendSelection,
       SendMeter meter)
       throws UserException {
     try (MasqueOptions.Outbound outbound = masque.open(spec.commandLine().getErr());
         PortLoops loops =
             busyPoll
-                ? PortLoops.startBusyPolling("tpu-send", 1, () -> PacketEngines.open(selection))
-                : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(selection));
-        LeaderRoutes routes = outbound.egress().leaders(loops, local, 1, keypair);
+                ? PortLoops.startBusyPolling(
+                    "tpu-send", 1, () -> PacketEngines.open(backendSelection))
+                : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(backendSelection));
+        LeaderRoutes routes = outbound.egress().leaders(loops, localAddress, 1, keypair);
         QuicSender sender =
             QuicSender.start(
                 routes.paths(),

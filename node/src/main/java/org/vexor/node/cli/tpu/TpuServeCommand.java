@@ -111,16 +111,16 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    Endpoint local = parseListenAddress();
+    Endpoint listenAddress = parseListenAddress();
     Keypair keypair = identity.keypair();
     Stakes stakes = readStakes();
-    Selection selection = selectBackend(local);
+    Selection selection = selectBackend(listenAddress);
     try (PortLoops loops =
             PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
         TpuServer server =
             TpuServer.start(
                 loops,
-                local.toSocketAddress(),
+                listenAddress.toSocketAddress(),
                 cores,
                 keypair,
                 limits(),
@@ -137,11 +137,11 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   /// Validates `--cores` and selects the packet backend. AF_XDP can serve QUIC on only one core, so
   /// with several cores `auto` selects UDP sockets.
-  private Selection selectBackend(Endpoint local) throws UserException {
+  private Selection selectBackend(Endpoint listenAddress) throws UserException {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
-    Selection selection = backend.selection(local, EngineOptions.DEFAULT);
+    Selection selection = backend.selection(listenAddress, EngineOptions.DEFAULT);
     if (cores > 1 && selection.wanted() == Wanted.AF_XDP) {
       throw new UserException(
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");

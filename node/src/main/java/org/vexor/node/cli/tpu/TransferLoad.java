@@ -34,7 +34,7 @@ public final class TransferLoad {
   private final Payer payer;
   private final Pubkey recipient;
   private final Hash blockhash;
-  private final boolean versionOne;
+  private final boolean usesV1Format;
 
   /// The length of the memo in bytes; negative if the transactions have no memo.
   private final int memoBytes;
@@ -63,7 +63,7 @@ public final class TransferLoad {
     this.payer = new Payer(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();
     this.blockhash = blockhash;
-    this.versionOne = bytes > MAX_LEGACY_BYTES;
+    this.usesV1Format = bytes > MAX_LEGACY_BYTES;
     this.memoBytes = bytes == 0 ? -1 : memoLengthFor(bytes);
   }
 
@@ -99,7 +99,7 @@ public final class TransferLoad {
       builder.add(new Instruction(MEMO_PROGRAM, List.of(), Octets.of(memo)));
     }
     Message message =
-        versionOne
+        usesV1Format
             ? builder.buildV1(blockhash, TransactionConfig.NONE)
             : builder.buildLegacy(blockhash);
     return Transaction.sign(message, List.of(payer));

@@ -83,13 +83,13 @@ final class TunnelSession {
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
-    try (ProxyClient proxy = clientFactory.apply(accessOptions.access().options());
+    try (ProxyClient proxyClient = clientFactory.apply(accessOptions.access().options());
         var tunnel =
             new TunnelRunner(
-                proxy,
+                proxyClient,
                 new TunnelEvents(accessOptions.access().toString(), this::print),
                 modeFactory)) {
-      serve(proxy, tunnel, stop);
+      serve(proxyClient, tunnel, stop);
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     } finally {
@@ -98,17 +98,21 @@ final class TunnelSession {
     return 0;
   }
 
-  private void serve(ProxyClient proxy, TunnelRunner tunnel, StopSignal stop) throws UserException {
+  private void serve(ProxyClient proxyClient, TunnelRunner tunnel, StopSignal stop)
+      throws UserException {
     PrintWriter messages = command.commandLine().getErr();
     Components components = tunnel.components();
-    try (var _ = statusOptions.serve(components, proxy::engine, messages);
+    try (var _ = statusOptions.serve(components, proxyClient::engine, messages);
         var _ =
             metricsOption.serve(
                 monitoringSources(components, tunnel::figures),
                 messages,
                 components,
                 Map.of(
-                    "masque-packets", proxy.transport().loops(), "masque-tcp", proxy.tcpLoops()))) {
+                    "masque-packets",
+                    proxyClient.transport().loops(),
+                    "masque-tcp",
+                    proxyClient.tcpLoops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       tunnel.run(() -> stop.isRequested() || (seconds != 0 && System.nanoTime() - endNs >= 0));
       printSummary(tunnel.figures());
@@ -119,7 +123,7 @@ final class TunnelSession {
       Components components, Supplier<Map<String, Number>> metrics) throws UserException {
     // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
     return new MonitoringSources(
-        MetricsOption.feed("tunnel", components)
+        MetricsOption.createFeed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
         new ProxyMetrics("tunnel", metrics),
         () -> components.worse(State.DEGRADED));

@@ -67,14 +67,14 @@ final class AlpenglowVoteRunner {
       throw new UserException(
           "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
     }
-    try (RpcClient rpc = clusterOptions.rpc();
+    try (RpcClient rpc = clusterOptions.createRpcClient();
         VoteHistory history = VoteHistory.open(historyDirectory, voteAccount);
-        ClusterLink link = clusterOptions.link(Keypair.generate(), messages).orElseThrow()) {
+        ClusterLink link = clusterOptions.createLink(Keypair.generate(), messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
         throw new UserException(
             "the cluster runs Tower consensus: use --like to copy a vote transaction");
       }
-      RankMap ranks =
+      RankMap validatorSet =
           new RankMapRpc(rpc)
               .rankMap(vote.slot())
               .orElseThrow(
@@ -86,7 +86,8 @@ final class AlpenglowVoteRunner {
       }
       // Only gossip is needed, so pass a placeholder leader schedule and ignore blocks.
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
-      var sender = new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), ranks);
+      var sender =
+          new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), validatorSet);
       return report(vote, sender.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
     } catch (IOException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -53,7 +53,7 @@ public final class AlpenglowVoteSender {
   private final BlsSecretKey blsKey;
   private final VoteHistory history;
   private final int shredVersion;
-  private final RankMap ranks;
+  private final RankMap validatorSet;
 
   /// The result of sending.
   public sealed interface Outcome {
@@ -87,14 +87,18 @@ public final class AlpenglowVoteSender {
   ///
   /// @param voter the vote account's authorized voter
   /// @param history the vote account's history, which the caller must close
-  /// @param ranks the validator set of the vote's epoch
+  /// @param validatorSet the validator set of the vote's epoch
   public AlpenglowVoteSender(
-      Keypair identity, Keypair voter, VoteHistory history, int shredVersion, RankMap ranks) {
+      Keypair identity,
+      Keypair voter,
+      VoteHistory history,
+      int shredVersion,
+      RankMap validatorSet) {
     this.identity = identity;
     this.blsKey = BlsSecretKey.derive(voter);
     this.history = history;
     this.shredVersion = shredVersion;
-    this.ranks = ranks;
+    this.validatorSet = validatorSet;
   }
 
   /// Sends the vote, unless it is refused. After sending has begun, returns when every other
@@ -107,11 +111,11 @@ public final class AlpenglowVoteSender {
   public Outcome send(
       Vote vote, Supplier<Map<Pubkey, InetSocketAddress>> addresses, Duration timeout)
       throws IOException {
-    OptionalInt rank = ranks.rankOf(identity.publicKey());
+    OptionalInt rank = validatorSet.rankOf(identity.publicKey());
     if (rank.isEmpty()) {
       return new Outcome.Refused(identity.publicKey() + " is not in this epoch's validator set");
     }
-    if (!ranks.validators().get(rank.getAsInt()).key().equals(blsKey.publicKey())) {
+    if (!validatorSet.validators().get(rank.getAsInt()).key().equals(blsKey.publicKey())) {
       return new Outcome.Refused(
           "the BLS key registered for "
               + identity.publicKey()
@@ -161,7 +165,7 @@ public final class AlpenglowVoteSender {
     }
     byte[] datagram =
         VotorDatagrams.write(vote, blsKey.sign(vote.payload(shredVersion)), shredVersion);
-    Map<Pubkey, Progress> progress = new HashMap<>();
+    Map<Pubkey, Progress> progressByPeer = new HashMap<>();
     // Extend the deadline, so that a validator that connected at the last moment still gets all
     // copies and has time to reject the vote.
     long endNs = deadlineNs + (COPIES + 1) * SEND_INTERVAL_NS + REJECTION_WAIT_NS;
@@ -169,13 +173,13 @@ public final class AlpenglowVoteSender {
       long nowNs = System.nanoTime();
       peers = addresses.get();
       dialler.peers(peers);
-      progress.keySet().removeIf(peer -> !dialler.isReachable(peer));
+      progressByPeer.keySet().removeIf(peer -> !dialler.isReachable(peer));
       Set<Pubkey> reached = new HashSet<>();
       for (Pubkey peer : peers.keySet()) {
-        Progress peerProgress = progress.getOrDefault(peer, new Progress(0, nowNs));
+        Progress peerProgress = progressByPeer.getOrDefault(peer, new Progress(0, nowNs));
         if (peerProgress.copies() < COPIES && dialler.isReachable(peer)) {
           dialler.send(peer, datagram);
-          progress.put(peer, new Progress(peerProgress.copies() + 1, nowNs));
+          progressByPeer.put(peer, new Progress(peerProgress.copies() + 1, nowNs));
         } else if (peerProgress.copies() == COPIES
             && nowNs - peerProgress.lastSentNs() >= REJECTION_WAIT_NS) {
           reached.add(peer);
@@ -212,7 +216,7 @@ public final class AlpenglowVoteSender {
   }
 
   private int otherValidatorCount() {
-    return ranks.validators().size() - 1;
+    return validatorSet.validators().size() - 1;
   }
 
   /// Counts the peers that have closed a connection, by the reason of their latest close.
@@ -247,9 +251,11 @@ public final class AlpenglowVoteSender {
   private double stakePercent(Set<Pubkey> validators) {
     long stake =
         validators.stream()
-            .mapToLong(each -> ranks.validators().get(ranks.rankOf(each).orElseThrow()).stake())
+            .mapToLong(
+                each ->
+                    validatorSet.validators().get(validatorSet.rankOf(each).orElseThrow()).stake())
             .sum();
-    return 100.0 * stake / ranks.totalStake();
+    return 100.0 * stake / validatorSet.totalStake();
   }
 
   /// Returns the loopback address if there are peers and all are on loopback, and otherwise the
@@ -269,7 +275,7 @@ public final class AlpenglowVoteSender {
     Map<Pubkey, InetSocketAddress> peers = new HashMap<>(gossipAddresses);
     peers
         .keySet()
-        .removeIf(node -> node.equals(identity.publicKey()) || ranks.rankOf(node).isEmpty());
+        .removeIf(node -> node.equals(identity.publicKey()) || validatorSet.rankOf(node).isEmpty());
     return peers;
   }
 }

@@ -161,7 +161,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       throw new UserException(
           "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
     }
-    try (RpcClient client = cluster.rpc();
+    try (RpcClient client = cluster.createRpcClient();
         MasqueOptions.Outbound outbound = masque.open(messages);
         VoteGuard guard = VoteGuard.open(guardDirectory, voteAccountKey)) {
       AlpenglowVoteRunner.requireTowerCluster(client);
@@ -170,9 +170,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       }
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link =
-          cluster.link(gossip ? identityKeypair : Keypair.generate(), messages);
+          cluster.createLink(gossip ? identityKeypair : Keypair.generate(), messages);
       try (Landing landing =
-              cluster.landing(
+              cluster.startSender(
                   rpc,
                   link,
                   outbound.egress(),
@@ -180,7 +180,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                   HistoryListener.NONE,
                   messages::println);
           @Nullable VoteQuic quicSender = quic ? landing.votes(messages::println) : null;
-          VotePorts ports = new VotePorts(outbound.egress(), cluster.local())) {
+          VotePorts ports = new VotePorts(outbound.egress(), cluster.localAddress())) {
         VoteSender sender =
             new VoteSender(
                 new VoteSender.Voter(
@@ -195,7 +195,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                     gossip ? link.map(ClusterLink::votes) : Optional.empty()));
         VoteOutcome outcome =
             sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
-        return report(outcome, rpc, voteAccountKey);
+        return reportAndAwaitLanding(outcome, rpc, voteAccountKey);
       }
     } catch (IOException | PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -204,7 +204,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
 
   /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit
   /// code.
-  private int report(VoteOutcome outcome, ClusterRpc rpc, Pubkey voteAccountKey)
+  private int reportAndAwaitLanding(VoteOutcome outcome, ClusterRpc rpc, Pubkey voteAccountKey)
       throws RpcException {
     PrintWriter out = spec.commandLine().getOut();
     return switch (outcome) {

@@ -58,7 +58,7 @@ final class DoctorSituationsTest {
   }
 
   @Test
-  void eachMissingCapabilityIsReportedAndDisablesAfXdp() throws Exception {
+  void aMissingNetRawOrIpcLockCapabilityIsReportedAndDisablesAfXdp() throws Exception {
     for (String capability : List.of("net_raw", "ipc_lock")) {
       JsonNode diagnosis =
           doctor(

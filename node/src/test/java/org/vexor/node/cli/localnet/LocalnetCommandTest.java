@@ -29,16 +29,16 @@ final class LocalnetCommandTest {
     assertEquals("start", mapper.readTree(lines.getFirst()).path("event").asText());
     assertTrue(lines.stream().anyMatch(line -> line.contains("\"event\":\"discovered\"")));
     // A slot that was reported can later be skipped by votes, and then does not count as produced.
-    Set<Long> slots = new HashSet<>();
+    Set<Long> producedSlots = new HashSet<>();
     for (String line : lines) {
       JsonNode event = mapper.readTree(line);
       switch (event.path("event").asText()) {
-        case "slot" -> slots.add(event.path("slot").asLong());
-        case "skipped" -> slots.remove(event.path("slot").asLong());
+        case "slot" -> producedSlots.add(event.path("slot").asLong());
+        case "skipped" -> producedSlots.remove(event.path("slot").asLong());
         default -> {}
       }
     }
-    assertEquals(summary.path("slots").asLong(), slots.size(), run.out());
+    assertEquals(summary.path("slots").asLong(), producedSlots.size(), run.out());
   }
 
   @Test

@@ -64,19 +64,19 @@ final class LocalnetRpcTest {
   void servesTheValidatorSetAndTheGenesisCertificate() throws RpcException {
     JsonNode response = client.call("getRankMap", 1);
     assertTrue(response.at("/context/slot").isIntegralNumber(), response.toString());
-    RankMap ranks = RankMapJson.parse(response.path("value"));
-    assertEquals(3, ranks.validators().size());
+    RankMap validatorSet = RankMapJson.parse(response.path("value"));
+    assertEquals(3, validatorSet.validators().size());
     assertEquals(response.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
     assertEquals(
         cluster.localnet().cluster().members().stream().mapToLong(Cluster.Member::lamports).sum(),
-        ranks.totalStake());
+        validatorSet.totalStake());
     assertTrue(
         client.call("getRankMap", 1_000_000).path("value").isNull(),
         "a slot of another epoch must have no rank map");
-    JsonNode genesis = client.call("getAgGenesisCert");
-    assertEquals(0, genesis.at("/block/slot").asLong(-1));
-    assertEquals(32, genesis.at("/block/blockId").size());
-    assertEquals(192, genesis.at("/signature/signature").size());
+    JsonNode genesisCertificate = client.call("getAgGenesisCert");
+    assertEquals(0, genesisCertificate.at("/block/slot").asLong(-1));
+    assertEquals(32, genesisCertificate.at("/block/blockId").size());
+    assertEquals(192, genesisCertificate.at("/signature/signature").size());
   }
 
   @Test

@@ -116,20 +116,22 @@ final class DroppedForkTest {
     while (signatures.size() < MIN_TRANSFERS
         || (landing.history().counts().of(HistoryListener.Step.DROPPED) == 0
             && System.nanoTime() - startNs < TIMEOUT_NS)) {
-      var confirmed = rpc.latestBlockhash("confirmed");
-      var processed = rpc.latestBlockhash("processed");
+      var confirmedBlockhash = rpc.latestBlockhash("confirmed");
+      var processedBlockhash = rpc.latestBlockhash("processed");
       for (int i = 0; i < BATCH_SIZE; i++) {
         Transaction transfer =
             Transaction.sign(
                 new MessageBuilder(payer.pubkey())
                     .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), signatures.size()))
-                    .buildLegacy((i % 2 == 0 ? confirmed : processed).blockhash()),
+                    .buildLegacy(
+                        (i % 2 == 0 ? confirmedBlockhash : processedBlockhash).blockhash()),
                 List.of(payer));
         signatures.add(transfer.signatures().getFirst());
         // The last valid slot passed to submit assumes a blockhash lifetime of 150 slots.
         assertEquals(
             Submission.ACCEPTED,
-            landing.submit(signatures.getLast(), transfer.toByteArray(), confirmed.slot() + 150));
+            landing.submit(
+                signatures.getLast(), transfer.toByteArray(), confirmedBlockhash.slot() + 150));
       }
       LockSupport.parkNanos(BATCH_INTERVAL_NS);
     }

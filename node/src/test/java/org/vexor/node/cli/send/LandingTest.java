@@ -126,15 +126,15 @@ final class LandingTest {
   @Test
   void forgetsEarlierLandingsThatTheHistoryHasEvicted() throws Exception {
     try (Landing landing = startLanding()) {
-      Signature landed = submitTransfers(landing, rpc).getFirst();
+      Signature landedSignature = submitTransfers(landing, rpc).getFirst();
       await(() -> landing.unconfirmedCount() == 0);
-      var status = rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow();
-      int last = 2 * TransactionHistory.DEFAULT_STORIES;
-      for (int i = 0; i <= last; i++) {
+      var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
+      int lastNumber = 2 * TransactionHistory.DEFAULT_STORIES;
+      for (int i = 0; i <= lastNumber; i++) {
         landing.landedBefore(numberedSignature(i), status);
       }
       assertFalse(landing.hadAlreadyLanded(numberedSignature(0)));
-      assertTrue(landing.hadAlreadyLanded(numberedSignature(last - 1)));
+      assertTrue(landing.hadAlreadyLanded(numberedSignature(lastNumber - 1)));
     }
   }
 

@@ -149,14 +149,14 @@ final class DecodeCommandTest {
     JsonNode slots =
         decodeJson(Fixtures.solana("firedancer/localnet-v14-slot0-shreds.ar").toString());
     assertEquals(1, slots.size());
-    JsonNode set = slots.get(0).get("fec_sets").get(0);
-    assertTrue(set.get("chained_root").isNull());
-    assertFalse(set.get("merkle_root").asText().isEmpty());
+    JsonNode fecSet = slots.get(0).get("fec_sets").get(0);
+    assertTrue(fecSet.get("chained_root").isNull());
+    assertFalse(fecSet.get("merkle_root").asText().isEmpty());
 
-    CliRun legacy = decode(Fixtures.solana("radiance/mainnet-slot0-d000.bin").toString());
-    assertEquals(2, legacy.exitCode());
-    assertEquals(1, legacy.errLines().size(), legacy.err());
-    assertTrue(legacy.err().contains("legacy"), legacy.err());
+    CliRun legacyRun = decode(Fixtures.solana("radiance/mainnet-slot0-d000.bin").toString());
+    assertEquals(2, legacyRun.exitCode());
+    assertEquals(1, legacyRun.errLines().size(), legacyRun.err());
+    assertTrue(legacyRun.err().contains("legacy"), legacyRun.err());
   }
 
   @Test

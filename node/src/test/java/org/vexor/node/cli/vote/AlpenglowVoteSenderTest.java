@@ -43,7 +43,7 @@ final class AlpenglowVoteSenderTest {
   private final Keypair senderIdentity = Keypair.generate();
   private final Keypair voter = Keypair.generate();
   private final Keypair peerIdentity = Keypair.generate();
-  private final RankMap ranks = createValidatorSet();
+  private final RankMap validatorSet = createValidatorSet();
   private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
   private final PortLoops loops =
       PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
@@ -77,7 +77,8 @@ final class AlpenglowVoteSenderTest {
 
   private AlpenglowVoteSender.Outcome send(Keypair authorizedVoter, VoteHistory history, Vote vote)
       throws IOException {
-    return new AlpenglowVoteSender(senderIdentity, authorizedVoter, history, SHRED_VERSION, ranks)
+    return new AlpenglowVoteSender(
+            senderIdentity, authorizedVoter, history, SHRED_VERSION, validatorSet)
         .send(vote, () -> Map.of(peerIdentity.publicKey(), server.localAddress()), TIMEOUT);
   }
 
@@ -102,18 +103,18 @@ final class AlpenglowVoteSenderTest {
   }
 
   private AlpenglowVoteSender newSender(VoteHistory history) {
-    return new AlpenglowVoteSender(senderIdentity, voter, history, SHRED_VERSION, ranks);
+    return new AlpenglowVoteSender(senderIdentity, voter, history, SHRED_VERSION, validatorSet);
   }
 
   @Test
   void waitsForGossipToFindAValidator() throws IOException {
-    var lookups = new AtomicInteger();
+    var gossipLookupCount = new AtomicInteger();
     AlpenglowVoteSender.Outcome outcome =
         newSender(VoteHistory.inMemory())
             .send(
                 NOTARIZE,
                 () ->
-                    lookups.incrementAndGet() < 20
+                    gossipLookupCount.incrementAndGet() < 20
                         ? Map.of()
                         : Map.of(peerIdentity.publicKey(), server.localAddress()),
                 TIMEOUT);
@@ -163,7 +164,7 @@ final class AlpenglowVoteSenderTest {
     assertInstanceOf(
         AlpenglowVoteSender.Outcome.Refused.class, send(senderIdentity, history, NOTARIZE));
     var unstakedSender =
-        new AlpenglowVoteSender(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
+        new AlpenglowVoteSender(Keypair.generate(), voter, history, SHRED_VERSION, validatorSet);
     assertInstanceOf(
         AlpenglowVoteSender.Outcome.Refused.class, unstakedSender.send(NOTARIZE, Map::of, TIMEOUT));
     assertEquals(List.of(), history.votes());

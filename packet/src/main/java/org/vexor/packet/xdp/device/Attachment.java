@@ -16,7 +16,7 @@ import org.vexor.linux.xdp.program.XdpFilter;
 /// One loaded instance of the XDP program of an interface, identified by a generation number. The
 /// program is loaded first, and attached once the AF_XDP sockets are bound.
 final class Attachment implements AutoCloseable {
-  private final int number;
+  private final int generation;
   private final int interfaceIndex;
   private final ModePlan plan;
   private final XdpFilter filter;
@@ -28,10 +28,10 @@ final class Attachment implements AutoCloseable {
   private Optional<XdpLink> xdpLink = Optional.empty();
 
   private Attachment(
-      int number, int interfaceIndex, int queueCount, ModePlan plan, XdpFilter filter) {
+      int generation, int interfaceIndex, int queueCount, ModePlan plan, XdpFilter filter) {
     this.queueCount = queueCount;
     queuesBeforeAttach = queueCount;
-    this.number = number;
+    this.generation = generation;
     this.interfaceIndex = interfaceIndex;
     this.plan = plan;
     this.filter = filter;
@@ -40,18 +40,18 @@ final class Attachment implements AutoCloseable {
 
   /// Loads the program, which passes all traffic to the kernel until a port is opened.
   ///
-  /// @param number the generation number, which increases with each program that is loaded
+  /// @param generation the generation number, which increases with each program that is loaded
   /// @param queueCount the number of active receive queues
   /// @param maxFrameBytes the largest frame to redirect; longer frames are passed to the kernel
   static Attachment load(
-      int number, Link link, int queueCount, int maxFrameBytes, ModePlan plan, String driver) {
+      int generation, Link link, int queueCount, int maxFrameBytes, ModePlan plan, String driver) {
     XdpFilter filter =
         XdpFilter.load(
             Math.max(queueCount, link.rxQueues()),
             maxFrameBytes,
             ModePolicy.usesMultiBuffer(link, driver, plan),
             plan.attach() == XdpMode.GENERIC);
-    return new Attachment(number, link.index(), queueCount, plan, filter);
+    return new Attachment(generation, link.index(), queueCount, plan, filter);
   }
 
   /// Attaches or reattaches the program.
@@ -75,8 +75,8 @@ final class Attachment implements AutoCloseable {
   }
 
   /// Returns the generation number of this program.
-  int number() {
-    return number;
+  int generation() {
+    return generation;
   }
 
   /// Raises the queue count to include queues that the driver activated when the program was

@@ -21,7 +21,7 @@ final class Backoff {
   }
 
   /// Records a failure and schedules the next attempt.
-  void failed() {
+  void recordFailure() {
     long now = System.nanoTime();
     delayNs =
         now - dueNs > RESET_AFTER_NS

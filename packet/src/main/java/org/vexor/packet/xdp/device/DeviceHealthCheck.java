@@ -56,7 +56,8 @@ final class DeviceHealthCheck {
   ///
   /// @param activeQueueCount the number of active receive queues
   /// @param attachment the loaded XDP program, if any
-  DeviceProblem check(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
+  DeviceProblem check(
+      NetworkSnapshot network, int activeQueueCount, Optional<Attachment> attachment) {
     if (!confirmed && System.nanoTime() - confirmDeadlineNs >= 0) {
       return new DeviceProblem(
           DeviceProblem.Kind.ENDED,
@@ -77,10 +78,10 @@ final class DeviceHealthCheck {
     if (attachment.isPresent() && attachment.get().interfaceIndex() != link.index()) {
       return needsRebuild("interface " + interfaceName + " was recreated");
     }
-    if (attachment.isPresent() && attachment.get().queueCount() != queues) {
+    if (attachment.isPresent() && attachment.get().queueCount() != activeQueueCount) {
       return needsRebuild(
           "interface %s has %d receive queues in use now instead of %d"
-              .formatted(interfaceName, queues, attachment.get().queueCount()));
+              .formatted(interfaceName, activeQueueCount, attachment.get().queueCount()));
     }
     if (!stallReason.isEmpty() && attachment.isPresent()) {
       String reason = stallReason;

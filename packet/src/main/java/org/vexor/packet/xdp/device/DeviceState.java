@@ -64,7 +64,16 @@ public record DeviceState(
   /// Returns a state in which AF_XDP is active with the given program.
   DeviceState activated(Attachment program, Instant now) {
     return new DeviceState(
-        version + 1, network, link, program.number(), allQueues, true, program.mode(), now, "", "");
+        version + 1,
+        network,
+        link,
+        program.generation(),
+        allQueues,
+        true,
+        program.mode(),
+        now,
+        "",
+        "");
   }
 
   /// Returns a state in which AF_XDP is inactive, but the program and its sockets are kept.

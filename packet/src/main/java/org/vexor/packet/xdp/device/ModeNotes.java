@@ -36,7 +36,7 @@ final class ModeNotes {
               "generic mode, because the driver rejected native mode: " + failure.failure(),
               remedy(failure.errno(), link, driver)));
     }
-    if (!isUpperDevice && ModePolicy.withholdsNative(link, driver)) {
+    if (!isUpperDevice && ModePolicy.isNativeSupportedButDisallowed(link, driver)) {
       return List.of(
           new Note(
               "generic mode, because " + policy.evidence(),

@@ -82,7 +82,7 @@ final class ModePolicy {
   /// Returns whether [DriverPolicy] disallows native mode although the interface appears to support
   /// it. It appears to if it reports the redirect feature or, if its features are unknown, if it is
   /// not a virtual link such as veth.
-  static boolean withholdsNative(Link link, String driver) {
+  static boolean isNativeSupportedButDisallowed(Link link, String driver) {
     return !DriverPolicy.of(driver).nativeMode()
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());
   }

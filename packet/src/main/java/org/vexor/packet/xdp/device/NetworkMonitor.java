@@ -14,7 +14,7 @@ import org.vexor.linux.process.PollSet;
 
 /// The control thread of an AF_XDP device. It rereads the network configuration whenever the
 /// configuration changes. It runs a task when it starts, after each change, after a call of
-/// [#nudge], and when the delay that the task requested has passed.
+/// [#wakeup], and when the delay that the task requested has passed.
 ///
 /// The constructor opens the netlink sockets, and must run in the device's network namespace. The
 /// control thread inherits the namespace of the thread that starts it.
@@ -29,7 +29,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
   private final Thread thread;
   private volatile NetworkSnapshot network;
   private int pendingChanges = Change.NONE;
-  private boolean changed;
+  private boolean hasSnapshotChanged;
   private volatile boolean closed;
 
   /// Takes the first snapshot of the network configuration, but does not start the thread.
@@ -62,13 +62,13 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
 
   /// Returns whether the snapshot has changed since the last call. Control thread only.
   boolean takeChanged() {
-    boolean result = changed;
-    changed = false;
+    boolean result = hasSnapshotChanged;
+    hasSnapshotChanged = false;
     return result;
   }
 
   /// Wakes the control thread, so that it runs the task. Thread-safe.
-  synchronized void nudge() {
+  synchronized void wakeup() {
     if (!closed) {
       wakeupEvent.signal();
     }
@@ -99,7 +99,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
       if (pendingChanges != Change.NONE) {
         NetworkSnapshot snapshot = reader.read(pendingChanges);
         pendingChanges = Change.NONE;
-        changed |= snapshot != network;
+        hasSnapshotChanged |= snapshot != network;
         network = snapshot;
       }
       return task.getAsLong();

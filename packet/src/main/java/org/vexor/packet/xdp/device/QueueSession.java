@@ -44,7 +44,7 @@ public final class QueueSession {
 
   private final XdpSocket socket;
   private final QueueRings rings;
-  private final boolean busyPoll;
+  private final boolean isBusyPollEnabled;
 
   /// Whether [#kick] must always make a system call, as copy mode requires. In zero-copy mode it
   /// does so only if the TX ring's need-wakeup flag is set.
@@ -69,7 +69,7 @@ public final class QueueSession {
             socket.transmit(),
             socket.completion(),
             sizes.filled());
-    busyPoll = sizes.busyPollMicros() > 0;
+    isBusyPollEnabled = sizes.busyPollMicros() > 0;
   }
 
   /// Opens a socket on the engine's UMEM, in the calling thread's network namespace.
@@ -195,12 +195,12 @@ public final class QueueSession {
   ///
   /// @return 0, or `-errno`
   public int wakeReceive() {
-    return busyPoll || rings.fillNeedsWakeup() ? socket.wakeReceive() : 0;
+    return isBusyPollEnabled || rings.fillNeedsWakeup() ? socket.wakeReceive() : 0;
   }
 
   /// Returns whether busy polling is enabled.
   public boolean isBusyPolling() {
-    return busyPoll;
+    return isBusyPollEnabled;
   }
 
   /// Asks the kernel to process the TX ring.

@@ -6,7 +6,7 @@ import org.vexor.linux.xdp.program.FilterCounts;
 
 /// Detects that AF_XDP receives nothing. It compares the packets that the XDP program redirected,
 /// those that the AF_XDP sockets received, and those that the engines received through kernel
-/// sockets. Only the [Supervisor] may call it, except for [#missing].
+/// sockets. Only the [Supervisor] may call it, except for [#reportNoXdpTraffic].
 final class ReceiveWatchdog {
   /// A detected receive failure.
   ///
@@ -35,19 +35,20 @@ final class ReceiveWatchdog {
 
   private int silentTicks;
 
-  /// The description that was passed to [#missing(String)] since the last tick, or an empty string.
+  /// The description that was passed to [#reportNoXdpTraffic(String)] since the last tick, or an
+  /// empty string.
   private volatile String pendingDescription = "";
 
   /// Reports that engines received datagrams through kernel sockets and none through AF_XDP.
   /// Thread-safe.
-  void missing(String description) {
+  void reportNoXdpTraffic(String description) {
     pendingDescription = description;
   }
 
   /// Returns a failure if one has been detected. Called once per second while AF_XDP is active.
   Optional<Failure> tick(Attachment program, List<Member> members) {
-    if (program.number() != generation) {
-      generation = program.number();
+    if (program.generation() != generation) {
+      generation = program.generation();
       workedBefore = false;
       previousPassedCount = 0;
       silentTicks = 0;

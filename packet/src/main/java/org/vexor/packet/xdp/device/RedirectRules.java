@@ -48,14 +48,14 @@ final class RedirectRules {
   /// rules of queue 0 apply to all queues.
   private boolean perQueue = true;
 
-  private final Supplier<DeviceState> device;
+  private final Supplier<DeviceState> deviceState;
   private Optional<XdpFilter> filter = Optional.empty();
 
   /// Creates an empty set of rules without a filter.
   ///
-  /// @param device supplies the current device state
-  RedirectRules(Supplier<DeviceState> device) {
-    this.device = device;
+  /// @param deviceState supplies the current device state
+  RedirectRules(Supplier<DeviceState> deviceState) {
+    this.deviceState = deviceState;
   }
 
   /// Installs the rules in `newFilter`, or stops updating any filter if it is empty. If it differs
@@ -155,7 +155,7 @@ final class RedirectRules {
         filter.get().countQueues(needsPerQueue);
         perQueue = needsPerQueue;
       }
-      install(filter.get(), desiredRules(device.get()));
+      install(filter.get(), desiredRules(deviceState.get()));
     }
   }
 
@@ -192,10 +192,11 @@ final class RedirectRules {
   /// Updates the allowed senders in a filter, and makes `desired` its only rules.
   private void install(XdpFilter xdpFilter, Set<Rule> desired) {
     allowedSenders.forEach((portNumber, allowed) -> xdpFilter.allow(portNumber, ranges(allowed)));
-    for (Rule obsolete : installed) {
-      if (!desired.contains(obsolete)) {
+    for (Rule installedRule : installed) {
+      if (!desired.contains(installedRule)) {
         boolean _ =
-            xdpFilter.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
+            xdpFilter.close(
+                installedRule.local.address(), installedRule.local.port(), installedRule.queue);
       }
     }
     installed.retainAll(desired);

@@ -59,11 +59,11 @@ final class Sessions {
     try (var executor = Executors.newThreadPerTaskExecutor(threads)) {
       List<Future<?>> closeTasks = new ArrayList<>();
       queues.forEach(queue -> closeTasks.add(executor.submit(queue::close)));
-      closeTasks.forEach(Sessions::await);
+      closeTasks.forEach(Sessions::awaitClose);
     }
   }
 
-  private static void await(Future<?> closeTask) {
+  private static void awaitClose(Future<?> closeTask) {
     try {
       Object _ = closeTask.get();
     } catch (InterruptedException e) {
@@ -82,10 +82,10 @@ final class Sessions {
     for (Member member : members) {
       List<XdpQueue> staleQueues = new ArrayList<>();
       for (XdpQueue queue : member.queues()) {
-        boolean stale =
+        boolean isUnboundAndStale =
             queue.isInState(QueueSession.State.FILLED)
                 && queue.session().orElseThrow().attachment() != currentGeneration;
-        if (stale || queue.isInState(QueueSession.State.GIVEN_UP)) {
+        if (isUnboundAndStale || queue.isInState(QueueSession.State.GIVEN_UP)) {
           staleQueues.add(queue);
         }
       }
@@ -116,7 +116,7 @@ final class Sessions {
         }
         anyBound |=
             queue.isInState(QueueSession.State.BOUND)
-                && queue.session().orElseThrow().attachment() == program.number();
+                && queue.session().orElseThrow().attachment() == program.generation();
       }
     }
     return anyBound;

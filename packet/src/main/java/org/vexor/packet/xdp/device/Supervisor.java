@@ -107,28 +107,28 @@ final class Supervisor implements AutoCloseable {
     return notes;
   }
 
-  void nudge() {
-    monitor.nudge();
+  void wakeControlThread() {
+    monitor.wakeup();
   }
 
   void confirm() {
     healthCheck.confirm();
-    monitor.nudge();
+    monitor.wakeup();
   }
 
   /// Reports a traffic stall, so that the program and the sockets are recreated.
   void reportStall(String reason) {
     healthCheck.reportStall(reason);
-    monitor.nudge();
+    monitor.wakeup();
   }
 
   /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
-  void missing(String description) {
-    watchdog.missing(description);
+  void reportNoXdpTraffic(String description) {
+    watchdog.reportNoXdpTraffic(description);
   }
 
   /// Reports next hops whose neighbor entries must be refreshed.
-  void inUse(long[] hops, int count) {
+  void reportNextHopsInUse(long[] hops, int count) {
     neighbourRefresher.recordInUse(hops, count);
   }
 
@@ -223,9 +223,9 @@ final class Supervisor implements AutoCloseable {
 
   private void updateQueueCoverage() {
     bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(activeQueues);
-    int covered =
+    int coveredQueueCount =
         members.stream().mapToInt(member -> member.activeQueues(bindableQueueCount).size()).sum();
-    publish(state.withAllQueues(covered == activeQueues));
+    publish(state.withAllQueues(coveredQueueCount == activeQueues));
   }
 
   private void unloadProgram() {
@@ -267,10 +267,10 @@ final class Supervisor implements AutoCloseable {
     long now = System.nanoTime();
     if (now - lastTickNs >= SECOND_NS) {
       lastTickNs = now;
-      long second = ticks.incrementAndGet();
+      long tickCount = ticks.incrementAndGet();
       members.forEach(member -> member.activeQueues(activeQueues).forEach(XdpQueue::sample));
       attachment.ifPresent(program -> program.reportDrops(members));
-      neighbourRefresher.refresh(state.link().index(), second);
+      neighbourRefresher.refresh(state.link().index(), tickCount);
       redirectRules.rescanForeignBindings();
       int newCount = queueCount.of(state.link());
       if (newCount != activeQueues) {
@@ -336,7 +336,7 @@ final class Supervisor implements AutoCloseable {
         return;
       } catch (KernelException e) {
         currentProblem = DeviceProblem.fromError(DeviceProblem.Kind.DETACHED, e);
-        backoff.failed();
+        backoff.recordFailure();
       }
     }
     pause(currentProblem);
@@ -349,7 +349,7 @@ final class Supervisor implements AutoCloseable {
       publish(state.lost(0, problem, clock.instant()));
       LOG.log(Level.WARNING, problem.logMessage(name));
       if (problem.kind() == DeviceProblem.Kind.LOST) {
-        backoff.failed();
+        backoff.recordFailure();
       }
     }
   }
@@ -361,7 +361,8 @@ final class Supervisor implements AutoCloseable {
       pendingAttachment = Optional.of(load(state.link(), members.getFirst()));
       updateQueueCoverage();
       // Publish the new generation number first, so that engines do not see its sockets as stale.
-      publish(state.lost(pendingAttachment.get().number(), DeviceProblem.of(state), state.since()));
+      publish(
+          state.lost(pendingAttachment.get().generation(), DeviceProblem.of(state), state.since()));
     }
     Attachment program = pendingAttachment.get();
     if (Sessions.advance(members, program)) {
@@ -380,7 +381,7 @@ final class Supervisor implements AutoCloseable {
     if (!alreadyReported) {
       LOG.log(Level.WARNING, problem.logMessage(name));
     }
-    backoff.failed();
+    backoff.recordFailure();
   }
 
   private void publish(DeviceState newState) {

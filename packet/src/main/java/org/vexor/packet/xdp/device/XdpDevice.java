@@ -149,7 +149,7 @@ public final class XdpDevice {
   /// Wakes the control thread. An engine calls this after it has changed the state of a
   /// [QueueSession].
   public void nudge() {
-    supervisor.nudge();
+    supervisor.wakeControlThread();
   }
 
   /// Reports a stalled queue, which makes the control thread recreate the program and the sockets.
@@ -160,7 +160,7 @@ public final class XdpDevice {
   /// Reports a receive failure: datagrams arrive through kernel sockets, and none through AF_XDP.
   /// The control thread may then recreate the program, change its mode or disable AF_XDP.
   public void missing(String description) {
-    supervisor.missing(description);
+    supervisor.reportNoXdpTraffic(description);
   }
 
   /// Returns the current state.
@@ -178,7 +178,7 @@ public final class XdpDevice {
   /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
   /// @param count the number of addresses
   public void inUse(long[] hops, int count) {
-    supervisor.inUse(hops, count);
+    supervisor.reportNextHopsInUse(hops, count);
   }
 
   /// Returns the number of receive queues that can currently have an AF_XDP socket.

@@ -13,14 +13,14 @@ public final class XdpQueue {
   /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
 
-  private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
+  private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   private final int number;
   private final PacketMemory memory;
   private final RingSizes sizes;
   private volatile Optional<QueueSession> session = Optional.empty();
-  private volatile XdpStatistics sampledStatistics = ZERO;
-  private XdpStatistics closedSessionsTotal = ZERO;
+  private volatile XdpStatistics sampledStatistics = ZERO_STATISTICS;
+  private XdpStatistics closedSessionsTotal = ZERO_STATISTICS;
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
 
@@ -88,7 +88,7 @@ public final class XdpQueue {
   synchronized void open(Attachment attachment, int activeQueueCount) {
     RingSizes queueSizes =
         sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / activeQueueCount));
-    QueueSession newSession = QueueSession.open(memory, queueSizes, attachment.number());
+    QueueSession newSession = QueueSession.open(memory, queueSizes, attachment.generation());
     // Queues that became active later reduce each queue's share of the frames, possibly below
     // `hostFrames`. In that case, reserve half of the share.
     newSession.reserveForHost(
@@ -99,7 +99,7 @@ public final class XdpQueue {
   /// Returns whether [#bind] may be called: the session that registered the packet memory (UMEM) is
   /// this queue's session, or is already bound.
   boolean mayBind(Attachment attachment) {
-    Optional<QueueSession> umemOwner = memory.registeringSession(attachment.number());
+    Optional<QueueSession> umemOwner = memory.registeringSession(attachment.generation());
     return umemOwner.isPresent()
         && (umemOwner.equals(session) || umemOwner.get().state() == QueueSession.State.BOUND);
   }
@@ -112,7 +112,7 @@ public final class XdpQueue {
         attachment.interfaceIndex(),
         number,
         attachment.plan().bind(),
-        memory.registeringSession(attachment.number()).orElse(filledSession));
+        memory.registeringSession(attachment.generation()).orElse(filledSession));
     attachment.setZeroCopy(filledSession.zeroCopy());
     if (filledSession.zeroCopy()) {
       filledSession.limitBy(attachment.filter().credit(number));

@@ -18,7 +18,7 @@ public final class Destination {
 
   /// Whether AF_XDP can send to this destination: the route, the source address and the MAC
   /// addresses are known.
-  private boolean resolved;
+  private boolean canUseXdp;
 
   private int maxPayloadBytes;
   private long nextHopHigh;
@@ -62,17 +62,17 @@ public final class Destination {
     generation = newGeneration;
     Route route = network.route(high, low, fromHigh, fromLow);
     boolean hasExplicitSource = (fromHigh | fromLow) != 0;
-    resolved =
+    canUseXdp =
         route.kind() == RouteKind.UNICAST
             && route.interfaceIndex() == egressLink.index()
             && (!hasExplicitSource || network.isOwn(fromHigh, fromLow));
-    if (!resolved) {
+    if (!canUseXdp) {
       return;
     }
     nextHopHigh = route.hasGateway() ? route.gatewayHigh() : high;
     nextHopLow = route.hasGateway() ? route.gatewayLow() : low;
     long mac = network.nextHopMac(route, high, low);
-    resolved =
+    canUseXdp =
         (hasExplicitSource || route.hasSource())
             && mac != NetworkSnapshot.UNKNOWN_MAC
             && egressLink.mac() != -1;
@@ -89,7 +89,7 @@ public final class Destination {
   /// Returns whether a payload of this size can be sent through AF_XDP. If not, the kernel socket
   /// must send it.
   public boolean takes(int payloadBytes) {
-    return resolved && payloadBytes <= maxPayloadBytes;
+    return canUseXdp && payloadBytes <= maxPayloadBytes;
   }
 
   /// Returns the header template and marks the next hop as used. Valid only if [#takes] returned

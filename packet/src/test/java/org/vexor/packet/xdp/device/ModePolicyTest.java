@@ -19,18 +19,19 @@ final class ModePolicyTest {
   @Test
   void nativeModeNeedsEvidenceAndZeroCopyIsNeverAutomatic() {
     List<ModePlan> nativeThenGeneric = List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
-    List<ModePlan> generic = List.of(ModePlan.GENERIC_COPY);
+    List<ModePlan> genericOnly = List.of(ModePlan.GENERIC_COPY);
     for (String driver : List.of("mlx5_core", "i40e", "igb", "virtio_net")) {
       assertEquals(
           nativeThenGeneric,
           ModePolicy.automaticPlans(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
     for (String driver : List.of("ixgbe", "ice", "")) {
-      assertEquals(generic, ModePolicy.automaticPlans(driver, "6.18.1", Optional.of(ALL_FEATURES)));
+      assertEquals(
+          genericOnly, ModePolicy.automaticPlans(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
     assertEquals(
-        generic, ModePolicy.automaticPlans("mlx5_core", "6.4.9", Optional.of(ALL_FEATURES)));
-    assertEquals(generic, ModePolicy.automaticPlans("i40e", "5.15.0", Optional.empty()));
+        genericOnly, ModePolicy.automaticPlans("mlx5_core", "6.4.9", Optional.of(ALL_FEATURES)));
+    assertEquals(genericOnly, ModePolicy.automaticPlans("i40e", "5.15.0", Optional.empty()));
     assertEquals(nativeThenGeneric, ModePolicy.automaticPlans("veth", "5.15.0", Optional.empty()));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY),
@@ -59,15 +60,15 @@ final class ModePolicyTest {
 
   @Test
   void fallsBackOnlyOnModeSpecificErrors() {
-    var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
-    assertFalse(plans.fallBack(bindError(Errno.EPERM)));
-    assertFalse(plans.fallBack(bindError(Errno.EBUSY)));
-    assertEquals(ModePlan.NATIVE_COPY, plans.current());
-    assertTrue(plans.fallBack(bindError(Errno.EOPNOTSUPP)));
-    assertEquals(ModePlan.GENERIC_COPY, plans.current());
-    assertEquals(Errno.EOPNOTSUPP, plans.preferredModeFailure().orElseThrow().errno());
-    assertFalse(plans.fallBack(bindError(Errno.ERANGE)), "no fallback mode remains");
-    assertEquals(ModePlan.NATIVE_COPY, plans.current());
+    var fallback = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+    assertFalse(fallback.fallBack(bindError(Errno.EPERM)));
+    assertFalse(fallback.fallBack(bindError(Errno.EBUSY)));
+    assertEquals(ModePlan.NATIVE_COPY, fallback.current());
+    assertTrue(fallback.fallBack(bindError(Errno.EOPNOTSUPP)));
+    assertEquals(ModePlan.GENERIC_COPY, fallback.current());
+    assertEquals(Errno.EOPNOTSUPP, fallback.preferredModeFailure().orElseThrow().errno());
+    assertFalse(fallback.fallBack(bindError(Errno.ERANGE)), "no fallback mode remains");
+    assertEquals(ModePlan.NATIVE_COPY, fallback.current());
   }
 
   @Test
@@ -75,13 +76,13 @@ final class ModePolicyTest {
     // Drivers reject native mode with different errors: for example ixgbe, ice and bnxt without
     // spare queues, veth if its peer has more queues, and ena with all channels in use.
     for (int errno : new int[] {Errno.ENOMEM, Errno.ENOSPC, Errno.EINVAL, Errno.EIO}) {
-      var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
-      assertTrue(plans.fallBack(bindError(errno)), Errno.name(errno));
-      assertEquals(ModePlan.GENERIC_COPY, plans.current());
+      var fallback = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+      assertTrue(fallback.fallBack(bindError(errno)), Errno.name(errno));
+      assertEquals(ModePlan.GENERIC_COPY, fallback.current());
     }
-    var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+    var fallback = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
     var memoryError = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
-    assertFalse(plans.fallBack(memoryError), "a setsockopt error must not cause a fallback");
+    assertFalse(fallback.fallBack(memoryError), "a setsockopt error must not cause a fallback");
   }
 
   @Test

@@ -4,11 +4,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 
 /// Initializes the pipeline of a locally opened stream.
-final class StreamOpener extends ChannelInitializer<QuicStreamChannel> {
+final class LocalStreamInitializer extends ChannelInitializer<QuicStreamChannel> {
   private final QuicConnection connection;
   private final StreamReceiver receiver;
 
-  StreamOpener(QuicConnection connection, StreamReceiver receiver) {
+  LocalStreamInitializer(QuicConnection connection, StreamReceiver receiver) {
     this.connection = connection;
     this.receiver = receiver;
   }
