@@ -21,11 +21,10 @@ public final class ThreadOptions {
       names = "--threads",
       paramLabel = "MODE",
       defaultValue = "auto",
-      description =
-          "TVU threading: shared (one thread receives and verifies), dedicated (one thread"
-              + " receives, another verifies), or auto (dedicated with at least 4 cores). Ignored"
-              + " if --verify-threads is above 0 or --receive-threads is above 1"
-              + " (default ${DEFAULT-VALUE})")
+      description = {
+        "TVU threads for receiving and verifying: shared (one for both), dedicated (one each), or auto (dedicated with at least 4 cores) (default ${DEFAULT-VALUE})",
+        "Ignored if --verify-threads is above 0 or --receive-threads is above 1"
+      })
   private String threads = "auto";
 
   @Option(

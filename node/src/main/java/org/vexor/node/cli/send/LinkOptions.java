@@ -39,7 +39,7 @@ final class LinkOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. On public clusters, turbine delivers shreds to only one node per IP address")
+          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. On public clusters, only one node per IP address receives shreds")
   private @Nullable String tvuBind;
 
   /// Whether gossip entrypoints are configured.
