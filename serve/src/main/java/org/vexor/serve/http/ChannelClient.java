@@ -1,5 +1,8 @@
 package org.vexor.serve.http;
 
+import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.channel.Channel;
 import java.util.function.Function;
 
@@ -29,5 +32,13 @@ final class ChannelClient implements SocketClient {
   @Override
   public void close() {
     var _ = channel.close();
+  }
+
+  @Override
+  public void closeWithError(String reason) {
+    if (channel.pipeline().get(WebSocketFrameEncoder.class) != null) {
+      var _ = channel.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.INTERNAL_SERVER_ERROR, reason));
+    }
+    close();
   }
 }

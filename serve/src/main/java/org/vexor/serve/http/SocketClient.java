@@ -8,4 +8,10 @@ public interface SocketClient {
 
   /// Closes the connection.
   void close();
+
+  /// Closes the connection because of a server error. A WebSocket client receives status 1011 and
+  /// the reason, which must not exceed 123 bytes (RFC 6455 §5.5).
+  default void closeWithError(String reason) {
+    close();
+  }
 }

@@ -172,7 +172,8 @@ final class PubSub implements SocketListener, Subscribers {
             method,
             params.list(),
             (notificationMethod, result) ->
-                client.send(id, notification(notificationMethod, id, result)));
+                client.send(id, notification(notificationMethod, id, result)),
+ client::closeWithError);
     if (cancel.isEmpty()) {
       return RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
     }

@@ -119,4 +119,9 @@ final class PubSubClient {
       LockSupport.parkNanos(THROTTLE_DELAY_NS);
     }
   }
+
+  /// Disconnects the client with a reason, because one of its subscriptions has failed.
+  void closeWithError(String reason) {
+    socket.closeWithError(reason);
+  }
 }

@@ -1,5 +1,6 @@
 package org.vexor.serve.rpc;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
@@ -72,10 +73,11 @@ public interface RpcSource {
   ///
   /// @param method the subscription method, such as `accountSubscribe`
   /// @param listener receives the `method` and `result` of each notification; must not block
+  /// @param onFailure receives the reason if the subscription is lost permanently; must not block
   /// @return a task that cancels the subscription; empty if there is no upstream node
   /// @throws IOException if the upstream node refuses the subscription
   default Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) throws IOException {
     return Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package org.vexor.serve.rpc;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -34,6 +35,9 @@ final class FakeSource implements RpcSource {
 
   /// The result of every [#call]; a missing node to simulate a source without an upstream node.
   volatile JsonNode upstreamResult = MissingNode.getInstance();
+
+  /// The failure callback of the latest relayed subscription.
+  volatile Consumer<String> failSubscription = _ -> {};
 
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
@@ -76,8 +80,9 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener) {
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) {
     // Notify at once, before the client has received its subscription ID.
+    failSubscription = onFailure;
     listener.accept("rootNotification", params);
     return Optional.of(cancelledSubscriptions::incrementAndGet);
   }

@@ -33,6 +33,7 @@ final class RpcServerTest {
   private final FakeSource source = new FakeSource();
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> closeFrames = new LinkedBlockingQueue<>();
   private RpcServer server;
   private String address = "";
 
@@ -69,6 +70,12 @@ final class RpcServerTest {
                   WebSocket socket, CharSequence text, boolean last) {
                 messages.add(text.toString());
                 socket.request(1);
+                return null;
+              }
+
+              @Override
+              public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+                closeFrames.add(status + " " + reason);
                 return null;
               }
             })
@@ -210,5 +217,14 @@ final class RpcServerTest {
     assertTrue(
         String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());
+  }
+
+  @Test
+  void closesTheWebSocketWhenARelayedSubscriptionFails() throws Exception {
+    WebSocket socket = connect();
+    socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true).join();
+    assertTrue(nextMessage().has("result"));
+    source.failSubscription.accept("refused");
+    assertEquals("1011 refused", closeFrames.poll(2, TimeUnit.MINUTES));
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.serve.rpc.proxy;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -270,8 +271,8 @@ final class ProxySource implements RpcSource, AutoCloseable {
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
-    return Optional.of(upstreamFeed.subscribe(method, params, listener));
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) throws IOException {
+    return Optional.of(upstreamFeed.subscribe(method, params, listener, onFailure));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.vexor.serve.rpc.proxy;
 
+import org.vexor.serve.rpc.proxy.UpstreamSubscription.Subscriber;
+import java.util.function.Consumer;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -30,13 +32,17 @@ import org.vexor.solana.rpc.WebSockets;
 /// Relays client subscriptions to the upstream RPC node over one WebSocket. Subscriptions with the
 /// same method and parameters share one upstream subscription. After a disconnection the feed
 /// reconnects and resubscribes; clients miss the notifications in between. A refused resubscription
-/// is retried with exponential backoff. Thread-safe; listeners run on the WebSocket's thread.
+/// is retried with exponential backoff, and fails after [#MAX_REFUSALS] attempts. Thread-safe; listeners run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(UpstreamFeed.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long SUBSCRIBE_TIMEOUT_SECONDS = 10;
   private static final long MIN_BACKOFF_MS = 500;
   private static final long MAX_BACKOFF_MS = 30_000;
+
+  /// The number of consecutive refused resubscriptions after which a subscription fails. With
+  /// backoff, these attempts span about 15 s.
+  private static final int MAX_REFUSALS = 6;
 
   /// The ping interval. Pings are needed because RPC nodes close idle connections.
   private static final long PING_INTERVAL_SECONDS = 20;
@@ -46,6 +52,7 @@ final class UpstreamFeed implements AutoCloseable {
   private static final int MAX_MESSAGE_CHARS = 32 << 20;
 
   private final RpcUrl url;
+  private final int maxRefusals;
   private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
   private final Map<Topic, UpstreamSubscription> byTopic = new HashMap<>();
@@ -64,29 +71,36 @@ final class UpstreamFeed implements AutoCloseable {
 
   /// Creates a feed, which connects when the first subscription is made.
   UpstreamFeed(RpcUrl url) {
+    this(url, MAX_REFUSALS);
+  }
+
+  UpstreamFeed(RpcUrl url, int maxRefusals) {
     this.url = url;
+    this.maxRefusals = maxRefusals;
     http = Connector.SYSTEM.httpClient(url.webSocket().getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
   /// Subscribes, and waits for the upstream node's confirmation.
   ///
   /// @param listener receives the `method` and `result` of each notification
+  /// @param onFailure receives the reason if the node repeatedly refuses to renew the subscription
   /// @return a task that cancels the subscription
   /// @throws RpcException if the node refuses the subscription or does not respond
-  Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener)
+  Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure)
       throws RpcException {
     var topic = new Topic(method, parameters.toString());
+    var subscriber = new Subscriber(listener, onFailure);
     UpstreamSubscription subscription;
     synchronized (this) {
       boolean isNew = !byTopic.containsKey(topic);
       subscription = byTopic.computeIfAbsent(topic, UpstreamSubscription::new);
-      subscription.listeners.add(listener);
+      subscription.listeners.add(subscriber);
       if (isNew) {
         requestSubscription(subscription);
       }
     }
     UpstreamSubscription target = subscription;
-    Runnable unsubscribe = () -> removeListener(target, listener);
+    Runnable unsubscribe = () -> removeListener(target, subscriber);
     try {
       subscription.confirmed.get(SUBSCRIBE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return unsubscribe;
@@ -107,7 +121,7 @@ final class UpstreamFeed implements AutoCloseable {
 
   /// Removes a listener, and cancels the upstream subscription if that was its last listener.
   private synchronized void removeListener(
-      UpstreamSubscription subscription, BiConsumer<String, JsonNode> listener) {
+      UpstreamSubscription subscription, Subscriber listener) {
     subscription.listeners.remove(listener);
     if (!subscription.listeners.isEmpty() || !byTopic.remove(subscription.topic, subscription)) {
       return;
@@ -239,7 +253,7 @@ final class UpstreamFeed implements AutoCloseable {
           subscription ->
               subscription.listeners.forEach(
                   listener ->
-                      listener.accept(message.path("method").asText(), parameters.path("result"))));
+                      listener.onNotification().accept(message.path("method").asText(), parameters.path("result"))));
     } else {
       onResponse(message);
     }
@@ -257,14 +271,17 @@ final class UpstreamFeed implements AutoCloseable {
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
       RpcException refusal = RpcException.of(url.toString(), error);
-      if (subscription.confirmed.isDone()) {
-        scheduleResubscription(subscription, refusal);
-      } else {
+      if (!subscription.confirmed.isDone()) {
         byTopic.remove(subscription.topic, subscription);
         subscription.confirmed.completeExceptionally(refusal);
+      } else if (++subscription.refusals < maxRefusals) {
+        scheduleResubscription(subscription, refusal);
+      } else {
+        fail(subscription);
       }
       return;
     }
+    subscription.refusals = 0;
     subscription.retryDelayMs = MIN_BACKOFF_MS;
     subscription.upstreamId = message.path("result").longValue();
     byUpstreamId.put(subscription.upstreamId, subscription);
@@ -275,6 +292,13 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
+  /// Removes a subscription that cannot be renewed, and reports the failure to its clients.
+  private void fail(UpstreamSubscription subscription) {
+    byTopic.remove(subscription.topic, subscription);
+    subscription.listeners.forEach(
+        listener -> listener.onFailure().accept("the upstream RPC node refused to renew a subscription"));
+  }
+
   /// Retries a refused resubscription, because its clients still hold valid subscription IDs. Logs
   /// only the first refusal on each connection.
   private void scheduleResubscription(UpstreamSubscription subscription, RpcException refusal) {
@@ -282,9 +306,9 @@ final class UpstreamFeed implements AutoCloseable {
       hasLoggedRefusal = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "the upstream RPC node refused {0} after a reconnection: {1}; clients miss notifications until a retry succeeds",
+          "the upstream RPC node refused {0} after a reconnection: {1}; clients miss notifications until a retry succeeds, and are disconnected after {2} refusals",
           subscription.topic.method(),
-          refusal.said());
+          refusal.said(), maxRefusals);
     }
     WebSocket socket = connection;
     schedule(subscription.retryDelayMs, () -> resubscribe(subscription, socket));

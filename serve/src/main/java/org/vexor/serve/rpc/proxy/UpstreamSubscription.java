@@ -1,5 +1,6 @@
 package org.vexor.serve.rpc.proxy;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +14,15 @@ final class UpstreamSubscription {
   /// @param parameters the subscription's parameters as JSON text
   record Topic(String method, String parameters) {}
 
+  /// The callbacks of one client; see [UpstreamFeed#subscribe].
+  record Subscriber(BiConsumer<String, JsonNode> onNotification, Consumer<String> onFailure) {}
+
   final Topic topic;
 
   /// Completes when the upstream node confirms the subscription, or exceptionally if it refuses.
   final CompletableFuture<Void> confirmed = new CompletableFuture<>();
 
-  /// The clients' listeners, which receive the `method` and `result` of each notification.
-  final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
+  final List<Subscriber> listeners = new CopyOnWriteArrayList<>();
 
   /// The subscription's ID at the upstream node; negative while not subscribed. Guarded by the lock
   /// of the [UpstreamFeed].
@@ -27,6 +30,9 @@ final class UpstreamSubscription {
 
   /// The delay before a refused resubscription is retried. Guarded by the same lock.
   long retryDelayMs;
+
+  /// The number of consecutive refused resubscriptions. Guarded by the same lock.
+  int refusals;
 
   UpstreamSubscription(Topic topic) {
     this.topic = topic;

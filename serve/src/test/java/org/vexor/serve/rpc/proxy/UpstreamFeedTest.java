@@ -33,6 +33,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// the next `remainingRefusals` requests, withholds its response to `slowSubscribe`, and confirms
 /// all other subscriptions with the ID 7.
 final class UpstreamFeedTest {
+  private static final int MAX_REFUSALS = 3;
   private static final JsonNode PARAMS = JsonNodeFactory.instance.arrayNode().add("key");
 
   private final JsonMapper mapper = new JsonMapper();
@@ -40,6 +41,7 @@ final class UpstreamFeedTest {
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> withheldResponses = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
   private final AtomicInteger remainingRefusals = new AtomicInteger();
   private final HttpPort upstream;
   private final UpstreamFeed feed;
@@ -50,7 +52,7 @@ final class UpstreamFeedTest {
             new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     // The feed connects to the JSON-RPC port plus one, so give it the fake node's port minus one.
-    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)));
+    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)), MAX_REFUSALS);
   }
 
   private final class FakeUpstream implements SocketListener {
@@ -120,8 +122,8 @@ final class UpstreamFeedTest {
 
   @Test
   void mergesIdenticalSubscriptions() throws Exception {
-    Runnable cancelFirst = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
-    Runnable cancelSecond = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
+    Runnable cancelFirst = feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
+    Runnable cancelSecond = feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
     assertEquals("accountSubscribe", takeNext(requestedMethods));
     sendNotification(1);
     assertEquals("accountNotification 1", takeNext(notifications));
@@ -138,7 +140,7 @@ final class UpstreamFeedTest {
   @Test
   void cancelsASubscriptionThatIsConfirmedAfterItsListenerWasRemoved() throws Exception {
     var subscribeTask =
-        new FutureTask<>(() -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification));
+        new FutureTask<>(() -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification, failures::add));
     Thread thread = Thread.ofPlatform().start(subscribeTask);
     assertEquals("slowSubscribe", takeNext(requestedMethods));
     thread.interrupt();
@@ -149,7 +151,7 @@ final class UpstreamFeedTest {
 
   @Test
   void resubscribesAfterReconnecting() throws Exception {
-    feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
     assertEquals("accountSubscribe", takeNext(requestedMethods));
     SocketClient firstConnection = clients.remove();
     firstConnection.close();
@@ -161,7 +163,7 @@ final class UpstreamFeedTest {
 
   @Test
   void retriesARefusedResubscription() throws Exception {
-    feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
     assertEquals("accountSubscribe", takeNext(requestedMethods));
     remainingRefusals.set(2);
     clients.remove().close();
@@ -177,8 +179,20 @@ final class UpstreamFeedTest {
     RpcException e =
         assertThrows(
             RpcException.class,
-            () -> feed.subscribe("unsupportedSubscribe", PARAMS, this::onNotification));
+            () -> feed.subscribe("unsupportedSubscribe", PARAMS, this::onNotification, failures::add));
     assertEquals(-32601, e.code());
     assertEquals("Method not found", e.said());
+  }
+
+  @Test
+  void failsASubscriptionAfterRepeatedRefusals() throws Exception {
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
+    remainingRefusals.set(MAX_REFUSALS);
+    clients.remove().close();
+    assertEquals("the upstream RPC node refused to renew a subscription", takeNext(failures));
+    // A later subscription must not be merged with the failed one.
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
+    sendNotification(5);
+    assertEquals("accountNotification 5", takeNext(notifications));
   }
 }
