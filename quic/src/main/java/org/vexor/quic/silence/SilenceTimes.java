@@ -6,9 +6,9 @@ import java.time.Duration;
 ///
 /// @param first the initial probe interval: how long a peer may be silent before it is probed. The
 ///   interval doubles after each answered probe, as long as the peer sends nothing else
-/// @param longest the maximum probe interval
+/// @param longest the maximum probe interval. The interval also stops growing at half of `lost`
 /// @param lost the peer timeout: a peer with an unanswered probe is considered dead once this much
-///   time has passed since its last packet
+///   time has passed since its last packet, and half as much since the probe
 public record SilenceTimes(Duration first, Duration longest, Duration lost) {
   /// The default initial probe interval. It just exceeds the 500 ms keep-alive interval of Vexor's
   /// clients, so that they are not probed while they are alive.

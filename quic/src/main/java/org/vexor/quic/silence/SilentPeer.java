@@ -32,6 +32,7 @@ public final class SilentPeer {
   private boolean packetReceived;
 
   private long lastPacketNs;
+  private long firstProbeSentNs;
   private long probeSentNs;
   private long probeIntervalNs;
 
@@ -98,13 +99,13 @@ public final class SilentPeer {
       // interval. Any other packet resets the interval.
       probeIntervalNs =
           probing
-              ? Math.min(2 * probeIntervalNs, times.longest().toNanos())
+              ? Math.min(2 * probeIntervalNs, maxProbeIntervalNs())
               : times.first().toNanos();
       probing = false;
       return;
     }
     long silentNs = nowNs - lastPacketNs;
-    if (probing && silentNs >= times.lost().toNanos()) {
+    if (probing && silentNs >= times.lost().toNanos() && nowNs - firstProbeSentNs >= minResponseTimeNs()) {
       connection.gone("no response for " + Duration.ofNanos(silentNs).toSeconds() + " s");
     } else if (probing
         ? portUnreachable && nowNs - probeSentNs >= UNREACHABLE_RETRY_NS
@@ -113,7 +114,21 @@ public final class SilentPeer {
     }
   }
 
+  /// Returns the minimum time that a peer has to answer a probe, even one that was sent late
+  /// because this process was paused.
+  private long minResponseTimeNs() {
+    return times.lost().toNanos() / 2;
+  }
+
+  /// Returns the maximum probe interval, reduced so that the response is due within the timeout.
+  private long maxProbeIntervalNs() {
+    return Math.clamp(times.lost().toNanos() - minResponseTimeNs(), times.first().toNanos(), times.longest().toNanos());
+  }
+
   private void sendProbe(long nowNs) {
+    if (!probing) {
+      firstProbeSentNs = nowNs;
+    }
     probing = true;
     portUnreachable = false;
     probeSentNs = nowNs;

@@ -252,4 +252,32 @@ final class SilentPeerTest {
         IllegalArgumentException.class,
         () -> new SilenceTimes(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1)));
   }
+
+  @Test
+  void anIdlePeerHasTimeToAnswerEveryProbe() {
+    var idle = new FakeConnection();
+    SilentPeer idlePeer = watch.add(loop, idle, SilenceTimes.lostAfter(Duration.ofSeconds(30)));
+    for (int probes = 1; probes <= 10; probes++) {
+      for (int polls = 0; polls < 150 && idle.probes < probes; polls++) {
+        advance(100);
+      }
+      assertEquals(probes, idle.probes);
+      advance(14_000);
+      idlePeer.heard();
+      advance(0);
+    }
+    assertEquals(Optional.empty(), idle.closeReason);
+    advance(15_000);
+    advance(15_000);
+    assertEquals(Optional.of("no response for 30 s"), idle.closeReason);
+  }
+
+  @Test
+  void waitsForTheResponseToALateProbe() {
+    advance(20_000);
+    advance(4_999);
+    assertEquals(Optional.empty(), connection.closeReason);
+    advance(1);
+    assertEquals(Optional.of("no response for 25 s"), connection.closeReason);
+  }
 }
