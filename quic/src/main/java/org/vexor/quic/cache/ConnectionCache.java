@@ -222,15 +222,22 @@ public final class ConnectionCache implements AutoCloseable {
     }
 
     private void connect() {
+      CompletableFuture<QuicConnection> pendingResult;
+      boolean wasRemoved;
       synchronized (ConnectionCache.this) {
-        if (removed) {
-          return;
+        wasRemoved = removed;
+        if (!wasRemoved) {
+          connecting = true;
+          if (pendingConnection.isDone()) {
+            pendingConnection = new CompletableFuture<>();
+          }
+          record(CacheEvent.CONNECT_STARTED, target, "");
         }
-        connecting = true;
-        if (pendingConnection.isDone()) {
-          pendingConnection = new CompletableFuture<>();
-        }
-        record(CacheEvent.CONNECT_STARTED, target, "");
+        pendingResult = pendingConnection;
+      }
+      if (wasRemoved) {
+        pendingResult.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
+        return;
       }
       var _ =
           connector

@@ -1,5 +1,6 @@
 package org.vexor.quic.cache;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -232,6 +233,24 @@ final class ConnectionCacheTest {
     assertTrue(backoffMs >= 50 && backoffMs <= 10_000);
     if (failures > 7) {
       assertTrue(backoffMs >= 5_000);
+    }
+  }
+
+  @Test
+  void failsALookupWhoseEntryIsRemovedBeforeItConnects() {
+    reachable = false;
+    var self = new AtomicReference<ConnectionCache>();
+    // An eviction is reported after the new entry is added, and before it starts to connect.
+    CacheObserver closeOnEviction = (event, _, _) -> {
+      if (event == CacheEvent.EVICTED) {
+        self.get().close();
+      }
+    };
+    try (var small = new ConnectionCache(new StubConnector(), _ -> Application.sendOnly(), _ -> {}, OPTIONS.withCapacity(1), PauseRule.USUAL, timer, new SplittableRandom(1), closeOnEviction)) {
+      self.set(small);
+      assertInstanceOf(Lookup.BackedOff.class, small.find(newTarget()));
+      var lookup = assertInstanceOf(Lookup.Connecting.class, small.find(newTarget()));
+      assertTrue(lookup.connection().toCompletableFuture().isCompletedExceptionally());
     }
   }
 }
