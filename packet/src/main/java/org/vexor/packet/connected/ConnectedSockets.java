@@ -188,10 +188,8 @@ public final class ConnectedSockets implements AutoCloseable {
     int _ = openCount.decrementAndGet();
     sender.drop(socket.head);
     socket.head = Staging.NONE;
-    if (socket.tail != Staging.NONE) {
-      socketsToFlush.remove(socket);
-      socket.tail = Staging.NONE;
-    }
+    // The socket stays in `socketsToFlush`, because `flush` may be iterating over that list.
+    socket.tail = Staging.NONE;
   }
 
   /// Closes all sockets and the epoll instance.
