@@ -24,7 +24,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
 
   private final ChangeEvents events;
   private final NetworkReader reader;
-  private final EventFd wakeupEvent = new EventFd();
+  private final EventFd wakeupEvent;
   private final LongSupplier task;
   private final Thread thread;
   private volatile NetworkSnapshot network;
@@ -42,8 +42,15 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
     events = ChangeEvents.open();
     try {
       reader = NetworkReader.open();
-      network = reader.read();
     } catch (RuntimeException e) {
+      events.close();
+      throw e;
+    }
+    try {
+      network = reader.read();
+      wakeupEvent = new EventFd();
+    } catch (RuntimeException e) {
+      reader.close();
       events.close();
       throw e;
     }
