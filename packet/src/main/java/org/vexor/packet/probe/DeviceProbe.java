@@ -45,7 +45,8 @@ public final class DeviceProbe {
           "interface " + name + " has no carrier",
           "check the cable and the link partner");
     }
-    return nativeMode(device) instanceof Probe.Supported
+    return DriverPolicy.of(device.driverName()).nativeMode()
+            && nativeMode(device) instanceof Probe.Supported
         ? new Probe.Supported("native")
         : new Probe.Supported("generic");
   }

@@ -92,7 +92,14 @@ public record EngineStatus(
           "driver",
           (device.driver().isEmpty() ? "unknown" : device.driver()) + ", kernel " + kernel);
     } else {
-      appendLine(text, "interface", "any, through kernel sockets");
+      appendLine(
+          text,
+          "interface",
+          switch (backend.backend()) {
+            case AF_XDP, IO_URING, UDP -> "any, through kernel sockets";
+            case TUNNEL -> "none, through a proxy tunnel";
+            case MEMORY -> "none, simulated network";
+          });
       appendLine(text, "mode", backend.mode());
       appendLine(text, "driver", "none, kernel " + kernel);
     }

@@ -242,21 +242,25 @@ final class ConnectedSocketsTest {
 
   @Test
   void flushesTheOtherSocketsWhenAFailureHandlerSendsAndCloses() throws Exception {
-    var sendAndClose = new PeerHandler() {
-      @Override
-      public void received(ConnectedSocket socket, ByteBuffer payload) {}
+    var sendAndClose =
+        new PeerHandler() {
+          @Override
+          public void received(ConnectedSocket socket, ByteBuffer payload) {}
 
-      @Override
-      public void failed(ConnectedSocket socket, int errno) {
-        assertTrue(socket.send(ByteBuffer.allocate(1)));
-        socket.close();
-      }
-    };
+          @Override
+          public void failed(ConnectedSocket socket, int errno) {
+            assertTrue(socket.send(ByteBuffer.allocate(1)));
+            socket.close();
+          }
+        };
     ConnectedSocket healthy = engine.sockets().open(peerAddress, handler);
     ConnectedSocket failing;
     try (DatagramChannel closedPeer = DatagramChannel.open()) {
       closedPeer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      failing = engine.sockets().open(Endpoint.of((InetSocketAddress) closedPeer.getLocalAddress()), sendAndClose);
+      failing =
+          engine
+              .sockets()
+              .open(Endpoint.of((InetSocketAddress) closedPeer.getLocalAddress()), sendAndClose);
     }
     // The ICMP error for one datagram is reported when the next one is flushed.
     for (int round = 1; round <= 10_000 && failing.send(ByteBuffer.allocate(1)); round++) {

@@ -17,10 +17,13 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.DeviceFacts;
+import org.vexor.packet.probe.DeviceProbe;
+import org.vexor.packet.probe.Probe;
 
 final class DeviceFindingsTest {
   private static final int IFF_UP = 1;
   private static final int IFF_RUNNING = 0x40;
+  private static final int IFF_LOWER_UP = 0x10000;
 
   /// The features NETDEV_XDP_ACT_BASIC (1), REDIRECT (2) and NDO_XMIT (4).
   private static final NetdevFeatures NATIVE_XDP_FEATURES = new NetdevFeatures(1 | 2 | 4, 0, 0);
@@ -193,5 +196,15 @@ final class DeviceFindingsTest {
     assertEquals("sudo ethtool -L eth7 combined 4", firstFixCommand(queues));
     Finding numaFinding = find(healthy(), "numa");
     assertEquals("taskset -c 2,3 COMMAND", firstFixCommand(numaFinding));
+  }
+
+  @Test
+  void predictsGenericModeForAnUntestedDriver() {
+    DeviceFacts ixgbe =
+        device(
+            link(IFF_UP | IFF_RUNNING | IFF_LOWER_UP, 1500),
+            Optional.of(NATIVE_XDP_FEATURES),
+            List.of());
+    assertEquals(new Probe.Supported("generic"), new DeviceProbe(AsRoot.SUDO).attach(ixgbe));
   }
 }

@@ -1,6 +1,7 @@
 package org.vexor.packet.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Instant;
 import java.util.List;
@@ -71,5 +72,15 @@ final class EngineStatusTest {
           not io_uring  too old
         """,
         status(report).toText());
+  }
+
+  @Test
+  void doesNotReportKernelSocketsForVirtualBackends() {
+    for (Backend backend : List.of(Backend.TUNNEL, Backend.MEMORY)) {
+      var report =
+          new BackendReport(backend, "test", Instant.EPOCH, List.of(Attempt.inUse(backend)));
+      String text = status(report).toText();
+      assertFalse(text.contains("kernel sockets"), text);
+    }
   }
 }

@@ -236,7 +236,8 @@ public final class ConnectionCache implements AutoCloseable {
         pendingResult = pendingConnection;
       }
       if (wasRemoved) {
-        pendingResult.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
+        pendingResult.completeExceptionally(
+            new IllegalStateException(target.remote() + ": evicted"));
         return;
       }
       var _ =

@@ -98,14 +98,14 @@ public final class SilentPeer {
       // A packet that arrives while a probe is outstanding counts as the response, and doubles the
       // interval. Any other packet resets the interval.
       probeIntervalNs =
-          probing
-              ? Math.min(2 * probeIntervalNs, maxProbeIntervalNs())
-              : times.first().toNanos();
+          probing ? Math.min(2 * probeIntervalNs, maxProbeIntervalNs()) : times.first().toNanos();
       probing = false;
       return;
     }
     long silentNs = nowNs - lastPacketNs;
-    if (probing && silentNs >= times.lost().toNanos() && nowNs - firstProbeSentNs >= minResponseTimeNs()) {
+    if (probing
+        && silentNs >= times.lost().toNanos()
+        && nowNs - firstProbeSentNs >= minResponseTimeNs()) {
       connection.gone("no response for " + Duration.ofNanos(silentNs).toSeconds() + " s");
     } else if (probing
         ? portUnreachable && nowNs - probeSentNs >= UNREACHABLE_RETRY_NS
@@ -122,7 +122,10 @@ public final class SilentPeer {
 
   /// Returns the maximum probe interval, reduced so that the response is due within the timeout.
   private long maxProbeIntervalNs() {
-    return Math.clamp(times.lost().toNanos() - minResponseTimeNs(), times.first().toNanos(), times.longest().toNanos());
+    return Math.clamp(
+        times.lost().toNanos() - minResponseTimeNs(),
+        times.first().toNanos(),
+        times.longest().toNanos());
   }
 
   private void sendProbe(long nowNs) {

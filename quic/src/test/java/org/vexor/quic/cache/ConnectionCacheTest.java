@@ -1,6 +1,5 @@
 package org.vexor.quic.cache;
 
-import java.util.concurrent.atomic.AtomicReference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -241,12 +241,22 @@ final class ConnectionCacheTest {
     reachable = false;
     var self = new AtomicReference<ConnectionCache>();
     // An eviction is reported after the new entry is added, and before it starts to connect.
-    CacheObserver closeOnEviction = (event, _, _) -> {
-      if (event == CacheEvent.EVICTED) {
-        self.get().close();
-      }
-    };
-    try (var small = new ConnectionCache(new StubConnector(), _ -> Application.sendOnly(), _ -> {}, OPTIONS.withCapacity(1), PauseRule.USUAL, timer, new SplittableRandom(1), closeOnEviction)) {
+    CacheObserver closeOnEviction =
+        (event, _, _) -> {
+          if (event == CacheEvent.EVICTED) {
+            self.get().close();
+          }
+        };
+    try (var small =
+        new ConnectionCache(
+            new StubConnector(),
+            _ -> Application.sendOnly(),
+            _ -> {},
+            OPTIONS.withCapacity(1),
+            PauseRule.USUAL,
+            timer,
+            new SplittableRandom(1),
+            closeOnEviction)) {
       self.set(small);
       assertInstanceOf(Lookup.BackedOff.class, small.find(newTarget()));
       var lookup = assertInstanceOf(Lookup.Connecting.class, small.find(newTarget()));

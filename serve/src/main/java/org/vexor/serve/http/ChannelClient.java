@@ -1,9 +1,9 @@
 package org.vexor.serve.http;
 
-import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
-import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
-import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
 import java.util.function.Function;
 
 /// A [SocketClient] that writes text messages to a Netty channel. Unsent messages count against the
@@ -37,7 +37,9 @@ final class ChannelClient implements SocketClient {
   @Override
   public void closeWithError(String reason) {
     if (channel.pipeline().get(WebSocketFrameEncoder.class) != null) {
-      var _ = channel.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.INTERNAL_SERVER_ERROR, reason));
+      var _ =
+          channel.writeAndFlush(
+              new CloseWebSocketFrame(WebSocketCloseStatus.INTERNAL_SERVER_ERROR, reason));
     }
     close();
   }

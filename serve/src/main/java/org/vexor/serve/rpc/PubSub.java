@@ -173,7 +173,7 @@ final class PubSub implements SocketListener, Subscribers {
             params.list(),
             (notificationMethod, result) ->
                 client.send(id, notification(notificationMethod, id, result)),
- client::closeWithError);
+            client::closeWithError);
     if (cancel.isEmpty()) {
       return RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
     }

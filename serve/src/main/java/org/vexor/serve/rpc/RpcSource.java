@@ -1,6 +1,5 @@
 package org.vexor.serve.rpc;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -77,7 +77,11 @@ public interface RpcSource {
   /// @return a task that cancels the subscription; empty if there is no upstream node
   /// @throws IOException if the upstream node refuses the subscription
   default Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) throws IOException {
+      String method,
+      JsonNode params,
+      BiConsumer<String, JsonNode> listener,
+      Consumer<String> onFailure)
+      throws IOException {
     return Optional.empty();
   }
 

@@ -1,6 +1,5 @@
 package org.vexor.serve.rpc;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -80,7 +80,10 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) {
+      String method,
+      JsonNode params,
+      BiConsumer<String, JsonNode> listener,
+      Consumer<String> onFailure) {
     // Notify at once, before the client has received its subscription ID.
     failSubscription = onFailure;
     listener.accept("rootNotification", params);

@@ -74,7 +74,8 @@ final class RpcServerTest {
               }
 
               @Override
-              public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+              public @Nullable CompletionStage<?> onClose(
+                  WebSocket socket, int status, String reason) {
                 closeFrames.add(status + " " + reason);
                 return null;
               }
@@ -222,7 +223,10 @@ final class RpcServerTest {
   @Test
   void closesTheWebSocketWhenARelayedSubscriptionFails() throws Exception {
     WebSocket socket = connect();
-    socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true).join();
+    socket
+        .sendText(
+            "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true)
+        .join();
     assertTrue(nextMessage().has("result"));
     source.failSubscription.accept("refused");
     assertEquals("1011 refused", closeFrames.poll(2, TimeUnit.MINUTES));

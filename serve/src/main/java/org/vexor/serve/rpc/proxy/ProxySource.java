@@ -1,6 +1,5 @@
 package org.vexor.serve.rpc.proxy;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.sending.SendingService;
@@ -271,7 +271,11 @@ final class ProxySource implements RpcSource, AutoCloseable {
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure) throws IOException {
+      String method,
+      JsonNode params,
+      BiConsumer<String, JsonNode> listener,
+      Consumer<String> onFailure)
+      throws IOException {
     return Optional.of(upstreamFeed.subscribe(method, params, listener, onFailure));
   }
 

@@ -1,7 +1,5 @@
 package org.vexor.serve.rpc.proxy;
 
-import org.vexor.serve.rpc.proxy.UpstreamSubscription.Subscriber;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -21,9 +19,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.base.net.Connector;
+import org.vexor.serve.rpc.proxy.UpstreamSubscription.Subscriber;
 import org.vexor.serve.rpc.proxy.UpstreamSubscription.Topic;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
@@ -32,7 +32,8 @@ import org.vexor.solana.rpc.WebSockets;
 /// Relays client subscriptions to the upstream RPC node over one WebSocket. Subscriptions with the
 /// same method and parameters share one upstream subscription. After a disconnection the feed
 /// reconnects and resubscribes; clients miss the notifications in between. A refused resubscription
-/// is retried with exponential backoff, and fails after [#MAX_REFUSALS] attempts. Thread-safe; listeners run on the WebSocket's thread.
+/// is retried with exponential backoff, and fails after [#MAX_REFUSALS] attempts. Thread-safe;
+/// listeners run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(UpstreamFeed.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -86,7 +87,11 @@ final class UpstreamFeed implements AutoCloseable {
   /// @param onFailure receives the reason if the node repeatedly refuses to renew the subscription
   /// @return a task that cancels the subscription
   /// @throws RpcException if the node refuses the subscription or does not respond
-  Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener, Consumer<String> onFailure)
+  Runnable subscribe(
+      String method,
+      JsonNode parameters,
+      BiConsumer<String, JsonNode> listener,
+      Consumer<String> onFailure)
       throws RpcException {
     var topic = new Topic(method, parameters.toString());
     var subscriber = new Subscriber(listener, onFailure);
@@ -120,8 +125,7 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   /// Removes a listener, and cancels the upstream subscription if that was its last listener.
-  private synchronized void removeListener(
-      UpstreamSubscription subscription, Subscriber listener) {
+  private synchronized void removeListener(UpstreamSubscription subscription, Subscriber listener) {
     subscription.listeners.remove(listener);
     if (!subscription.listeners.isEmpty() || !byTopic.remove(subscription.topic, subscription)) {
       return;
@@ -253,7 +257,9 @@ final class UpstreamFeed implements AutoCloseable {
           subscription ->
               subscription.listeners.forEach(
                   listener ->
-                      listener.onNotification().accept(message.path("method").asText(), parameters.path("result"))));
+                      listener
+                          .onNotification()
+                          .accept(message.path("method").asText(), parameters.path("result"))));
     } else {
       onResponse(message);
     }
@@ -296,7 +302,8 @@ final class UpstreamFeed implements AutoCloseable {
   private void fail(UpstreamSubscription subscription) {
     byTopic.remove(subscription.topic, subscription);
     subscription.listeners.forEach(
-        listener -> listener.onFailure().accept("the upstream RPC node refused to renew a subscription"));
+        listener ->
+            listener.onFailure().accept("the upstream RPC node refused to renew a subscription"));
   }
 
   /// Retries a refused resubscription, because its clients still hold valid subscription IDs. Logs
@@ -308,7 +315,8 @@ final class UpstreamFeed implements AutoCloseable {
           System.Logger.Level.WARNING,
           "the upstream RPC node refused {0} after a reconnection: {1}; clients miss notifications until a retry succeeds, and are disconnected after {2} refusals",
           subscription.topic.method(),
-          refusal.said(), maxRefusals);
+          refusal.said(),
+          maxRefusals);
     }
     WebSocket socket = connection;
     schedule(subscription.retryDelayMs, () -> resubscribe(subscription, socket));

@@ -1,11 +1,11 @@
 package org.vexor.serve.rpc.proxy;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// One upstream subscription, shared by all clients with the same method and parameters.
 final class UpstreamSubscription {

@@ -52,7 +52,9 @@ final class UpstreamFeedTest {
             new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     // The feed connects to the JSON-RPC port plus one, so give it the fake node's port minus one.
-    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)), MAX_REFUSALS);
+    feed =
+        new UpstreamFeed(
+            RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)), MAX_REFUSALS);
   }
 
   private final class FakeUpstream implements SocketListener {
@@ -122,8 +124,10 @@ final class UpstreamFeedTest {
 
   @Test
   void mergesIdenticalSubscriptions() throws Exception {
-    Runnable cancelFirst = feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
-    Runnable cancelSecond = feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
+    Runnable cancelFirst =
+        feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
+    Runnable cancelSecond =
+        feed.subscribe("accountSubscribe", PARAMS, this::onNotification, failures::add);
     assertEquals("accountSubscribe", takeNext(requestedMethods));
     sendNotification(1);
     assertEquals("accountNotification 1", takeNext(notifications));
@@ -140,7 +144,8 @@ final class UpstreamFeedTest {
   @Test
   void cancelsASubscriptionThatIsConfirmedAfterItsListenerWasRemoved() throws Exception {
     var subscribeTask =
-        new FutureTask<>(() -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification, failures::add));
+        new FutureTask<>(
+            () -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification, failures::add));
     Thread thread = Thread.ofPlatform().start(subscribeTask);
     assertEquals("slowSubscribe", takeNext(requestedMethods));
     thread.interrupt();
@@ -179,7 +184,9 @@ final class UpstreamFeedTest {
     RpcException e =
         assertThrows(
             RpcException.class,
-            () -> feed.subscribe("unsupportedSubscribe", PARAMS, this::onNotification, failures::add));
+            () ->
+                feed.subscribe(
+                    "unsupportedSubscribe", PARAMS, this::onNotification, failures::add));
     assertEquals(-32601, e.code());
     assertEquals("Method not found", e.said());
   }
