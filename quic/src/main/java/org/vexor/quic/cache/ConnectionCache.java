@@ -237,7 +237,7 @@ public final class ConnectionCache implements AutoCloseable {
       }
       if (wasRemoved) {
         pendingResult.completeExceptionally(
-            new IllegalStateException(target.remote() + ": evicted"));
+            new IllegalStateException(target.remote() + ": removed from the connection cache"));
         return;
       }
       var _ =
@@ -317,12 +317,12 @@ public final class ConnectionCache implements AutoCloseable {
         }
       }
       if (isAccepted) {
-        var _ =
-            routed
-                .connection()
-                .closed()
-                .thenAccept(cause -> onConnectionClosed(routed.connection(), cause));
+        watchForClose(routed.connection());
       }
+    }
+
+    private void watchForClose(QuicConnection connection) {
+      var _ = connection.closed().thenAccept(cause -> onConnectionClosed(connection, cause));
     }
 
     private void closeLater(List<QuicConnection> connections, Duration delay, String reason) {
@@ -350,11 +350,7 @@ public final class ConnectionCache implements AutoCloseable {
         return;
       }
       pendingResult.complete(routed.connection());
-      var _ =
-          routed
-              .connection()
-              .closed()
-              .thenAccept(cause -> onConnectionClosed(routed.connection(), cause));
+      watchForClose(routed.connection());
     }
 
     /// Handles a closed connection. The backoff is reset only if the connection lasted at least as

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -244,7 +245,7 @@ final class ConnectionCacheTest {
     CacheObserver closeOnEviction =
         (event, _, _) -> {
           if (event == CacheEvent.EVICTED) {
-            self.get().close();
+            Objects.requireNonNull(self.get()).close();
           }
         };
     try (var small =
