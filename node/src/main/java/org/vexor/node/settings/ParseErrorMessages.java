@@ -13,10 +13,10 @@ public final class ParseErrorMessages {
         .findFirst()
         .orElse(message)
         .replaceFirst(
-            "('-?[0-9]+') is not an int$",
-            "$1 is out of range: the maximum is " + Integer.MAX_VALUE)
+            "('[0-9]+') is not an int$", "$1 is out of range: the maximum is " + Integer.MAX_VALUE)
         .replaceFirst(
-            "('-?[0-9]+') is not a long$", "$1 is out of range: the maximum is " + Long.MAX_VALUE)
+            "('[0-9]+') is not a long$", "$1 is out of range: the maximum is " + Long.MAX_VALUE)
+        .replaceFirst("('-[0-9]+') is not an? (int|long)$", "$1 is out of range: too small")
         .replaceFirst("^Invalid value for (option|positional parameter at index \\S+) ", "")
         .replaceFirst("^'(-[^' ]+)'( \\([^)]*\\))?: ", "$1: ")
         .replaceFirst("^\\(([^)]*)\\): ", "$1: ")

@@ -13,14 +13,20 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /// Finds and queries the status socket of a running process. In this class, "node" means any
 /// process that has a status socket, including a proxy or a tunnel.
 public final class StatusClient {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long READ_TIMEOUT_NS = 5_000_000_000L;
 
   /// The maximum size of a response. A typical status document is a few kilobytes.
@@ -93,10 +99,15 @@ public final class StatusClient {
 
   /// Fetches the status document.
   ///
-  /// @throws StatusException if the connection fails, or the response is empty, malformed, too
-  ///   large or not complete within five seconds of connecting
+  /// @throws StatusException if the response is empty, malformed or too large, or if connecting or
+  ///   reading fails or takes more than five seconds
   public static JsonNode query(Path socket) throws StatusException {
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+    return query(socket, CONNECT_TIMEOUT);
+  }
+
+  static JsonNode query(Path socket, Duration connectTimeout) throws StatusException {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      connect(channel, socket, connectTimeout);
       byte[] response = readResponse(channel, socket);
       return new ObjectMapper().readTree(new String(response, StandardCharsets.UTF_8));
     } catch (JsonProcessingException e) {
@@ -111,6 +122,27 @@ public final class StatusClient {
                   ? "; run this command as root or as the node's user"
                   : "; is the node running?"),
           e);
+    }
+  }
+
+  /// Connects with a timeout, which the JDK does not offer for Unix sockets. While the listener's
+  /// backlog is full, a blocking connect waits and a non-blocking one fails, so the blocking call
+  /// runs on another thread. That thread ends when the caller closes `channel`.
+  private static void connect(SocketChannel channel, Path socket, Duration timeout)
+      throws IOException, StatusException {
+    var address = UnixDomainSocketAddress.of(socket);
+    var attempt = new FutureTask<>(() -> channel.connect(address));
+    Thread.ofPlatform().name("vexor-status-connect").daemon().start(attempt);
+    try {
+      attempt.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new StatusException(
+          "connecting to " + socket + " timed out; the node may be suspended or overloaded", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StatusException("interrupted while connecting to " + socket, e);
     }
   }
 

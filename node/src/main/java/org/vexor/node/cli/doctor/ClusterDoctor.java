@@ -86,13 +86,21 @@ public final class ClusterDoctor {
   }
 
   /// Queries the entrypoints, and checks that an entrypoint can reach the gossip and TVU ports.
-  /// Returns the parameters for joining the cluster, or empty if no shred version could be
-  /// determined.
+  /// Returns the parameters for joining the cluster, or empty if the shred version or this host's
+  /// public address could not be determined.
   private Optional<JoinPlan> checkEntrypoints() {
     Entrypoints.Survey survey = config.entrypoints().query();
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
     if (survey.shredVersion().isEmpty()) {
       report.addProblem("entrypoint", survey.problem(), fix);
+      report.addSkipped("needs an entrypoint", "gossip_port", "tvu_port");
+      return Optional.empty();
+    }
+    if (survey.addresses().isEmpty()) {
+      report.addProblem(
+          "entrypoint",
+          "reachable only through an HTTP proxy, which hides this host's address",
+          "allow direct outbound TCP to an entrypoint; the remaining checks need it");
       report.addSkipped("needs an entrypoint", "gossip_port", "tvu_port");
       return Optional.empty();
     }

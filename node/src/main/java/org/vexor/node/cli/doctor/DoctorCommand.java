@@ -58,13 +58,9 @@ import picocli.CommandLine.Spec;
       "With --cluster, or --entrypoint and --rpc, joins the cluster with a temporary identity and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
     },
     exitCodeList = {
-      "1:AF_XDP or the newest allowed HTTP version is unavailable, or a cluster check failed"
+      "1:AF_XDP would not be chosen, the preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a cluster check fails"
     },
-    mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "Exits with status 1 if AF_XDP would not be chosen, if the preferred HTTP version fails or has a warning, if --for finds a problem or a warning, or if a cluster check fails."
-    })
+    mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
   private static final int EXIT_PROBLEMS_FOUND = 1;
 

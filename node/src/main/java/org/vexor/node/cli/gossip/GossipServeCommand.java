@@ -76,6 +76,9 @@ final class GossipServeCommand implements Callable<Integer> {
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }
+    if (seconds < 0) {
+      throw new UserException("--seconds " + seconds + ": must not be negative");
+    }
     Endpoint localAddress = GossipNodeOptions.endpoint("--listen", bind);
     if (localAddress.isAnyLocal()) {
       throw new UserException(

@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
       "The entrypoints must all report the same shred version."
     },
     exitCodeList = {"1:No node was discovered"},
-    mixinStandardHelpOptions = true,
-    footer = {"", "Exits with status 1 if no node was discovered."})
+    mixinStandardHelpOptions = true)
 public final class SpyCommand implements Callable<Integer> {
   private static final int IP_ECHO_TIMEOUT_MS = 3_000;
   private static final int MAX_WATCH_ROWS = 30;

@@ -80,9 +80,18 @@ public final class KeygenCommand implements Callable<Integer> {
     }
   }
 
-  private static Keypair importKey(String source) throws IOException {
-    return source.equals("-")
-        ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
-        : KeypairFile.read(Path.of(source));
+  private static Keypair importKey(String source) throws UserException {
+    String prefix = "--from " + source + ": ";
+    try {
+      return source.equals("-")
+          ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
+          : KeypairFile.read(Path.of(source));
+    } catch (NoSuchFileException e) {
+      throw new UserException(prefix + "no such file", e);
+    } catch (AccessDeniedException e) {
+      throw new UserException(prefix + "permission denied", e);
+    } catch (IOException e) {
+      throw new UserException(prefix + e.getMessage(), e);
+    }
   }
 }

@@ -115,7 +115,10 @@ final class AccountMethods {
   }
 
   private JsonNode multipleAccounts(JsonNode keys, JsonNode options) throws RpcException {
-    if (!keys.isArray() || keys.size() > MAX_ACCOUNTS) {
+    if (!keys.isArray()) {
+      throw new RpcException("Invalid params: expected an array of public keys", INVALID_PARAMS);
+    }
+    if (keys.size() > MAX_ACCOUNTS) {
       throw new RpcException("Too many inputs provided; max " + MAX_ACCOUNTS, INVALID_PARAMS);
     }
     long slot = requestedSlot(options);

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."
     },
     exitCodeList = {
-      "1:A block of the chain is incomplete on a reachable node, or the shred counters do not reconcile"
+      "1:No block was produced; a block is incomplete, different or (with Alpenglow) not finalized on a reachable node; or the shred counters do not reconcile"
     },
     mixinStandardHelpOptions = true)
 public final class LocalnetCommand implements Callable<Integer> {

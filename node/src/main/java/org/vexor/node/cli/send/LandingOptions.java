@@ -85,7 +85,7 @@ public final class LandingOptions {
   @Option(
       names = "--strict-leader-keys",
       description =
-          "Send only to leaders whose TLS key is their identity, which excludes Firedancer; ignored without an RPC node")
+          "Send only to leaders whose TLS key is their identity, which excludes Firedancer; requires an RPC node")
   private boolean strictKeys;
 
   @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
@@ -181,9 +181,17 @@ public final class LandingOptions {
     }
   }
 
-  /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity.
+  /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity. Without
+  /// `--entrypoint`, the bind options cause a warning instead of an error.
   public Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
-    return hasEntrypoints() ? createLink(Keypair.generate(), messages) : Optional.empty();
+    if (hasEntrypoints()) {
+      return createLink(Keypair.generate(), messages);
+    }
+    if (linkOptions.hasBindAddress()) {
+      messages.println("warning: --gossip-bind and --tvu-bind have no effect without --entrypoint");
+      messages.flush();
+    }
+    return Optional.empty();
   }
 
   /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
@@ -197,7 +205,8 @@ public final class LandingOptions {
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.
   ///
   /// @param schedule the leader schedule, if one is configured
-  /// @throws UserException if `--entrypoint` is not set, or no target is found
+  /// @throws UserException if `--entrypoint` is not set, `--strict-leader-keys` is set, or no
+  ///   target is found
   Broadcast startBroadcast(
       Optional<SlotLeaders> schedule,
       Egress egress,
@@ -207,6 +216,10 @@ public final class LandingOptions {
       throws UserException {
     if (!hasEntrypoints()) {
       throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
+    }
+    if (strictKeys) {
+      throw new UserException(
+          "--strict-leader-keys requires an RPC node: set --rpc URL, or omit the option");
     }
     int maxTargets =
         leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);

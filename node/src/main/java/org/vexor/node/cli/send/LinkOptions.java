@@ -47,6 +47,11 @@ final class LinkOptions {
     return !entrypoints.isEmpty();
   }
 
+  /// Whether `--gossip-bind` or `--tvu-bind` is set.
+  boolean hasBindAddress() {
+    return gossipBind != null || tvuBind != null;
+  }
+
   /// Returns the default bind address: loopback if the first entrypoint is on loopback, otherwise
   /// the wildcard address.
   Endpoint defaultBindAddress() throws UserException {
@@ -74,7 +79,7 @@ final class LinkOptions {
   Optional<ClusterLink> createLink(
       Keypair identity, Endpoint defaultGossipAddress, PrintWriter messages) throws UserException {
     if (entrypoints.isEmpty()) {
-      if (gossipBind != null || tvuBind != null) {
+      if (hasBindAddress()) {
         throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");
       }
       return Optional.empty();

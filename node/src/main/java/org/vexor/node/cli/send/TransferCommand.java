@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
       "Each transfer includes a random reference key, as in Solana Pay, so that equal transfers with the same blockhash are not deduplicated."
     },
-    exitCodeList = {"1:A transfer did not land"},
+    exitCodeList = {"1:A transfer failed or was not confirmed"},
     mixinStandardHelpOptions = true)
 public final class TransferCommand implements Callable<Integer>, Validated {
   private static final long NS_PER_SECOND = 1_000_000_000L;

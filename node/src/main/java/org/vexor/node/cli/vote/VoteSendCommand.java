@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
       "On Tower, leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
       "On Alpenglow, the vote history in --guard rejects a vote that conflicts with an earlier one. On Tower, it rejects a second vote for a slot, and a vote for a lower slot or with a lower root."
     },
-    exitCodeList = {"1:The vote was rejected or did not land"},
+    exitCodeList = {"1:The vote was refused as unsafe, could not be delivered, or did not land"},
     mixinStandardHelpOptions = true)
 final class VoteSendCommand implements Callable<Integer>, Validated {
   private static final long POLL_INTERVAL_NS = 200_000_000;

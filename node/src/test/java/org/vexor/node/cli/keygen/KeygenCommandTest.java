@@ -46,6 +46,14 @@ final class KeygenCommandTest {
   }
 
   @Test
+  void namesAMissingImportFile() {
+    String source = directory.resolve("absent.json").toString();
+    CliRun run = CliRun.of("keygen", "--from", source, directory.resolve("id.json").toString());
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--from " + source + ": no such file"), run.err());
+  }
+
+  @Test
   void invalidArgumentsGiveOneErrorLine() throws Exception {
     Path empty = Files.createFile(directory.resolve("empty.json"));
     Path malformed = Files.writeString(directory.resolve("words.json"), "[\"secret\", 1]");

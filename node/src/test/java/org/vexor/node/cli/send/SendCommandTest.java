@@ -64,6 +64,15 @@ final class SendCommandTest {
     }
   }
 
+  @Test
+  void refusesStrictLeaderKeysWithoutRpc() {
+    String transaction = Base64.getEncoder().encodeToString(transfer(Hash.ZERO).toByteArray());
+    CliRun run =
+        CliRun.of("send", "--entrypoint", "127.0.0.1:1", "--strict-leader-keys", transaction);
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--strict-leader-keys requires an RPC node"), run.err());
+  }
+
   /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
   @Test
   void requiresACluster(@TempDir Path home) {
