@@ -12,9 +12,9 @@ import org.vexor.quic.quiche.Scratch;
 /// not, for example after a route change. The QUIC library, quiche, would retransmit the large
 /// packets indefinitely.
 ///
-/// While the connection sends data and its path MTU is above the QUIC minimum, the detector
-/// periodically sends a probe, which is a stream with enough data to fill a packet. It reports a
-/// black hole if a probe stays unacknowledged although the peer's packets keep arriving.
+/// Once the connection has sent data, and while its path MTU is above the QUIC minimum, the
+/// detector periodically sends a probe, which is a stream with enough data to fill a packet. It
+/// reports a black hole if a probe stays unacknowledged although the peer's packets keep arriving.
 ///
 /// If flow control does not allow the whole probe, the probe stream is reset at once. The
 /// RESET_STREAM frame is small, but it still reveals a black hole, because it is held up behind the
@@ -43,7 +43,7 @@ final class BlackHoleDetector {
   private long lastSentBytes;
 
   /// Whether more than [EndpointOptions#SMALLEST_MTU] bytes were sent in any one poll interval
-  /// since the last probe. An idle connection is not probed.
+  /// since the last probe. A probe's own bytes count, so probing continues once it has started.
   private boolean probeDue;
 
   private long probeStream = NO_STREAM;
