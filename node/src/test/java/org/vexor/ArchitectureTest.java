@@ -113,7 +113,7 @@ final class ArchitectureTest {
   private static final Set<String> TCP_CLIENTS =
       Set.of(
           "org.vexor.base.net.Connector",
-          // Library clients that open their own sockets, using the route that Connector selects.
+          // Library clients that open their own sockets, but ask Connector whether to use a proxy.
           "org.vexor.serve.stream.nats.NatsConnector",
           "org.vexor.masque.link.TcpDialer",
           "org.vexor.serve.stream.grpc.GrpcClient",
@@ -134,6 +134,7 @@ final class ArchitectureTest {
             .withImportOption(location -> !location.contains("/org/vexor/proto/")) // generated code
             .importPackages("org.vexor");
     repositoryRoot = Path.of("").toAbsolutePath();
+    // The repository root is the directory that contains the launcher script "vexor".
     while (!Files.exists(repositoryRoot.resolve("vexor"))) {
       repositoryRoot = repositoryRoot.getParent();
     }

@@ -38,6 +38,8 @@ final class ReleaseVersionTest {
             .contains("<version>" + VERSION + "</version>"));
   }
 
+  /// Returns the text of the first XML element called `name` in `file`, which is relative to the
+  /// repository root.
   private static String firstElement(String file, String name) throws IOException {
     return Pattern.compile("<" + name + ">(.*?)<")
         .matcher(Files.readString(Path.of("..", file)))

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 /// otherwise grows the old generation to the maximum heap size before collecting it, so the garbage
 /// of short-lived tunnels would look like a memory leak. Not thread-safe.
 final class HeapTrimmer {
-  /// The system property that enables trimming. The launcher sets it for `vexor proxy` and `vexor
-  /// tunnel`, unless the user has chosen a collector or a heap size.
+  /// The system property that enables trimming. The launcher script sets it for `vexor proxy` and
+  /// `vexor tunnel`, unless the user has chosen a collector or a heap size.
   private static final String PROPERTY = "vexor.heap.trim";
 
   /// The heap growth that is always allowed without a full collection. It covers the young
@@ -18,6 +18,8 @@ final class HeapTrimmer {
 
   private final LongSupplier usedBytes;
   private final Runnable fullCollection;
+
+  /// The heap usage right after the last full collection that this class ran; 0 before the first.
   private long liveBytes;
 
   HeapTrimmer(LongSupplier usedBytes, Runnable fullCollection) {

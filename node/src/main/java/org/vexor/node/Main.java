@@ -14,13 +14,14 @@ import org.vexor.node.process.SystemTrust;
 
 /// The entry point of `vexor`.
 public final class Main {
-  /// The system property for the format of the JDK's log records. Unless the user has set it, it is
-  /// set to one line per record; the JDK's default is two.
+  /// The system property for the format of the JDK's log records. Unless the user has set it,
+  /// [#main] selects one line per record instead of the JDK's default of two.
   private static final String LOG_FORMAT_PROPERTY = "java.util.logging.SimpleFormatter.format";
 
   private static final String ONE_LINE_FORMAT = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
-  /// Strong references, because the JDK forgets the level of a logger that is garbage collected.
+  /// The loggers whose levels [#main] sets are held in fields, because the JDK forgets the level of
+  /// a logger that is garbage collected.
   private static final Logger VEXOR_LOGGER = Logger.getLogger("org.vexor");
 
   private static final Logger XDP_DEVICE_LOGGER = Logger.getLogger("org.vexor.packet.xdp.device");
@@ -47,8 +48,8 @@ public final class Main {
     if (System.getProperty("java.util.logging.config.file") == null) {
       // Hide the libraries' info messages, because commands report normal progress themselves.
       VEXOR_LOGGER.setLevel(Level.WARNING);
-      // Hide the XDP device's warnings, because `vexor run` already logs the loss and recovery of
-      // AF_XDP as a change of backend.
+      // Hide the XDP device's warnings, because `vexor run` logs its own message when it falls back
+      // from AF_XDP to another packet I/O backend, and when it returns to AF_XDP.
       XDP_DEVICE_LOGGER.setLevel(Level.SEVERE);
       GRPC_LOGGER.setLevel(Level.SEVERE);
     }
@@ -86,9 +87,10 @@ public final class Main {
     }
   }
 
-  /// Makes the Amazon Corretto Crypto Provider and blst load their native libraries from
-  /// `java.library.path` if they are there, as Netty does by default. The launchers put the
-  /// libraries there because `/tmp` may be mounted `noexec`.
+  /// Makes the Amazon Corretto Crypto Provider and blst (the BLS signature library) load their
+  /// native libraries from `java.library.path` if they are there, as Netty does by default. Vexor's
+  /// launcher scripts put the libraries there, because the alternative of extracting them to `/tmp`
+  /// fails if that is mounted `noexec`.
   private static void preferLibraryPath() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {

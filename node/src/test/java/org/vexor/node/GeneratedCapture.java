@@ -12,8 +12,8 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.shredder.Shredder;
 
-/// A generated capture file for `shreds replay`. Each shred in the file is preceded by its length
-/// as a little-endian u32.
+/// A generated capture file for `vexor shreds replay`. Each shred in the file is preceded by its
+/// length as a little-endian u32.
 ///
 /// @param shreds the number of shreds in the file
 /// @param leader the public key that signed the shreds, in base58
@@ -28,7 +28,7 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   /// transaction count. All three may be zero.
   private static final int EMPTY_ENTRY_BYTES = 48;
 
-  /// Writes `slots` slots of three FEC sets each.
+  /// Writes `slots` consecutive slots of three FEC sets each, starting at slot 100.
   public static GeneratedCapture write(Path file, int slots) throws IOException {
     Keypair leader = Keypair.fromSeed(new byte[32]);
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
@@ -46,8 +46,8 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
             entryBatch,
             0,
             entryBatch.length,
-            1,
-            true,
+            /* referenceTick= */ 1,
+            /* lastInSlot= */ true,
             (bytes, offset, length) -> {
               shredCount[0]++;
               append(out, bytes, offset, length);

@@ -39,6 +39,9 @@ public final class GeneratedPage {
 
   /// Fails if the page on disk differs from the generated text. With `-Dvexor.docs.update=true`,
   /// rewrites the page instead.
+  ///
+  /// @param name the page's file name in `docs`
+  /// @param test the calling test, which the marker comment names as the way to update the page
   public void verify(String name, Class<?> test) throws IOException {
     Path file = Path.of("..", "docs", name);
     String actual = Files.readString(file);

@@ -13,7 +13,9 @@ final class HeapTrimmerTest {
     usedMib = 100;
   }
 
-  /// Each step holds the heap usage in MiB and the expected total number of collections.
+  /// The trimmer collects when the usage exceeds 48 MiB plus twice the usage after the previous
+  /// collection. That usage is 0 at first, and 100 MiB after each collection. Each step holds the
+  /// heap usage in MiB and the expected total number of collections.
   @Test
   void collectsOnlyWhenUsageOutgrowsTheLiveData() {
     var trimmer = new HeapTrimmer(() -> usedMib << 20, this::collect);

@@ -22,7 +22,9 @@ import java.util.regex.Pattern;
 import org.vexor.testkit.Fixtures;
 
 /// Runs `vexor` as a process and lists the names that users depend on: flags, configuration keys,
-/// JSON fields and metrics.
+/// JSON fields and metrics. Each name has one of these forms: `flag COMMAND --NAME`, `key
+/// TABLE.KEY`, `json COMMAND EVENT.PATH`, `metric COMMAND NAME TYPE` or `metric COMMAND
+/// NAME{LABEL}`.
 ///
 /// To record the names of a release for [ReleasedInterfaceTest], run [#main] with that release's
 /// jars on the class path, and remove the lines that depend on the host or on timing.
@@ -30,8 +32,15 @@ final class InterfaceProbe {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern SUBCOMMAND =
       Pattern.compile("__fish_seen_subcommand_from ([\\w-]+)");
+
+  /// Matches an option in a fish completion rule: `-l NAME` for a long one, or `-s N` for a short
+  /// one.
   private static final Pattern FLAG = Pattern.compile(" -([ls]) ([\\w-]+)");
+
+  /// Matches a line of the configuration template, even if it is commented out: a table header
+  /// (group 1) or a key (group 2).
   private static final Pattern TABLE_OR_KEY = Pattern.compile("#?\\[+([\\w.]+)]+|#?(\\w+) = .*");
+
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
   private final SortedSet<String> names = new TreeSet<>();
@@ -110,6 +119,8 @@ final class InterfaceProbe {
     }
   }
 
+  /// Runs a node until it has printed eight events about finalized blocks (lines with
+  /// `total_stake`), and collects the names of the node and of the commands that query it.
   private void probeNode(String entrypointOption, String rpcOption) throws Exception {
     int httpPort = freePort();
     int grpcPort = freePort();

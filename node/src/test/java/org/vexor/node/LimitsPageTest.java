@@ -20,7 +20,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// Checks that the table in docs/limits.md has a row for every listening port or socket, every kind
-/// of input file and every HTTP limit.
+/// of input file ([UserFile], each with a maximum size) and every limit of the HTTP server
+/// ([Refusals.Limit]).
 final class LimitsPageTest {
   /// Options that look like listeners, but whose port is on another host.
   private static final Set<String> REMOTE_PORT_OPTIONS =

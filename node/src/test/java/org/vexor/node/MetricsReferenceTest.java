@@ -75,6 +75,8 @@ final class MetricsReferenceTest {
     page.verify("metrics.md", getClass());
   }
 
+  /// Runs a node with many optional features against a local cluster, and returns the rows of its
+  /// metrics once it has printed two events about finalized blocks (lines with `total_stake`).
   private static List<List<String>> scrapeNode(Path directory) throws IOException {
     int httpPort = freePort();
     try (var localnet =
@@ -126,8 +128,8 @@ final class MetricsReferenceTest {
     }
   }
 
-  /// Adds a table of scraped metrics. Component metrics other than the state are omitted, because
-  /// they have their own section.
+  /// Adds a table of scraped metrics. The `vexor_component_*` metrics other than
+  /// `vexor_component_state` are omitted, because they have their own section.
   private void addScrapedSection(String title, List<List<String>> rows) {
     page.paragraph("## " + title);
     page.table(

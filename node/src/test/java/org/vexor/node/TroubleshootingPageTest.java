@@ -16,8 +16,13 @@ import org.junit.jupiter.api.Test;
 /// quoted message, `…` stands for variable text; the parts around it must all be in one file.
 final class TroubleshootingPageTest {
   private static final Path ROOT = Path.of("..");
+
+  /// Matches a quoted message in the first column of a Markdown table.
   private static final Pattern MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
+
   private static final Pattern COMMENT = Pattern.compile("(?m)^ *//.*");
+
+  /// Matches the `" + "` between two parts of a split string literal.
   private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
 
   @Test

@@ -33,8 +33,12 @@ public final class LineOutput implements AutoCloseable {
   public static final LongFunction<String> JSON_MARKER =
       count -> "{\"event\":\"lost\",\"lines\":" + count + "}";
 
+  /// The number of queued characters at which further lines are dropped.
   private static final int CAPACITY_CHARS = 4 << 20;
+
+  /// The pause after a write that failed or wrote nothing.
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
   /// How long lines may be pending without progress before the status is degraded.
@@ -46,8 +50,9 @@ public final class LineOutput implements AutoCloseable {
   /// All open outputs. They are reopened for log rotation and flushed when the process exits.
   private static final List<LineOutput> OPEN_OUTPUTS = new CopyOnWriteArrayList<>();
 
-  /// The log that receives warnings about failed writes and dropped lines. The output named `log`
-  /// writes its own warnings to standard error instead.
+  /// The log that receives warnings about failed writes and dropped lines. The output that carries
+  /// the process's log itself has the name `log`, and writes its own warnings to standard error
+  /// instead.
   static volatile NodeLog errorLog = NodeLog.system().named("output");
 
   /// A file or standard stream to write to. Opening a standard stream returns the same channel
@@ -59,7 +64,8 @@ public final class LineOutput implements AutoCloseable {
   private final String name;
   private final Destination destination;
 
-  /// Whether the destination is treated as a regular file, for which [#flushingWriter] may wait.
+  /// Whether the destination is treated as a regular file. Only then does the `flush` of a
+  /// [#flushingWriter] wait for the lines to be written.
   private final boolean isRegularFile;
 
   private final LongFunction<String> markerFormatter;
@@ -94,7 +100,8 @@ public final class LineOutput implements AutoCloseable {
   /// When a batch was last completed, or a line was last offered while none was pending.
   private long lastProgressNs;
 
-  /// The value of `offeredLines` when a flush last timed out.
+  /// The value of `offeredLines` when a flush last timed out. Flushes do not wait again until that
+  /// many lines are completed.
   private long offeredAtFlushTimeout;
 
   LineOutput(
@@ -138,13 +145,14 @@ public final class LineOutput implements AutoCloseable {
         CAPACITY_CHARS);
   }
 
-  /// Creates the output named `log`, which writes to standard error.
+  /// Creates the output of the process's log on standard error. Its name is `log`.
   static LineOutput stderr(LongFunction<String> markerFormatter) throws IOException {
     return new LineOutput(
         "log", new StandardStream(FileDescriptor.err), false, markerFormatter, CAPACITY_CHARS);
   }
 
-  /// The component is named `open` so that its accessor implements [Destination#open].
+  /// Standard output or standard error. The record component holds the stream's channel, and is
+  /// named `open` so that its accessor implements [Destination#open].
   private record StandardStream(WritableByteChannel open) implements Destination {
     StandardStream(FileDescriptor descriptor) {
       this(new FileOutputStream(descriptor).getChannel());
@@ -193,7 +201,7 @@ public final class LineOutput implements AutoCloseable {
   /// Returns a new writer whose `flush` waits up to a second for the lines to be written. After
   /// such a wait has timed out, `flush` returns immediately until the lines that were pending then
   /// have been written. For standard error, and for a destination that is not a regular file, this
-  /// is the same as [#writer].
+  /// is the same as [#writer], which never waits.
   public PrintWriter flushingWriter() {
     return isRegularFile ? new PrintWriter(new LineSplitter(this::offer, this::flush)) : writer();
   }

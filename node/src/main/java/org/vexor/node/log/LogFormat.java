@@ -12,7 +12,8 @@ import org.vexor.base.text.Printable;
 
 /// The formats of a log line.
 public enum LogFormat {
-  /// The message, with a prefix at levels other than info.
+  /// The message without a timestamp. An error has the prefix `vexor: `, and a warning or debug
+  /// message is prefixed with its level.
   PLAIN,
 
   /// A timestamp, the level and the message.

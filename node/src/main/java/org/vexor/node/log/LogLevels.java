@@ -12,7 +12,7 @@ import java.util.logging.Level;
 ///   `org.vexor.`, in lower case
 public record LogLevels(Level base, Map<String, Level> components) {
   /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current
-  /// names.
+  /// names, so that existing `--log-level` values keep working.
   private static final Map<String, String> RENAMED_PACKAGES =
       Map.of(
           "node.run",
@@ -22,7 +22,8 @@ public record LogLevels(Level base, Map<String, Level> components) {
           "serve.page",
           "serve.dashboard");
 
-  /// Parses a comma-separated list.
+  /// Parses a comma-separated list. Each item is either `LEVEL`, which sets the base level (info by
+  /// default), or `COMPONENT=LEVEL`.
   ///
   /// @throws IllegalArgumentException if a level is unknown
   public static LogLevels parse(String text) {

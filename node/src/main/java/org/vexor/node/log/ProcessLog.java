@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.base.text.Printable;
 import org.vexor.runtime.status.NodeLog;
 
-/// The asynchronous log of a long-running command. The loggers of the libraries, the [NodeLog] and
-/// the command's own messages share its format and output. Thread-safe.
+/// The asynchronous log of a long-running command. Thread-safe.
 ///
-/// The configured levels apply to all three, with one exception: a base level of info leaves the
-/// libraries' loggers at their previous level, which in `vexor` is normally warning.
+/// Three sources share its format and output: the JDK loggers that the libraries use, the [NodeLog]
+/// of each node component, and the lines that the command itself prints to the writer from
+/// [#install].
+///
+/// The configured levels apply to all three, with one exception: if the base (default) level is
+/// info, the libraries' loggers keep their previous level, which in `vexor` is normally warning.
 public final class ProcessLog extends Handler {
   private static final String BASE_PACKAGE = "org.vexor";
 
@@ -77,7 +80,8 @@ public final class ProcessLog extends Handler {
     return messages;
   }
 
-  /// Returns a [NodeLog] that writes to the same destination as `messages`.
+  /// Returns a [NodeLog] that writes to the same destination as `messages`. If `messages` is the
+  /// writer from [#install], the configured format and levels apply.
   public static NodeLog of(PrintWriter messages) {
     return messages instanceof MessageWriter messageWriter
         ? new ComponentLog(messageWriter.log, "")
@@ -96,6 +100,8 @@ public final class ProcessLog extends Handler {
 
   /// The log of one component. It bypasses the JDK's loggers, because on SIGINT the JDK's shutdown
   /// hook resets them before a command has printed its summary.
+  ///
+  /// @param name the component's name; empty for the command itself
   private record ComponentLog(ProcessLog log, String name) implements NodeLog {
     @Override
     public void log(System.Logger.Level level, String message) {
@@ -118,6 +124,7 @@ public final class ProcessLog extends Handler {
     }
   }
 
+  /// The writer for the command's own messages. It passes each line to [#logMessageLine].
   private static final class MessageWriter extends PrintWriter {
     private final ProcessLog log;
 

@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Generates the completion script for fish. picocli generates those for bash and zsh.
+/// Generates the completion script for the fish shell. The scripts for bash and zsh are generated
+/// by picocli.
 public final class FishCompletion {
   private FishCompletion() {}
 
@@ -15,6 +16,7 @@ public final class FishCompletion {
     var lines = new ArrayList<String>();
     for (CommandSpec command : CommandTree.all(root)) {
       String commandCondition = condition(command);
+      // Offer each subcommand as an argument (-a) with a description (-d), and no file names (-f).
       for (CommandSpec subcommand : CommandTree.subcommands(command)) {
         lines.add(
             "complete -c %s -f %s -a %s -d %s"
@@ -48,7 +50,8 @@ public final class FishCompletion {
     return conditions.isEmpty() ? "" : "-n " + quoted(String.join("; and ", conditions));
   }
 
-  /// Returns the arguments of fish's `complete` command that describe an option.
+  /// Returns the arguments of fish's `complete` command that describe an option: `-l` or `-s` for
+  /// each long or short name, `-r` if it requires a value, and `-d` for its description.
   private static String optionArguments(OptionSpec option) {
     var text = new StringBuilder();
     for (String name : CommandTree.names(option).split(", ", -1)) {

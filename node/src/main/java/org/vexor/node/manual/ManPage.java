@@ -104,6 +104,7 @@ public final class ManPage {
     return String.join(" ", paragraphs);
   }
 
+  /// An item of a list section, such as an option and its help text.
   private record Entry(String term, String description) {}
 
   /// Returns an option's names and the label of its value, such as `--log FILE`.
@@ -112,6 +113,7 @@ public final class ManPage {
     return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
   }
 
+  /// Appends a heading (`.SH`) and the paragraphs (`.PP`), unless all paragraphs are blank.
   private void appendSection(String title, String... paragraphs) {
     List<String> nonBlank = Arrays.stream(paragraphs).filter(each -> !each.isBlank()).toList();
     if (!nonBlank.isEmpty()) {
@@ -120,6 +122,8 @@ public final class ManPage {
     }
   }
 
+  /// Appends a heading (`.SH`) and a tagged paragraph (`.TP`) with a bold term for each entry,
+  /// unless there are no entries.
   private void appendListSection(String title, List<Entry> entries) {
     if (!entries.isEmpty()) {
       text.append(".SH ").append(title).append('\n');

@@ -2,7 +2,8 @@ package org.vexor.node.process;
 
 import org.vexor.node.log.LineOutput;
 
-/// Handles SIGHUP by reopening the output files and running a command's reload action.
+/// Handles SIGHUP by reopening the log and event files, for log rotation, and running a command's
+/// reload action.
 public final class HangupSignal {
   private HangupSignal() {}
 

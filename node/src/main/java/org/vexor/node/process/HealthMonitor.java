@@ -18,8 +18,12 @@ import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.metrics.ComponentMetrics;
 
 /// Logs when a component stays unhealthy and when it recovers, and notifies systemd's watchdog as
-/// long as no supervised thread is stalled or has failed. The watchdog is notified even if the node
-/// is not ready, since a restart would not help. Not thread-safe.
+/// long as no thread that the [Supervisor] watches is stalled or has failed. A component is
+/// unhealthy if it is degraded, or if it is off and needs an action by the operator (an unused
+/// packet I/O backend does not count).
+///
+/// The watchdog is notified even if the node is not ready, since a restart would not help. Not
+/// thread-safe.
 public final class HealthMonitor {
   private static final int CHECK_INTERVAL_SECONDS = 5;
 
@@ -36,6 +40,8 @@ public final class HealthMonitor {
   private final Map<String, Integer> failedChecks = new HashMap<>();
 
   private final long notifyIntervalSeconds;
+
+  /// The number of calls to [#tick] so far.
   private long elapsedSeconds;
 
   /// Creates a monitor.
@@ -99,6 +105,8 @@ public final class HealthMonitor {
 
   private void notifySystemd() {
     List<ComponentStatus> supervisorStatus = supervisor.status();
+    // obstacle() describes a stalled or failed thread, if there is one. The supervisor's status
+    // entry "threads" counts the stalled threads in its metric "stalled".
     boolean isStalledOrFailed =
         supervisor.obstacle().isPresent()
             || supervisorStatus.stream()

@@ -13,14 +13,22 @@ import java.util.function.LongSupplier;
 /// thread-safe.
 public final class Progress implements AutoCloseable {
   private static final long UPDATE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// A carriage return, and the ANSI escape sequence that erases the rest of the line.
   private static final String ERASE_LINE = "\r\033[K";
 
   private final String unit;
+
+  /// The expected number of items; 0 if it is unknown, in which case no percentage is shown.
   private final long total;
+
   private final PrintStream terminal;
   private final LongSupplier clockNs;
   private final long startNs;
+
+  /// When the line was last updated; equal to `startNs` until the line is first shown.
   private long lastShownNs;
+
   private long count;
 
   Progress(String unit, long total, PrintStream terminal, LongSupplier clockNs) {
@@ -34,8 +42,8 @@ public final class Progress implements AutoCloseable {
 
   /// Creates a progress display that starts at zero.
   ///
-  /// @param unit what is counted, such as `slots exported`
-  /// @param total the expected number of items; 0 if it is unknown
+  /// @param itemLabel what is counted, such as `slots exported`
+  /// @param expectedItems the expected number of items; 0 if it is unknown
   public static Progress of(String unit, long total) {
     return new Progress(
         unit,

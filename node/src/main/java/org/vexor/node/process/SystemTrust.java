@@ -55,7 +55,8 @@ public final class SystemTrust extends Provider {
   public static final class Store extends KeyStoreSpi {
     private final Map<String, Certificate> roots = new HashMap<>();
 
-    /// Loads the JDK's trusted certificates, and then the operating system's CA bundle.
+    /// Loads the JDK's trusted certificates, and then the file named by `SSL_CERT_FILE` or else the
+    /// first readable CA bundle of the operating system.
     ///
     /// @param cacerts the JDK's own trust store
     @Override

@@ -6,11 +6,12 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// A key of the configuration file and its description.
 ///
-/// @param sample the value that the generated configuration template shows: the default, or an
+/// @param sample the TOML value that the generated configuration template shows: the default, or an
 ///   upper-case placeholder
 public record ConfigKey(String name, String sample, String description) {
   /// The keys that are described here instead of being derived from a command-line option, by table
-  /// name.
+  /// name. `masque` configures the MASQUE client, and `proxy` and `proxy.limits` configure the
+  /// MASQUE proxy server (`vexor proxy`).
   public static final Map<String, List<ConfigKey>> EXPLICIT_KEYS =
       Map.of(
           "masque",
@@ -18,7 +19,7 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "enabled",
                   "false",
-                  "Use a MASQUE proxy for run, send, transfer, tpu send and vote send"),
+                  "Use a MASQUE proxy for the commands 'run', 'send', 'transfer', 'tpu send' and 'vote send'"),
               new ConfigKey(
                   "proxy_host", "\"HOST\"", "Host name or IP address of the MASQUE proxy"),
               new ConfigKey("proxy_port", "443", "UDP and TCP port of the MASQUE proxy"),
@@ -29,30 +30,30 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "proxy_key",
                   "\"HEX\"",
-                  "Pin the Ed25519 key of the proxy's certificate instead of using ca"),
+                  "Pin the Ed25519 public key of the proxy's certificate instead of trusting the CAs in 'ca'"),
               new ConfigKey(
                   "auth",
                   "\"FILE\"",
                   "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN"),
-              new ConfigKey("http", "[\"3\", \"2\", \"1.1\"]", "Allowed HTTP versions"),
+              new ConfigKey("http", "[\"3\", \"2\", \"1.1\"]", "HTTP versions allowed for the connection to the proxy"),
               new ConfigKey(
                   "policy",
                   "\"direct\"",
-                  "When to use the proxy: direct (as failover), race (try both paths), bind (direct with bind = true) or require (always)"),
+                  "When to use the proxy: direct (only if the direct path fails), race (try both paths), bind (like direct, plus bind = true) or require (always)"),
               new ConfigKey(
                   "bind",
                   "false",
-                  "Receive on public UDP ports of the proxy (NAT traversal), with any policy"),
+                  "Receive on public UDP ports of the proxy (NAT traversal); works with any policy"),
               new ConfigKey(
-                  "echo", "\"HOST:PORT\"", "UDP echo server for the health check of the proxy")),
+                  "echo", "\"HOST:PORT\"", "UDP echo server to contact through the proxy as a health check")),
           "proxy",
           List.of(
               new ConfigKey(
                   "names",
                   "[\"HOST\"]",
-                  "Additional host names and addresses for the self_signed certificate, like --cert-name"),
+                  "Additional host names and addresses for the certificate that 'self_signed' generates; same as --cert-name"),
               new ConfigKey(
-                  "ip_routes", "[]", "Routes to advertise to IP tunnel clients, like --ip-route"),
+                  "ip_routes", "[]", "Routes to advertise to IP tunnel clients; same as --ip-route"),
               new ConfigKey(
                   "transports", "[\"udp\", \"tcp\"]", "Protocols that clients may tunnel"),
               new ConfigKey(
@@ -86,7 +87,7 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "bytes_per_second",
                   "0",
-                  "Bandwidth limit per client, both directions together; 0 is unlimited"),
+                  "Bandwidth limit per client in bytes per second, both directions together; 0 is unlimited"),
               new ConfigKey(
                   "unanswered",
                   "0",

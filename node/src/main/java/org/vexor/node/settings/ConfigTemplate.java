@@ -47,6 +47,7 @@ public final class ConfigTemplate {
     }
   }
 
+  /// Appends `description` as TOML comment lines, wrapped at [#MAX_LINE_LENGTH] columns.
   private static void appendComment(StringBuilder text, String description) {
     int column = 0;
     for (String word : description.split("\\s+", -1)) {

@@ -15,6 +15,9 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The table of a command in `vexor.toml`, which maps keys to the command's options. The MASQUE
 /// client options are not included, because they belong to the `[masque]` table.
 ///
+/// The `[proxy]` table also has the keys of [ProxyConfig], the settings that `vexor proxy` reads
+/// directly from the file. Some of those keys have no option.
+///
 /// @param name the table name, such as `run` or `tpu.serve`
 /// @param options the command's options by key, such as `tvu_bind` for `--tvu-bind`
 public record OptionTable(String name, CommandSpec command, Map<String, OptionSpec> options) {
@@ -44,7 +47,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return new OptionTable(path.substring(path.indexOf('.') + 1), command, options);
   }
 
-  /// Returns the key for an option's documented name, such as `tvu_bind` for `--tvu-bind`.
+  /// Returns the key for an option's documented name, which is its first long name; for example,
+  /// `tvu_bind` for `--tvu-bind`.
   static String key(OptionSpec option) {
     return key(CommandTree.name(option));
   }

@@ -45,6 +45,7 @@ public enum RoleTemplate {
       state = "nodes.txt"
       """);
 
+  /// The TOML text of the role's table, including its header.
   private final String table;
 
   RoleTemplate(String table) {

@@ -86,9 +86,10 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         .collect(Collectors.joining(" "));
   }
 
-  /// Returns an option's default value: `false` for a flag, and otherwise the declared default or
-  /// else a numeric default in the option's description. A declared default of -1 stands for "not
-  /// set" and is ignored. Returns empty if there is no default.
+  /// Returns an option's default value: `false` for a flag, and otherwise picocli's `defaultValue`
+  /// or else a numeric default in the option's help text, such as `(default: 443)`. Some options
+  /// declare a `defaultValue` of -1 to mean "not set"; that value is ignored. Returns empty if
+  /// there is no default.
   public static Optional<String> defaultOf(OptionSpec option) {
     if (isFlag(option)) {
       return Optional.of("false");

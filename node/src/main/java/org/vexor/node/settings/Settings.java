@@ -29,8 +29,8 @@ public final class Settings {
   /// The environment variable that holds the path of the configuration file.
   public static final String FILE_VARIABLE = "VEXOR_CONFIG";
 
-  /// Implemented by a root picocli command line that has already read the settings of the command
-  /// that it executes.
+  /// Implemented by the root picocli `CommandLine` if it reads the settings of the command that it
+  /// executes. [Settings#of(CommandSpec)] then reuses those settings.
   public interface Holder {
     /// Returns the settings from the configuration file and the environment, or empty if none were
     /// read for this command.
@@ -122,6 +122,8 @@ public final class Settings {
         && variable.getValue().matches("(tcp|udp|sctp)://.*");
   }
 
+  /// Adds the setting of an environment variable. The values of a repeatable option are separated
+  /// by white space.
   private void addVariable(OptionSpec option, String variable, String value)
       throws ConfigException {
     List<String> values =
@@ -143,8 +145,8 @@ public final class Settings {
       String keyInFile = accepted.getKey();
       String key = OptionTable.key(accepted.getValue());
       Optional<List<String>> values = commandTable.arguments(keyInFile);
-      // Skip an option's alias if [proxy] has a key of its own with that spelling: the key "name"
-      // is unrelated to --name, which is an alias of --cert-name.
+      // Skip an option's alias if [proxy] has a key of its own (a "reloadable" key) with that
+      // spelling: the key "name" is unrelated to --name, which is an alias of --cert-name.
       if (values.isPresent() && (keyInFile.equals(key) || !optionTable.isReloadable(keyInFile))) {
         String source = tomlRoot.file() + ": " + optionTable.name() + "." + keyInFile;
         if (entries.containsKey(key)) {
@@ -186,6 +188,8 @@ public final class Settings {
     return settings;
   }
 
+  /// Whether `option` is in a group of mutually exclusive options, one of which is on the command
+  /// line.
   private static boolean isExcluded(OptionSpec option, ParseResult parsed) {
     ArgGroupSpec group = option.group();
     return group != null
@@ -233,8 +237,9 @@ public final class Settings {
   }
 
   /// Returns the settings from the file and the environment as arguments to prepend to the command
-  /// line. Keys from the file that are [reloadable][OptionTable#isReloadable] are omitted, because
-  /// as arguments their old values would override the reloaded ones.
+  /// line. The keys that `vexor proxy` reads from the file again on a reload
+  /// ([OptionTable#isReloadable]) are omitted if they come from the file, because as arguments
+  /// their old values would override the reloaded ones.
   public List<String> arguments() {
     return entries.entrySet().stream()
         .filter(
@@ -255,7 +260,8 @@ public final class Settings {
     return MasqueConfig.of(withOverrides(VexorToml.masque(tomlRoot), OptionTable::masqueKey));
   }
 
-  /// The configuration of `vexor proxy`.
+  /// Returns the configuration of `vexor proxy`. If the flag `--udp` or `--tcp` is set, the flags
+  /// replace the `transports` key.
   ///
   /// @throws ConfigException if a value is invalid
   public ProxyConfig proxy() throws ConfigException {
@@ -265,6 +271,7 @@ public final class Settings {
         transports.isEmpty() ? values : values.with("transports", transports, "--udp, --tcp"));
   }
 
+  /// Whether the flag with the key `flag`, such as `udp` for `--udp`, is set to true.
   private boolean isEnabled(String flag) {
     Entry entry = entries.get(flag);
     return entry != null && entry.setting().tomlValue().equals(true);

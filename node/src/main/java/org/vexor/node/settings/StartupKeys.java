@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.vexor.runtime.status.ConfigException;
 
-/// Detects changes to the configuration keys that a command reads only at start-up.
+/// Detects changes to the keys of the configuration file that a command reads only at start-up.
+/// Such a change is not applied when the command reloads the file, and needs a restart.
 public final class StartupKeys {
   private final OptionTable table;
   private final Optional<Path> file;
@@ -26,9 +27,9 @@ public final class StartupKeys {
     return Settings.of(table, file, Map.of()).byKey();
   }
 
-  /// Returns text to append to the log message of a reload. The text lists the changed keys that
-  /// need a restart, or warns that the file is now invalid. It is empty if the file is valid and no
-  /// such key has changed.
+  /// Returns text to append to the log message of a reload, starting with a semicolon. The text
+  /// lists the changed keys that need a restart, or warns that the file is now invalid. It is empty
+  /// if the file is valid and no such key has changed.
   public String restartNotice() {
     try {
       Map<String, Setting> current = read();

@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/// Finds and queries the status socket of a running process. In this class, "node" means any
-/// process that has a status socket, including a proxy or a tunnel.
+/// Finds and queries the status socket of a running Vexor process. That is a Unix socket which
+/// responds to each connection with a JSON status document. In this class, "node" means any process
+/// that has a status socket, including a proxy or a tunnel.
 public final class StatusClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long READ_TIMEOUT_NS = 5_000_000_000L;
@@ -48,9 +49,10 @@ public final class StatusClient {
   }
 
   /// Returns the socket of the only running node in `directory`, or else in `alternatives`. A
-  /// single candidate in `directory` is returned without being queried.
+  /// candidate is a socket that may be in use, because its name is not the PID of an exited
+  /// process. A single candidate in `directory` is returned without being queried.
   ///
-  /// @param alternatives searched only if `directory` has no socket that may be in use
+  /// @param alternatives searched only if `directory` has no candidate
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
       throws StatusException {
     List<Path> candidates = new ArrayList<>(directory.candidateSockets());
@@ -77,6 +79,7 @@ public final class StatusClient {
     return candidates.getFirst();
   }
 
+  /// Whether a query of `socket` returns a JSON document.
   private static boolean responds(Path socket) {
     try {
       return !query(socket).isMissingNode();

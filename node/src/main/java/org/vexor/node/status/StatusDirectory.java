@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The private directory of a user's status sockets, with one `PID.sock` for each process. It is
-/// `/run/vexor` for root, and otherwise `$XDG_RUNTIME_DIR/vexor` or `/tmp/vexor-UID`.
+/// The private directory of a user's status sockets, the Unix sockets that `vexor status` queries.
+/// Each running Vexor process has one there, named `PID.sock`. The directory is `/run/vexor` for
+/// root, and otherwise `$XDG_RUNTIME_DIR/vexor` or, without that variable, `/tmp/vexor-UID`.
 final class StatusDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
@@ -35,9 +36,11 @@ final class StatusDirectory {
   }
 
   /// Returns the readable directories under `/tmp` and `/run/user` in which a node of this user may
-  /// have its socket; for root, those of all users. They may include the directory of
-  /// [#ofThisUser]. They are needed because a node may have been started with a different
-  /// `XDG_RUNTIME_DIR` or none (as with `vexor run --user`).
+  /// have its socket; for root, those of all users. The result may include the directory of
+  /// [#ofThisUser].
+  ///
+  /// These directories must be searched because a node may have been started with a different
+  /// `XDG_RUNTIME_DIR`, or with none, as when `vexor run --user` switches from root to this user.
   static List<StatusDirectory> alternatives() {
     return alternatives(uid(), Path.of("/"));
   }

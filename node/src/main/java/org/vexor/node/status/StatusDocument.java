@@ -13,12 +13,20 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.dashboard.PartsJson;
 import org.vexor.serve.json.StatusJson;
 
-/// Generates the JSON response of the status socket. It describes the process, the status of each
-/// component, and the packet engine if there is one.
+/// Generates the JSON response of the status socket, which `vexor status` queries. It describes the
+/// process, the status of each component, and the packet engine (the UDP I/O layer) if there is
+/// one.
+///
+/// In the entry of a component, `why` is the reason for its state, `performance` summarizes its
+/// measurements as text, `figures` holds them as numbers, and `action` is what the operator should
+/// do.
 public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;
+
+  /// Supplies the packet engine's status; empty if the process has no engine yet.
   private final Optional<Supplier<EngineStatus>> engine;
+
   private final Instant startTime = Instant.now();
 
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {

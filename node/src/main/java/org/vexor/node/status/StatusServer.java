@@ -35,7 +35,10 @@ public final class StatusServer implements AutoCloseable {
 
   private final Path socket;
   private final ServerSocketChannel serverChannel;
+
+  /// Supplies the response for each client: the status of the process as JSON.
   private final Supplier<String> document;
+
   private final LongSupplier clockNs;
   private final Thread thread;
 

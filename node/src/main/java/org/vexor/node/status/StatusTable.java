@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.vexor.base.text.Printable;
 
-/// Formats a status document as a text table. The details column is wrapped so that rows are at
-/// most 120 characters wide; overlong names and required actions are not wrapped.
+/// Formats a status document, the JSON that [StatusDocument] generates, as the text table of `vexor
+/// status`. The details column is wrapped so that rows are at most 120 characters wide; overlong
+/// names and required actions are not wrapped.
 public final class StatusTable {
   private static final int WIDTH = 120;
 
@@ -19,8 +20,8 @@ public final class StatusTable {
 
   private StatusTable() {}
 
-  /// Returns the table. It has a row for each component, followed by the action that the operator
-  /// should take, if any.
+  /// Returns the table. It has a row for each component. If the operator should take an action for
+  /// a component, a line below its row says which.
   public static String of(JsonNode status) {
     JsonNode components = status.path("components");
     int nameWidth =
@@ -48,8 +49,8 @@ public final class StatusTable {
     return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  /// Joins a component's performance summary and the reason for its state. The reason comes first
-  /// unless the component is ready.
+  /// Joins a component's performance summary and the reason for its state (the field `why`). The
+  /// reason comes first unless the component is ready.
   private static String details(JsonNode row) {
     List<String> parts = List.of(field(row, "performance"), field(row, "why"));
     return (field(row, "state").equals("ready") ? parts : parts.reversed())

@@ -32,8 +32,19 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Verifies that tunnels neither break their host's networking nor leak its traffic. In the
-/// [NetworkLab], `laptop` runs the tunnel client and `proxyHost` runs the proxy.
+/// Verifies that tunnels neither break their host's networking nor leak its traffic. The tests run
+/// in a [NetworkLab] of four network namespaces:
+///
+/// - `laptop` (192.0.2.2) runs the tunnel client.
+/// - `container` (172.17.0.2) is behind the laptop's NAT, which publishes its port 80 as port 8080.
+/// - `router` connects the laptop and the proxy host. It also stands for a LAN printer
+///   (192.0.2.50), and runs the test server on `SERVER` and `PORT` (8001).
+/// - `proxyHost` (198.51.100.2 and 198.51.100.3) runs the proxy. The number N that is passed to
+///   `startProxy` selects the pool of client addresses, 10.N.0.0/24.
+///
+/// Every server replies with the client's source address. The `sourceSeenOver` methods return that
+/// address, or the text of the exception. The number that is passed to `sourceSeenOverUdp` is the
+/// datagram size in bytes.
 @RequiresRoot
 final class HostIntegrityTest {
   /// The prefix of the proxy host's IPv4 addresses, which are the source of tunneled traffic.
@@ -122,6 +133,10 @@ final class HostIntegrityTest {
     assertHostIntactThroughLifecycle("transparent");
   }
 
+  /// Checks the hosts' networking while a tunnel is killed and restarted, the laptop roams and the
+  /// proxy moves to another address. Finally checks that a clean exit restores the initial state.
+  ///
+  /// @param mode the subcommand of `vexor tunnel`, with its options
   private void assertHostIntactThroughLifecycle(String mode) throws Exception {
     boolean isIpTunnel = mode.startsWith("ip");
     lab.startServer(lab.laptop, "::", 22);
@@ -234,6 +249,8 @@ final class HostIntegrityTest {
         () -> lab.sourceSeenOverTcp(lab.proxyHost, "fd05::2", 80).startsWith("fd05"));
   }
 
+  /// Whether the router can reach port 80 of `address`, in the private network behind the proxy
+  /// host.
   private boolean proxyHostForwardsTo(String address) {
     return !lab.sourceSeenOverTcp(lab.router, address, 80).contains("Exception");
   }
@@ -268,7 +285,7 @@ final class HostIntegrityTest {
     runOn(
             lab.proxyHost,
             () -> {
-              new HostForwarding(false).enable(false, true);
+              new HostForwarding(/* perInterfaceIpv6= */ false).enable(/* ipv4= */ false, /* ipv6= */ true);
               return true;
             })
         .join();
@@ -278,7 +295,7 @@ final class HostIntegrityTest {
     runOn(
             lab.proxyHost,
             () -> {
-              new HostForwarding(false).restore();
+              new HostForwarding(/* perInterfaceIpv6= */ false).restore();
               return true;
             })
         .join();

@@ -16,6 +16,10 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests NAT egress from an IP tunnel to an external host that has no route back to the address
 /// pool.
+///
+/// Each [VirtualHosts] is a pair of linked network namespaces, `left` and `right`. In the first
+/// pair, `left` runs the tunnel client and `right` runs the proxy. The second pair supplies the
+/// external host.
 @RequiresRoot
 final class HostNatTest {
   private static final String EXTERNAL_ADDRESS = "192.0.2.9";
@@ -83,6 +87,8 @@ final class HostNatTest {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
         VirtualHosts external = VirtualHosts.create("vxout")) {
       linkHosts(hosts.right(), external.left());
+      // A killed proxy must lose at least its NAT table, vexor_nat. A proxy that exits cleanly must
+      // remove all of its nftables tables, whose names contain "vexor".
       for (boolean killProxy : new boolean[] {true, false}) {
         try (VexorProcess proxy = startProxy(hosts.right());
             VexorProcess client = startClient(hosts.left(), hosts.right())) {

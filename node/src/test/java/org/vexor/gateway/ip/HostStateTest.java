@@ -30,6 +30,11 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// Runs `tpu serve` over AF_XDP, `proxy`, `tunnel ip` and `tunnel transparent` on hosts that
 /// already have networking state of other programs, such as routes, rules and neighbour entries.
 /// Verifies that this state is the same afterwards.
+///
+/// The hosts are network namespaces. In the [NetworkLab], `laptop` (192.0.2.2) runs the tunnels,
+/// `proxyHost` (198.51.100.0/24 and 2001:db8:2::/64) runs the proxy, and `router` connects the two.
+/// Its servers reply with the source address that they see. The TPU server and its client use a
+/// separate pair of hosts, linked by the veth interface `v0`.
 @RequiresRoot
 final class HostStateTest {
   /// How long to send traffic: slightly longer than the 30 s after which the AF_XDP backend
@@ -86,12 +91,14 @@ final class HostStateTest {
   private static void runTunnelsAndProxies(NetworkLab lab) throws Exception {
     String proxyHostBefore = networkState(lab.proxyHost);
     String laptopBefore = networkState(lab.laptop);
-    VexorProcess proxy = lab.startProxy("198.51.100.2", 99);
+    VexorProcess proxy = lab.startProxy("198.51.100.2", /* poolNumber= */ 99);
     for (String mode : List.of("ip", "transparent")) {
       VexorProcess tunnel = lab.startTunnel(mode);
       await("traffic is tunneled", () -> isTunneled(lab));
       assertTrue(sh(lab.laptop, "ip route show table 30400").startsWith("blackhole default"));
-      // Break the tunnel's interfaces or routing rules, and expect Vexor to repair them.
+      // Break the tunnel's interfaces or routing rules, and expect Vexor to repair them. The
+      // proxy's TUN device is vexor-ip0, and the client's is vexor1 because vexor0 is taken.
+      // Transparent mode uses routing table 30328 and a rule with priority 30329.
       if (mode.equals("ip")) {
         assertWildcardUdpServerRepliesDirectly(lab);
         sh(lab.proxyHost, "ip link set vexor-ip0 down");
@@ -145,6 +152,8 @@ final class HostStateTest {
         .join();
   }
 
+  /// Sends a QUIC packet about once a second, [#TRAFFIC_SECONDS] times, and returns whether the
+  /// server still responds afterwards.
   private static boolean sendQuicPastNeighbourRefresh(Host server) throws Exception {
     for (int second = 0; second < TRAFFIC_SECONDS; second++) {
       boolean _ = respondsToQuic(server);
@@ -177,13 +186,14 @@ final class HostStateTest {
   @Test
   void aPoolThatOverlapsTheHostsNetworkIsRefused() {
     try (VirtualHosts hostPair = VirtualHosts.create("vxstate")) {
-      var pool = new IpPool(List.of(Network.parse("10.77.0.0/25")), 1);
+      // VirtualHosts gives its hosts addresses in this network.
+      var pool = new IpPool(List.of(Network.parse("10.77.0.0/25")), /* perClient= */ 1);
       String message =
           NetworkLab.runOn(
                   hostPair.left(),
                   () ->
                       assertThrows(
-                              IllegalArgumentException.class, () -> new ProxyInterface(pool, false))
+                              IllegalArgumentException.class, () -> new ProxyInterface(pool, /* nat= */ false))
                           .toString())
               .join();
       assertTrue(

@@ -17,7 +17,11 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests that an IP tunnel recovers from failures and restores the host's network state afterwards.
-/// The proxy's pool has a single client address.
+///
+/// The clients run in the network namespace `hosts.left()` and the proxy in `hosts.right()`. The
+/// two are linked by the veth interface `v0`, which `hosts.cut()` deletes and `hosts.join()`
+/// creates again. Inside the tunnel, the proxy is 198.18.0.1, and its pool has the single client
+/// address 198.18.0.2.
 @RequiresRoot
 final class IpTunnelRecoveryTest {
   private static final String PORT_SUFFIX = ":22544";
@@ -114,6 +118,7 @@ final class IpTunnelRecoveryTest {
     return hosts.left().run("sh", "-c", ping).contains(" 0% packet loss");
   }
 
+  /// Returns the MTU of the route to the proxy through the TUN device `device`.
   private int mtu(String device) {
     var matcher = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
     assertTrue(matcher.find());

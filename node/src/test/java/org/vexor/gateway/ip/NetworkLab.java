@@ -33,7 +33,8 @@ import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// A test network of four namespaces. The router also hosts the test server, DNS and a LAN printer
-/// (192.0.2.50), and sends IPv6 router advertisements.
+/// (192.0.2.50), and sends IPv6 router advertisements. The laptop does NAT for the container as
+/// Docker does, and publishes the container's port 80 as its own port 8080.
 ///
 /// ```
 /// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ proxyHost
@@ -43,7 +44,11 @@ final class NetworkLab implements AutoCloseable {
   static final String SERVER = "203.0.113.80";
 
   static final String SERVER_V6 = "2001:db8:80::80";
+
+  /// The address of the name server, which runs on the router.
   static final String DNS = "203.0.113.53";
+
+  /// The TCP and UDP port of the test server.
   static final int PORT = 8001;
 
   /// The host that runs the tunnel client.
@@ -128,6 +133,8 @@ final class NetworkLab implements AutoCloseable {
     startServer(router, SERVER_V6, PORT);
   }
 
+  /// Creates two network namespaces, and deletes (`cut`) the veth link between them, because the
+  /// lab adds its own links.
   private VirtualHosts createHostPair() {
     VirtualHosts hosts = VirtualHosts.create("vxlab");
     resources.push(hosts::close);
@@ -145,6 +152,7 @@ final class NetworkLab implements AutoCloseable {
     return host.ip("-6", "route", "show", "default").contains("proto ra");
   }
 
+  /// Runs a shell script on `host`, stopping at the first error, and returns its output.
   static String sh(Host host, String script) {
     return host.run("sh", "-ec", script);
   }
@@ -208,7 +216,9 @@ final class NetworkLab implements AutoCloseable {
         "IP tunnels");
   }
 
-  /// Starts `vexor tunnel` on the laptop, and waits until it is ready.
+  /// Starts `vexor tunnel` on the laptop, and waits for the start-up line that shows it is ready.
+  ///
+  /// @param arguments the subcommand, `ip` or `transparent`, and any further options
   VexorProcess startTunnel(String arguments) throws IOException {
     return startVexor(
         laptop,
@@ -321,7 +331,7 @@ final class NetworkLab implements AutoCloseable {
         .join();
   }
 
-  /// Returns the client address that the server sees on an open connection.
+  /// Returns the client address that a server from [#startServer] sees on an open connection.
   static String sourceAddressSeen(Socket socket) throws IOException {
     socket.getOutputStream().write(0);
     return new DataInputStream(socket.getInputStream()).readUTF();

@@ -24,10 +24,12 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests the setup that docs/firewall.md describes. A firewall allows the node's host (`office`) to
-/// send only to one proxy. The other host (`server`) runs the proxies, a localnet and an
-/// aggregator. The node's host cannot resolve their names.
+/// send only to one proxy: first an HTTP proxy on port 3128 ([OfficeProxy], with the credentials
+/// `me:p@ss`), and then a MASQUE proxy on port 4443. The other host (`server`) runs both proxies, a
+/// local cluster (`vexor localnet`) and an aggregator. The node's host cannot resolve their names.
 @RequiresRoot
 final class EgressFirewallTest {
+  /// The IPv4 address that [VirtualHosts] gives its right-hand host, the server.
   private static final String SERVER_ADDRESS = "10.77.0.2";
 
   @TempDir private Path directory;
@@ -45,7 +47,11 @@ final class EgressFirewallTest {
     Files.writeString(directory.resolve("token"), "0123456789abcdef0123456789abcdef\n");
     Files.writeString(directory.resolve("hosts"), "127.0.0.1 cluster.example proxy.example\n");
     try (var hosts =
-        VirtualHosts.create("vxegress", new VirtualHosts.Options(1, 1500, false, false))) {
+        VirtualHosts.create("vxegress", new VirtualHosts.Options(
+                /* queues= */ 1,
+                /* mtu= */ 1500,
+                /* ipv6= */ false,
+                /* transmitChecksumOffload= */ false))) {
       VirtualHosts.Host office = hosts.left();
       VirtualHosts.Host server = hosts.right();
       office.ip("route", "add", "default", "via", SERVER_ADDRESS);
@@ -53,6 +59,7 @@ final class EgressFirewallTest {
       VexorProcess localnet =
           start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 240");
       var _ = start(server, "", OfficeProxy.class, SERVER_ADDRESS + " 3128");
+      // Wait for the start-up line in which the proxy lists its allowed destinations.
       var _ = awaitMatch(proxy, "(allowed)");
       VexorProcess aggregator =
           start(
@@ -118,6 +125,9 @@ final class EgressFirewallTest {
             .formatted(entrypoint, proxy, name));
   }
 
+  /// Asserts that the node has its TVU on a port of the MASQUE proxy (10000-10009), reports to the
+  /// aggregator as `name`, sees finalized blocks, and sends nothing that the firewall counts as a
+  /// bypass. Then stops the node, and checks that its log does not contain its host's address.
   private void assertFollowsCluster(
       VexorProcess node, VirtualHosts.Host office, VexorProcess aggregator, String name)
       throws InterruptedException {

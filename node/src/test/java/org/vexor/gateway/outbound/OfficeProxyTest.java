@@ -28,8 +28,9 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
-/// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. A process reads
-/// its proxy environment variables once, so each case runs in its own process.
+/// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. [OfficeProxy] is
+/// that proxy: it resolves every name to loopback, and accepts only the credentials `me:p@ss`. A
+/// process reads its proxy environment variables once, so each case runs in its own process.
 final class OfficeProxyTest {
   static final String GET_SLOT_RESPONSE = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 
@@ -44,7 +45,7 @@ final class OfficeProxyTest {
     public static void main(String[] arguments) throws Exception {
       Connector.install(new OutboundRouter(System.getenv()));
       try (var client = new RpcClient(URI.create("http://" + arguments[0]), TIMEOUT);
-          HttpClient http = Connector.SYSTEM.httpClient(false, TIMEOUT)) {
+          HttpClient http = Connector.SYSTEM.httpClient(/* usesTls= */ false, TIMEOUT)) {
         System.out.println("slot " + client.call("getSlot"));
         WebSocket socket =
             WebSockets.open(
@@ -97,7 +98,7 @@ final class OfficeProxyTest {
   @Test
   void commandsReportFailedProxyAuthentication() throws Exception {
     Path payerFile = directory.resolve("payer.json");
-    Keypair key = KeypairFile.generate(payerFile, false);
+    Keypair key = KeypairFile.generate(payerFile, /* overwrite= */ false);
     try (var httpProxy = new OfficeProxy();
         VexorProcess sender =
             VexorProcess.startWith(

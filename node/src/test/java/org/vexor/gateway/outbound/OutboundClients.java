@@ -31,9 +31,10 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
-/// A process that repeatedly uses every kind of outbound connection, and prints `KIND: RESULT`
-/// whenever a result changes. It is a separate process because routing and the trust store are
-/// process-wide.
+/// The client process of [OutboundRoutesTest]. It repeatedly uses every kind of outbound
+/// connection, and prints `KIND: RESULT` whenever a result changes. The result is `ok` or the
+/// exception. A kind that connects to [#WRONG_HOST] has `@` and that name appended. The clients run
+/// in a separate process because routing and the trust store are process-wide.
 final class OutboundClients {
   static final String HOST = "server.example";
 
@@ -55,7 +56,8 @@ final class OutboundClients {
   }
 
   /// Runs the clients. The arguments are the test's directory, followed by the ports of the HTTP,
-  /// HTTPS, IP echo, NATS and gRPC servers.
+  /// HTTPS, IP echo, NATS and gRPC (ShredStream) servers. The directory holds the MASQUE client's
+  /// settings in `client.toml`, and the keypair for the ShredStream login in `key.json`.
   public static void main(String[] arguments) throws Exception {
     Path directory = Path.of(arguments[0]);
     SystemTrust.install();
@@ -131,10 +133,14 @@ final class OutboundClients {
             .abort();
   }
 
-  /// Returns an IP echo client. [OutboundRouter] bypasses an HTTP proxy for loopback addresses, so
-  /// if `ALL_PROXY` is set, the client connects to the wildcard address instead. A direct
-  /// connection to that address would fail, because the JDK would look up the local host name,
-  /// which is not in the test's hosts file.
+  /// Returns a client of Solana's IP echo service, which tells a node its public address.
+  ///
+  /// [OutboundRouter] bypasses an HTTP proxy for loopback addresses, so if `ALL_PROXY` is set, the
+  /// client connects to the wildcard address instead. A direct connection to that address would
+  /// fail, because the JDK would look up the local host name, which is not in the test's hosts
+  /// file.
+  ///
+  /// @param hasTunnel whether a MASQUE proxy is enabled
   private static Client ipEchoClient(String port, boolean hasTunnel) {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
@@ -147,6 +153,8 @@ final class OutboundClients {
     };
   }
 
+  /// Starts reporting to the aggregator at `url` in the background. The returned client only checks
+  /// that this connection is up.
   private static Client reportClient(String url) {
     var destination =
         new Uplink.Destination(URI.create(url), "node", Optional.empty(), Optional.empty());

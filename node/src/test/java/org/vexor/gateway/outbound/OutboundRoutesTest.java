@@ -52,6 +52,11 @@ import org.vexor.solana.crypto.KeypairFile;
 
 /// Tests every kind of outbound connection over every route. When a proxy is used, the clients
 /// cannot resolve the servers' host name, so a connection that bypasses the proxy fails.
+///
+/// The clients run in a child process, [OutboundClients]. It connects repeatedly and prints `KIND:
+/// RESULT` whenever a result changes, where `KIND` is a protocol such as `https`. Each TLS client
+/// also connects to `WRONG_HOST`, a name that the servers' certificate does not cover, and reports
+/// that as `KIND@WRONG_HOST`.
 final class OutboundRoutesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -142,13 +147,13 @@ final class OutboundRoutesTest {
     var tls = TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(pki.server()));
     Path certificate = directory.resolve("pki/cert.pem");
     Path key = directory.resolve("pki/key.pem");
-    var clientKeypair = KeypairFile.generate(directory.resolve("key.json"), false);
+    var clientKeypair = KeypairFile.generate(directory.resolve("key.json"), /* overwrite= */ false);
     return List.of(
         closeAfterTest(HttpPort.start(site, ephemeralAddress)).address().getPort(),
         closeAfterTest(HttpPort.start(site, Optional.of(tls), ephemeralAddress))
             .address()
             .getPort(),
-        closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), 7)).localEndpoint().port(),
+        closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), /* shredVersion= */ 7)).localEndpoint().port(),
         startNats(certificate, key),
         closeAfterTest(new ShredstreamProbe(clientKeypair, certificate, key)).port());
   }

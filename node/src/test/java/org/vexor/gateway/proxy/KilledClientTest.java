@@ -43,6 +43,7 @@ final class KilledClientTest {
     }
   }
 
+  /// Waits for the client's start-up line "ADDR:PORT leads to TARGET", and returns the local port.
   private static int awaitListenPort(VexorProcess client) {
     client.await(() -> client.out().stream().anyMatch(line -> line.contains(" leads to ")));
     String line =
@@ -76,7 +77,7 @@ final class KilledClientTest {
 
   @Test
   void freesTheSocketsOfAKilledClientQuickly() throws Exception {
-    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
+    try (MasqueProxy proxy = LocalProxy.start(directory, /* port= */ 0, /* extraConfig= */ "");
         var target = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         VexorProcess client =
             VexorProcess.start(
@@ -95,6 +96,7 @@ final class KilledClientTest {
                 "--status-socket",
                 "none")) {
       awaitEcho(awaitListenPort(client), target);
+      // The ledger of the proxy's gate (its admission control) counts the open tunnels.
       assertEquals(1, proxy.gate().ledger().tunnels());
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());

@@ -15,9 +15,10 @@ public final class LocalProxy {
 
   /// Starts a proxy on 127.0.0.1 that allows loopback targets.
   ///
-  /// @param directory receives the configuration and certificates; see [ProxyFiles#caCertificate]
+  /// @param directory receives the configuration and certificates; [ProxyFiles#caCertificate]
+  ///   locates the CA certificate that clients must trust
   /// @param port 0 for an ephemeral port
-  /// @param extraConfig additional configuration lines
+  /// @param extraConfig additional TOML lines for the `[proxy]` table
   public static MasqueProxy start(Path directory, int port, String extraConfig) throws Exception {
     return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", extraConfig);
   }
@@ -25,7 +26,7 @@ public final class LocalProxy {
   /// Starts a proxy that requires the credentials `tester:secret`, on an ephemeral port of the IP
   /// address `address`.
   ///
-  /// @param allow the allowed targets, as a TOML array
+  /// @param allowedTargets the networks that clients may reach, as a TOML array
   public static MasqueProxy startWithAuthentication(Path directory, String address, String allow)
       throws Exception {
     Path clients = Files.writeString(directory.resolve("clients"), "basic tester secret\n");
@@ -39,7 +40,7 @@ public final class LocalProxy {
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),
-        new SystemResolver(Duration.ofSeconds(5), 8),
+        new SystemResolver(Duration.ofSeconds(5), /* maxConcurrent= */ 8),
         AccessLog.NONE);
   }
 }

@@ -30,9 +30,9 @@ import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests `vexor tunnel transparent`. The clients run on one host, and the proxy and the servers on
-/// another. Each server replies with the source address that it sees, which shows whether the proxy
-/// was used.
+/// Tests `vexor tunnel transparent`. The clients run in one network namespace (`hosts.right()`),
+/// and the proxy and the servers in another (`hosts.left()`). Each server replies with the source
+/// address that it sees, which shows whether the proxy was used.
 @EnabledOnOs(OS.LINUX)
 @RequiresRoot
 final class TunnelTransparentTest {
@@ -126,6 +126,8 @@ final class TunnelTransparentTest {
     }
   }
 
+  /// Starts the tunnel on the client host, and waits for the start-up lines that show it is ready.
+  /// Skips the test if the kernel cannot intercept traffic, or `nft` cannot be run.
   private VexorProcess startTunnel(VirtualHosts hosts, int proxyPort) throws IOException {
     VexorProcess tunnel =
         VexorProcess.startWithWrapper(

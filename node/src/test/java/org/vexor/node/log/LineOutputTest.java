@@ -45,7 +45,10 @@ final class LineOutputTest {
   @Test
   void reportsAFullDiskAndReplacesDroppedLinesWithAMarker() throws Exception {
     var disk = new Disk();
-    try (var output = new LineOutput("test", () -> disk, true, count -> "lost " + count, 4)) {
+    try (var output = new LineOutput("test", () -> disk,
+            /* isRegularFile= */ true,
+            count -> "lost " + count,
+            /* capacityChars= */ 4)) {
       PrintWriter writer = output.flushingWriter();
       writer.println("first");
       writer.flush();
@@ -60,6 +63,7 @@ final class LineOutputTest {
       assertEquals(0, output.awaitWritten(TIMEOUT));
       writer.println("last");
       assertEquals(0, output.awaitWritten(TIMEOUT));
+      // The queue of 4 characters held the lines "0" and "1"; the other 998 were dropped.
       assertEquals("first\n0\n1\nlost 998\nlast\n", disk.content.toString(UTF_8));
       assertEquals(State.DEGRADED, output.status().state());
     }

@@ -33,7 +33,7 @@ final class ProcessLogTest {
       throws IOException {
     Path file = directory.resolve("log");
     try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
-      action.accept(new ProcessLog(output, false, format, LogLevels.parse(levels)));
+      action.accept(new ProcessLog(output, /* logsToFile= */ false, format, LogLevels.parse(levels)));
       assertEquals(0, output.awaitWritten(Duration.ofSeconds(30)));
     }
     return Files.readAllLines(file);
@@ -70,6 +70,8 @@ final class ProcessLogTest {
     assertTrue(lines.getFirst().endsWith("\"component\":\"gossip\",\"message\":\"shown\"}"));
   }
 
+  /// The packages `node.run`, `serve.front` and `serve.page` are now `node.process`,
+  /// `serve.rpc.proxy` and `serve.dashboard`. `node.cli` has kept its name.
   @Test
   void formerPackageNamesSetTheLevelOfTheirClasses() {
     LogLevels levels = LogLevels.parse("error,node.cli=debug,node.run=info,serve.front=warn");

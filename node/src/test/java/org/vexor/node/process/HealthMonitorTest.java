@@ -19,6 +19,8 @@ import org.vexor.serve.dashboard.PageFeed;
 
 final class HealthMonitorTest {
   private long nowNs;
+
+  /// The state that the test's only component, "nats", reports.
   private State state = State.DEGRADED;
 
   @Test
@@ -45,7 +47,7 @@ final class HealthMonitorTest {
       }
       assertEquals("READY=1\nWATCHDOG=1\nSTATUS=not ready: no shreds", systemdMessages.getLast());
       state = State.READY;
-      // Advance the clock, so that the supervisor appears stalled.
+      // Advance the clock without running the supervisor, so that it reports a stall.
       nowNs = TimeUnit.MINUTES.toNanos(10);
       monitor.tick();
       assertEquals("STATUS=not ready: no shreds", systemdMessages.getLast());
@@ -54,6 +56,8 @@ final class HealthMonitorTest {
     }
   }
 
+  /// The monitor notifies at half of the timeout, rounded down to whole seconds, but at least every
+  /// 5 seconds. A timeout of 0 means that the systemd unit has no watchdog.
   @ParameterizedTest
   @CsvSource({"0, 12", "3, 60", "4, 30", "60, 12"})
   void notifiesWithinHalfOfTheWatchdogTimeout(

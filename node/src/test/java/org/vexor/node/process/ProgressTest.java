@@ -20,6 +20,7 @@ final class ProgressTest {
       nowNs = 2_000_000_000;
       progress.add(1);
     }
+    // 2 of 8 slots are done. A carriage return followed by ESC [K erases the line.
     assertEquals("\r\033[K2 slots (25 %), 2 s\r\033[K", terminal.toString(UTF_8));
   }
 }

@@ -22,8 +22,15 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 
-/// Tests the status rows that `vexor status` shows for the packet I/O backends.
+/// Tests the status rows that `vexor status` shows for the packet I/O backends. There is one row
+/// per backend, fastest first: AF_XDP, io_uring and UDP. A row's `why()` is the reason for its
+/// state, its `action()` is the suggested fix, and its `figures()` are its metrics.
 final class BackendRowsTest {
+  /// Returns an engine status with fixed counters: 4 kernel drops (`rx_ring_full`), 3 drops for
+  /// lack of a frame, and 10 packets and 8,000 bits received in the last second.
+  ///
+  /// @param attempts the backends that were tried, each with the reason why it is unavailable and a
+  ///   fix, or marked as in use
   private static EngineStatus engineStatus(Backend activeBackend, Attempt... attempts) {
     return new EngineStatus(
         List.of(Endpoint.loopback(9004)),
@@ -73,7 +80,8 @@ final class BackendRowsTest {
         List.of(
             new BackendReport.Note("generic mode", "half the channels"),
             new BackendReport.Note("most packets arrive through the kernel", "", true));
-    // Only the second note says that packets bypass the backend, so only it degrades the state.
+    // Only the second note has the `idle` flag, which says that most packets bypass the backend, so
+    // only it degrades the state.
     for (int noteCount = 1; noteCount <= 2; noteCount++) {
       var reportWithNotes =
           new BackendReport(

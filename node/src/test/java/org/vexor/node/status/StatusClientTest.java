@@ -34,6 +34,7 @@ final class StatusClientTest {
     }
   }
 
+  /// The client accepts a response of at most 1 MiB.
   @Test
   void reportsAnOversizedResponse(@TempDir Path directory) throws Exception {
     Path socket = directory.resolve("1.sock");

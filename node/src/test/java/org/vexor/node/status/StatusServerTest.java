@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class StatusServerTest {
   @TempDir private Path tempDirectory;
 
+  /// The directory for the sockets. It has mode 0700, as the server requires.
   private Path directory;
 
   @BeforeEach
@@ -93,7 +94,7 @@ final class StatusServerTest {
     var statusDirectory = new StatusDirectory(directory);
     String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
     assertTrue(noNodeMessage.contains("no node of this user is running"), noNodeMessage);
-    Path deadProcessSocket = statusDirectory.socket(999_999_999L); // above the kernel's largest PID
+    Path deadProcessSocket = statusDirectory.socket(999_999_999L); // Above the kernel's largest PID.
     createStaleSocket(deadProcessSocket);
     Path liveSocket = statusDirectory.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(liveSocket, () -> "{}")) {
@@ -151,6 +152,7 @@ final class StatusServerTest {
     assertEquals("[1]", Files.readString(file));
   }
 
+  /// The first argument of `locate` is the user ID, and the second is the environment.
   @Test
   void theDirectoryDependsOnTheUser() {
     Path root = Path.of("/");

@@ -26,7 +26,11 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
+
+  /// Matches the source code that adds a metric to the status of a component. Such a metric is
+  /// exported as `vexor_component_COMPONENT_METRIC`.
   private static final Pattern COMPONENT_METRIC = Pattern.compile("metrics.put\\(\"([a-z_]+)\"");
+
   private static final Pattern METRIC_NAME_LITERAL =
       Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
@@ -59,10 +63,12 @@ final class MonitoringFilesTest {
       unmatchedMetrics.remove(name);
       unmatchedMetrics.remove(name + "_total");
     }
+    // The proxy exports one tunnel count per transport protocol, and builds its name at run time.
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(unmatchedMetrics::remove);
-    // FinalityRow and Ledger export these two. They are in the runtime module, which is not read.
+    // FinalityRow and Ledger export these two metrics. Those classes are in the runtime module,
+    // whose sources this test does not scan.
     unmatchedMetrics.remove("vexor_component_finality_behind_slots");
     unmatchedMetrics.remove("vexor_component_ledger_blocks_lost");
     for (String metric : findNames(COMPONENT_METRIC, readServeSources())) {

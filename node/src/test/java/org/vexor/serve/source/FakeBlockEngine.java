@@ -30,13 +30,16 @@ final class FakeBlockEngine
         AuthServiceGrpc.AsyncService,
         ShredstreamGrpc.AsyncService,
         ServerInterceptor {
-  /// The heartbeat requests received so far, each as `ADDR:PORT [regions]`.
+  /// The heartbeat requests received so far. Each is recorded as `ADDR:PORT [REGION, ...]`: the UDP
+  /// address to send shreds to, and the regions to receive them from.
   final List<String> heartbeats = new CopyOnWriteArrayList<>();
 
   /// The responses that were not sent because the request failed authentication.
   final List<String> withheldResponses = new CopyOnWriteArrayList<>();
 
+  /// The only public key that may log in.
   private final Pubkey approvedKey;
+
   private final Server server;
   private volatile String lastAuthorizationHeader = "";
 

@@ -9,7 +9,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// Gives other packages' tests access to both sides of a ShredStream login over TLS.
+/// Gives other packages' tests access to both sides of a login to Jito's ShredStream service over
+/// TLS: an instance runs a fake server (a block engine), and [#logIn] is the client.
 public final class ShredstreamProbe implements AutoCloseable {
   private final FakeBlockEngine engine;
 
@@ -27,7 +28,8 @@ public final class ShredstreamProbe implements AutoCloseable {
     return engine.address().getPort();
   }
 
-  /// Logs in, and sends one heartbeat.
+  /// Logs in, and sends one heartbeat. The heartbeat asks for the shreds of an arbitrary region, to
+  /// be sent to the discard port (9).
   public static void logIn(String host, int port, Keypair clientKeypair) throws IOException {
     var server = InetSocketAddress.createUnresolved(host, port);
     try (var session = new ShredstreamSession(server, new Ed25519Signer(clientKeypair))) {

@@ -16,12 +16,14 @@ import org.vexor.node.VexorProcess;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 
-/// Tests `--source shredstream://…` against a fake block engine.
+/// Tests `vexor run --source shredstream://…`, which subscribes to shreds from Jito's ShredStream
+/// service. The server is a [FakeBlockEngine]. It accepts one key, records each heartbeat as
+/// `ADDR:PORT [REGION, ...]`, and rejects other keys with the message "who are you".
 final class ShredstreamTest {
   @Test
   void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {
     Path keyFile = directory.resolve("key.json");
-    Keypair key = KeypairFile.generate(keyFile, false);
+    Keypair key = KeypairFile.generate(keyFile, /* overwrite= */ false);
     try (var engine = new FakeBlockEngine(key.publicKey());
         VexorProcess node =
             VexorProcess.start(

@@ -12,7 +12,8 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import picocli.CommandLine.Option;
 
-/// The options that select the packet I/O backend.
+/// The options that select the packet I/O backend. Each maps to a setting of a [Selection], in
+/// which [Wanted] is the requested backend and `Wanted.word()` is its name on the command line.
 public final class BackendOptions {
   @Option(
       names = "--backend",
@@ -27,8 +28,7 @@ public final class BackendOptions {
       names = "--interface",
       paramLabel = "IF",
       description =
-          "Network interface for AF_XDP (default: that of the bind address or the default"
-              + " route), and for multicast sources that do not specify an interface")
+          "Network interface for AF_XDP (default: the interface of the bind address or of the default route), and for multicast shred sources that do not specify an interface")
   private @Nullable String networkInterface;
 
   @Option(
@@ -45,7 +45,7 @@ public final class BackendOptions {
       paramLabel = "N|LIST",
       defaultValue = "auto",
       description =
-          "NIC receive queues for AF_XDP: all, the first N, a list such as 0,2,4-7, or auto to skip a co-located validator's queue (default ${DEFAULT-VALUE})")
+          "NIC receive queues for AF_XDP: all, the first N, a list such as 0,2,4-7, or auto for all that no validator or other AF_XDP program on this host may need (default ${DEFAULT-VALUE})")
   private String queues = "auto";
 
   @Option(
@@ -53,8 +53,7 @@ public final class BackendOptions {
       paramLabel = "SECONDS",
       defaultValue = "0",
       description =
-          "Detach the XDP program unless Enter is pressed within this many seconds; guards"
-              + " against losing a remote host (default: off)")
+          "Detach the XDP program unless Enter is pressed within this many seconds; guards against losing network access to a remote host (default: off)")
   private int confirmSeconds;
 
   /// Returns the `--xdp-confirm` timeout in seconds, or 0 if no confirmation is required.
@@ -71,7 +70,10 @@ public final class BackendOptions {
     return Optional.ofNullable(networkInterface);
   }
 
-  /// Returns the backend selection that these options specify, for a port that is bound to `bind`.
+  /// Returns the backend selection that these options specify.
+  ///
+  /// @param bind the local address of the UDP port
+  /// @param engineOptions the settings of the packet engine, whichever backend provides it
   public Selection selection(Endpoint bind, EngineOptions engineOptions) throws UserException {
     Selection selection =
         Selection.automatic(bind)

@@ -21,7 +21,7 @@ public final class GossipNodeOptions {
   @Option(
       names = "--contacts",
       paramLabel = "FILE",
-      description = "File that stores known gossip peers, to bootstrap from them after a restart")
+      description = "File that stores known gossip peers, so that the node can rejoin the cluster through them after a restart")
   private @Nullable Path contacts;
 
   /// Returns the keypair of `--identity`, or a newly generated one if that option is not set.
@@ -38,8 +38,9 @@ public final class GossipNodeOptions {
     return Optional.ofNullable(contacts);
   }
 
-  /// Resolves the values of `--entrypoint`. If at least one resolves, each of the others is skipped
-  /// with a logged warning.
+  /// Resolves the values of `--entrypoint`, which are the `HOST:PORT` gossip addresses through
+  /// which a node joins a cluster. An entrypoint that does not resolve is skipped with a logged
+  /// warning, provided that at least one other resolves.
   ///
   /// @throws UserException if an entrypoint is malformed or none resolves
   public static List<Endpoint> resolveEntrypoints(List<String> hostPorts) throws UserException {

@@ -23,6 +23,8 @@ public final class HttpOptions extends MetricsOption {
 
   @Mixin private ReportOptions reportOptions = new ReportOptions();
 
+  /// Opens the configured HTTP ports, and starts reporting to the aggregator if `--report-to` is
+  /// set. Closing the returned handle stops both.
   @Override
   public StatusOptions.ServiceHandle serve(
       MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {

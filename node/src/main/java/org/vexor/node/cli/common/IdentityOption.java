@@ -8,7 +8,8 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine.Option;
 
-/// The `--identity` option.
+/// The `--identity` option, which names the file with the Ed25519 keypair that identifies this
+/// process to other Solana nodes.
 public final class IdentityOption implements Validated {
   @Option(
       names = "--identity",

@@ -21,7 +21,7 @@ public final class LeaderOptions implements Validated {
     @Option(
         names = "--leader",
         paramLabel = "PUBKEY",
-        description = "Identity of the leader of all slots, instead of a leader schedule")
+        description = "Identity public key of the validator that leads every slot; an alternative to --leader-schedule")
     private @Nullable String leader;
 
     @Option(
@@ -39,7 +39,7 @@ public final class LeaderOptions implements Validated {
       names = "--epoch-start",
       paramLabel = "SLOT",
       description =
-          "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0)")
+          "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0 if the file has only slot indexes)")
   private @Nullable Long epochStart;
 
   /// Whether `--leader` or `--leader-schedule` is set.

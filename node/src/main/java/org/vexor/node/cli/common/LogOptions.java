@@ -23,6 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /// The logging options of commands that run until they are stopped.
 public final class LogOptions {
+  /// The name under which these options are registered as a picocli mixin of a command.
   private static final String MIXIN_NAME = "log";
 
   /// Commands that typically run as a system service.
@@ -33,8 +34,8 @@ public final class LogOptions {
   private static final Set<String> UNESCAPED_COMMANDS = Set.of("help", "spy");
 
   /// The unqualified names of the commands that write status lines to standard output: `proxy` and
-  /// the subcommands of `tunnel`. Their standard output is made asynchronous and escaped. `run` is
-  /// not listed because it sets up its standard output itself.
+  /// the subcommands of `tunnel`. Their standard output is written asynchronously, with control
+  /// characters escaped. `run` is not listed because it sets up its standard output itself.
   private static final Set<String> LOGS_TO_STDOUT =
       Set.of("proxy", "ip", "socks", "transparent", "udp");
 
@@ -42,7 +43,7 @@ public final class LogOptions {
       names = "--log",
       paramLabel = "FILE",
       description =
-          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen; - for standard error (default: standard error, but standard output for the status lines of proxy and tunnel)")
+          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen; - for standard error (default: standard error, but 'vexor proxy' and 'vexor tunnel' print their status lines to standard output)")
   private @Nullable String file;
 
   @Option(
@@ -145,9 +146,10 @@ public final class LogOptions {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    // Make SIGHUP reopen the outputs instead of ending the process. Without a log file, this
-    // applies only to services whose standard error is not a terminal, because closing the terminal
-    // must still stop a command.
+    // Make SIGHUP reopen the outputs instead of ending the process. HangupSignal does the reopening
+    // itself, so the additional action is empty. Without a log file, this applies only to services
+    // whose standard error is not a terminal, because closing the terminal must still stop a
+    // command.
     if (path.isPresent() || (SERVICE_COMMANDS.contains(commandName) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }

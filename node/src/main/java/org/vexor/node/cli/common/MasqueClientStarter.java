@@ -18,13 +18,17 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
 /// Starts a node's MASQUE client on a background thread, so that loading the client's classes,
-/// which takes longer than connecting, does not delay the node's start-up. Not thread-safe, except
-/// for [#await] and [#usage()].
+/// which takes longer than connecting, does not delay the node's start-up. The started client is a
+/// [ProxyUse], and a [ProxyVerdict] is the result of its latest health check of the proxy.
+///
+/// Not thread-safe, except for [#await] and [#usage()].
 public final class MasqueClientStarter implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final ProxyUsage usage;
+
+  /// The task that starts the client; empty if no proxy is enabled.
   private final Optional<FutureTask<ProxyUse>> startTask;
 
   /// Whether the node cannot start without the proxy and is still waiting for it.
@@ -61,6 +65,7 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// Begins to start the client in the background, if a proxy is enabled.
   ///
   /// @param identity the key for the client certificate, in case the proxy requests one
+  /// @param messages receives configuration warnings and the client's log lines
   /// @throws UserException if the options are invalid
   public static MasqueClientStarter begin(
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
@@ -83,8 +88,9 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// Waits until the proxy is usable, if the proxy is required or binds public ports for the node.
   /// Otherwise returns immediately, without calling `onWait`.
   ///
-  /// @param onWait repeatedly receives the reason for waiting, and then empty once the proxy is
-  ///   usable
+  /// @param onWait repeatedly receives the reason for waiting, and then an empty value once the
+  ///   proxy is usable
+  /// @param log receives a warning at most once a minute while the health check fails
   /// @throws UserException if the client cannot start, or the proxy rejects the credentials
   public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
       throws UserException, InterruptedException {

@@ -28,7 +28,10 @@ import picocli.CommandLine.Spec;
 
 /// The MASQUE client options. Each option other than `--config` overrides the corresponding key in
 /// the `[masque]` table of the configuration file.
-@SuppressWarnings("UnusedVariable") // Settings reads the values from picocli, not the fields.
+///
+/// The started client is a [ProxyUse], and a [ProxyVerdict] is the result of its latest health
+/// check of the proxy.
+@SuppressWarnings("UnusedVariable") // Most fields are unread: Settings asks picocli for values.
 public final class MasqueOptions implements Validated {
   /// How long [#open] waits for the first health check of a proxy that is not required. This is
   /// long enough for most handshakes and the check.
@@ -66,7 +69,7 @@ public final class MasqueOptions implements Validated {
   @Option(
       names = "--masque-proxy-key",
       paramLabel = "HEX",
-      description = "Pin the Ed25519 key of the MASQUE proxy instead of using --masque-ca")
+      description = "Pin the Ed25519 public key of the MASQUE proxy's certificate instead of using --masque-ca")
   private @Nullable String key;
 
   @Option(
@@ -80,25 +83,25 @@ public final class MasqueOptions implements Validated {
       names = "--masque-policy",
       paramLabel = "direct|race|bind|require",
       description =
-          "When to use the MASQUE proxy: direct (as failover), race (try both paths), bind (direct with --masque-bind) or require (always) (default: direct)")
+          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths), bind (like direct, plus --masque-bind) or require (always) (default: direct)")
   private @Nullable String policy;
 
   @Option(
       names = "--masque-bind",
       description =
-          "Receive on public UDP ports of the MASQUE proxy (NAT traversal), with any --masque-policy; only for 'vexor run' (default: off)")
+          "Receive on public UDP ports of the MASQUE proxy (NAT traversal); works with any --masque-policy, and applies only to 'vexor run' (default: off)")
   private boolean bind;
 
   @Option(
       names = "--masque-echo",
       paramLabel = "HOST:PORT",
-      description = "UDP echo server for the health check of the MASQUE proxy")
+      description = "UDP echo server to contact through the MASQUE proxy as a health check")
   private @Nullable String echo;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "TOML configuration file with this command's table and [masque]")
+      description = "TOML configuration file; this command reads the table named after it and the [masque] table")
   private @Nullable Path file;
 
   @Spec(Spec.Target.MIXEE)

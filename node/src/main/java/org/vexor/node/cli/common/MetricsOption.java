@@ -49,9 +49,9 @@ public class MetricsOption implements Validated {
   }
 
   /// Starts monitoring a command under a new [Supervisor], and opens the configured HTTP ports. The
-  /// command is reported as not ready while one of its event loops is stalled. If a loop
-  /// terminates, the failure is passed to the uncaught exception handler, which in `vexor` ends the
-  /// process.
+  /// command is reported as not ready while `Supervisor.obstacle()` reports that one of its event
+  /// loops is stalled or has failed. If a loop terminates, the failure is passed to the uncaught
+  /// exception handler, which in `vexor` ends the process.
   ///
   /// @param components the status registry, to which the supervisor is added
   /// @param loops the event loop groups to supervise, by name
@@ -87,7 +87,8 @@ public class MetricsOption implements Validated {
     };
   }
 
-  /// Opens the configured HTTP ports, and attaches a [HealthMonitor] to an existing supervisor.
+  /// Opens the configured HTTP ports, and schedules a [HealthMonitor] on an existing supervisor.
+  /// The monitor logs unhealthy components and notifies systemd's watchdog.
   ///
   /// @param sources the data to serve; closing the returned handle also closes its dashboard feed
   /// @param messages receives the URLs of the dashboard and the metrics, and health warnings
@@ -119,8 +120,8 @@ public class MetricsOption implements Validated {
     return handle;
   }
 
-  /// Creates the dashboard feed, and adds the status of the process's log and event outputs to
-  /// `components`.
+  /// Creates the dashboard feed, which streams the status of `components` to browsers. Also adds
+  /// the status of the process's log and event outputs to `components`.
   public static PageFeed createFeed(String commandName, Components components)
       throws UserException {
     components.add(LineOutput::statusOfAll);

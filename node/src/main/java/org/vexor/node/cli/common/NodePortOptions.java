@@ -9,7 +9,8 @@ import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.cluster.PortCheck;
 import picocli.CommandLine.Option;
 
-/// The ports that a node binds and the addresses that it advertises.
+/// The ports that a node binds and the addresses that it advertises. The TVU (transaction
+/// validation unit) port is the UDP port on which the node receives shreds.
 public final class NodePortOptions {
   private static final int DEFAULT_TVU_PORT = 9004;
 
@@ -17,7 +18,7 @@ public final class NodePortOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address of the TVU; public clusters send shreds to only one node per IP address (default 0.0.0.0:9004, or a port of --dynamic-port-range)")
+          "UDP address on which the node receives shreds (the TVU); public clusters send shreds to only one node per IP address (default 0.0.0.0:9004, or a port of --dynamic-port-range)")
   private @Nullable String tvuBind;
 
   @Option(
@@ -31,15 +32,15 @@ public final class NodePortOptions {
       names = "--gossip-port",
       paramLabel = "PORT",
       description =
-          "UDP port for gossip; an alternative to --gossip-bind (default 9001, or a port of --dynamic-port-range; ephemeral if the TVU is on loopback or port 0)")
+          "UDP port for gossip; an alternative to --gossip-bind (default 9001, or a port of --dynamic-port-range; ephemeral if the TVU is bound to loopback or to port 0)")
   private @Nullable Integer gossipPort;
 
   @Option(
       names = "--dynamic-port-range",
       paramLabel = "MIN-MAX",
       description =
-          "UDP ports for TVU, gossip, repair, retransmit, forwarding and the TPU client, unless set individually; MAX is excluded (default: ports without a default use 9020-9060)")
-  private @Nullable String range;
+          "UDP ports for TVU, gossip, repair, retransmit, forwarding and the TPU client, unless set individually; MAX is excluded (default: the TVU and gossip use their own default ports, and the others use 9020-9060)")
+  private @Nullable String dynamicPortRange;
 
   @Option(
       names = {"--public-address", "--gossip-host"},
@@ -80,6 +81,9 @@ public final class NodePortOptions {
 
   /// Returns the address to bind the TVU port to. Without `--tvu-bind`, the port is taken from
   /// `--dynamic-port-range` if that is set, and is [#DEFAULT_TVU_PORT] otherwise.
+  ///
+  /// @param cluster supplies the `--gossip-bind` address, whose port is skipped when a port is
+  ///   taken from the range
   public Endpoint tvu(ClusterConfig cluster) throws UserException {
     if (tvuBind != null && bindAddress != null) {
       throw new UserException("set either --tvu-bind or --bind-address, not both");
@@ -119,6 +123,8 @@ public final class NodePortOptions {
   /// Returns `host` with the first free port of `--dynamic-port-range` other than `reservedPort`,
   /// or empty if no range is set. If there is no such port, the first port of the range is used, so
   /// that the attempt to bind it reports the error.
+  ///
+  /// @param reservedPort a port that is set aside for another socket; 0 if there is none
   private Optional<Endpoint> firstFreePort(Endpoint host, int reservedPort) throws UserException {
     return dynamicRange()
         .map(
@@ -132,7 +138,7 @@ public final class NodePortOptions {
   }
 
   private Optional<PortConfig.Range> dynamicRange() throws UserException {
-    return range("--dynamic-port-range", range);
+    return range("--dynamic-port-range", dynamicPortRange);
   }
 
   /// Parses a port range of the form `MIN-MAX`. Returns empty if `text` is null.

@@ -8,7 +8,7 @@ import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
-/// The options for connecting to a MASQUE proxy, shared by `tunnel` and `doctor`.
+/// The options for connecting to a MASQUE proxy, shared by `vexor tunnel` and `vexor doctor`.
 public final class ProxyAccessOptions implements Validated {
   @Option(
       names = "--proxy",
@@ -29,7 +29,7 @@ public final class ProxyAccessOptions implements Validated {
   @Option(
       names = "--proxy-key",
       paramLabel = "HEX",
-      description = "Pin the Ed25519 key of the proxy's certificate instead of using --ca")
+      description = "Pin the Ed25519 public key of the proxy's certificate instead of using --ca")
   private @Nullable String proxyKey;
 
   @Option(
@@ -55,7 +55,7 @@ public final class ProxyAccessOptions implements Validated {
       names = {"--http-versions", "--http"},
       paramLabel = "V[,V]",
       split = ",",
-      description = "Allowed HTTP versions: 3, 2, 1.1 (default: all, newest first)")
+      description = "HTTP versions allowed for the connection to the proxy: 3, 2, 1.1 (default: all, newest first)")
   private List<String> http = List.of();
 
   /// Returns the proxy's address, trust settings and credentials that these options specify.
@@ -70,6 +70,8 @@ public final class ProxyAccessOptions implements Validated {
         http);
   }
 
+  /// Checks the options and reads the files that they name. Does nothing if `--proxy` is not set,
+  /// which `vexor config check` allows.
   @Override
   public List<?> validate() throws ConfigException {
     return proxy.isEmpty() ? List.of() : List.of(access().options());

@@ -43,10 +43,11 @@ public final class ReportOptions {
       names = "--report-proxy",
       paramLabel = "[NAME:PASSWORD@]HOST:PORT",
       description =
-          "HTTP proxy (CONNECT) for the connection to the aggregator, instead of HTTPS_PROXY")
+          "HTTP proxy (CONNECT) for the connection to the aggregator; overrides the HTTPS_PROXY environment variable")
   private @Nullable String proxy;
 
-  /// Starts reporting if `--report-to` is set. Closing the returned handle stops reporting.
+  /// Starts reporting if `--report-to` is set. The [Uplink] is the WebSocket client that sends the
+  /// reports. Closing the returned handle stops reporting.
   StatusOptions.ServiceHandle start(MonitoringSources sources, PrintWriter messages)
       throws UserException {
     Optional<Uplink> uplink =

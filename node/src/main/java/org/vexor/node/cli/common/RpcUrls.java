@@ -6,7 +6,7 @@ import java.util.List;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Parses the values of `--rpc`.
+/// Parses the values of `--rpc`, which are the URLs of Solana JSON-RPC servers.
 public final class RpcUrls {
   private RpcUrls() {}
 
@@ -15,6 +15,9 @@ public final class RpcUrls {
     return new RpcClient(parse(urlStrings), timeout);
   }
 
+  /// Parses the URLs, keeping their order.
+  ///
+  /// @throws UserException if a URL is malformed
   public static List<RpcUrl> parse(List<String> urlStrings) throws UserException {
     List<RpcUrl> urls = new ArrayList<>();
     for (String text : urlStrings) {

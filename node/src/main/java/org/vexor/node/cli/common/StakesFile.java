@@ -8,7 +8,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 import org.vexor.tpu.server.Stakes;
 
-/// The stake of each validator identity, read from a file in any format that [StakesJson] accepts.
+/// The stake of each validator identity in lamports, read from a file. The formats are those of
+/// [StakesJson]: the JSON output of `getVoteAccounts` or `solana validators`, a JSON object from
+/// identity to lamports, or a text table such as CSV.
 public final class StakesFile implements Stakes {
   private final Map<Pubkey, Long> stakes;
   private final long total;
@@ -36,6 +38,7 @@ public final class StakesFile implements Stakes {
     return StakesJson.parse(text);
   }
 
+  /// Returns the stake of `identity` in lamports, or 0 if the file does not list it.
   @Override
   public long of(Pubkey identity) {
     return stakes.getOrDefault(identity, 0L);

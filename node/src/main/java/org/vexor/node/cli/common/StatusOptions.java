@@ -22,7 +22,7 @@ public final class StatusOptions {
       names = "--status-socket",
       paramLabel = "PATH",
       description =
-          "Unix socket for 'vexor status', in a directory with mode 0700, or none (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
+          "Unix socket for 'vexor status', in a directory with mode 0700; none disables the socket (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socket;
 
   /// A handle to a running service. Closing it stops the service and throws no checked exception.
@@ -31,8 +31,11 @@ public final class StatusOptions {
     void close();
   }
 
-  /// Opens the status socket, unless the option is `none`. If opening fails, prints a warning and
-  /// continues without the socket.
+  /// Opens the status socket, unless the option is `none`. If opening fails, prints a warning to
+  /// `messages` and continues without the socket.
+  ///
+  /// @param components the registry of the components whose status is served
+  /// @param engine supplies the status of the packet engine, which sends and receives UDP datagrams
   public ServiceHandle serve(
       Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
     return serve(components, Optional.of(engine), messages);

@@ -8,6 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// Checks that no two options of a command would bind the same TCP port.
 public final class TcpListeners {
+  /// A TCP listen address, and the option that error messages name as its source.
   private record Listener(String option, InetSocketAddress address) {
     boolean conflictsWith(Listener other) {
       return address.getPort() == other.address.getPort()

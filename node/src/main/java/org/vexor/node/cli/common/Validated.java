@@ -10,6 +10,6 @@ public interface Validated {
   /// file. Host names may be resolved.
   ///
   /// @return values that were parsed during the checks, such as the contents of the files that the
-  ///   options name; may be empty
+  ///   options name; may be empty. Tests compare these values to verify how the files are read.
   List<?> validate() throws UserException, ConfigException, InterruptedException;
 }

@@ -37,6 +37,7 @@ final class StakesFileTest {
     assertTrue(String.valueOf(error.getMessage()).startsWith("line 2: duplicate"));
   }
 
+  /// `KEY` stands for an identity public key. Each text gives that identity a stake of 5 lamports.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -53,6 +54,7 @@ final class StakesFileTest {
         Map.of(Pubkey.ZERO, 5L), StakesJson.parse(text.replace("KEY", Pubkey.ZERO.toString())));
   }
 
+  /// `KEY` stands for an identity public key. In each text, the last line is the invalid one.
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -7,11 +7,12 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives other packages' tests access to the node's NATS connection.
+/// Lets tests in other packages connect to a NATS server with [NatsConnector], the class that a
+/// node uses.
 public final class NatsProbe {
   private NatsProbe() {}
 
-  /// Connects, and makes one round trip.
+  /// Connects to `server`, and makes one PING/PONG round trip.
   public static void ping(URI server) throws IOException, InterruptedException {
     var connection =
         new NatsConnector(List.of(server), Optional.empty())
