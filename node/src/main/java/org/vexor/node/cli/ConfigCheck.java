@@ -20,11 +20,13 @@ import picocli.CommandLine.ParseResult;
 /// and runs the validation of the command and of its mixins that implement [Validated]. No command
 /// is started.
 final class ConfigCheck {
-  /// The names of the TOML tables that must be a complete, valid set of options for their command.
-  /// Other commands may receive their required options on the command line.
+  /// The names of the TOML tables of the long-running services. Each of these tables must be a
+  /// complete, valid set of options for its command. Other commands may receive their required
+  /// options on the command line.
   private static final Set<String> SERVICE_TABLES = Set.of("run", "proxy", "aggregate");
 
   private final TomlTable rootTable;
+  /// The objects that the validation has built so far, which [#run] returns.
   private final List<Object> parsedValues = new ArrayList<>();
 
   private ConfigCheck(TomlTable rootTable) {
@@ -44,6 +46,7 @@ final class ConfigCheck {
     for (OptionTable table : OptionTable.all(rootCommand)) {
       Settings settings = Settings.of(table, check.rootTable, Map.of());
       if (table.name().equals(VexorToml.PROXY)) {
+        // Building the configuration of the MASQUE proxy server validates its keys.
         var _ = settings.proxy();
       }
       if (!settings.byKey().isEmpty()) {
@@ -53,6 +56,8 @@ final class ConfigCheck {
     return check.parsedValues;
   }
 
+  /// Validates the `[masque]` table, which configures the MASQUE client that several commands
+  /// share.
   private void validateMasque() throws ConfigException {
     MasqueConfig masque = MasqueConfig.of(VexorToml.masque(rootTable));
     try {
@@ -65,6 +70,7 @@ final class ConfigCheck {
   /// Parses the settings of one table as the command line of its command, and validates the result.
   private void validateTable(OptionTable table, Settings settings)
       throws ConfigException, InterruptedException {
+    // A table is named after its command: `tpu.serve` holds the settings of `vexor tpu serve`.
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
     arguments.add(OptionTable.CONFIG_OPTION + "=" + rootTable.file());
     arguments.addAll(settings.arguments());

@@ -50,7 +50,7 @@ final class ConfigCommand implements Runnable {
   @Command(
       name = "init",
       description = {
-        "Write a configuration file: a short one for a role, or every key commented out.",
+        "Write a configuration file: a short one with --role, or else one with every key commented out.",
         "Example: vexor config init --role node"
       },
       mixinStandardHelpOptions = true)
@@ -60,7 +60,8 @@ final class ConfigCommand implements Runnable {
               paramLabel = "ROLE",
               split = ",",
               description =
-                  "Write only the common keys of node, proxy or aggregator; may be repeated")
+                  "Write only the commonly used keys for this role: node, proxy or"
+                      + " aggregator; repeatable")
           @Nullable List<String> roles,
       @Parameters(
               paramLabel = "FILE",
@@ -128,6 +129,7 @@ final class ConfigCommand implements Runnable {
               description = "The command, such as 'run' or 'tpu serve'")
           List<String> words)
       throws UserException {
+    // The TOML table of a command is named after it, such as `tpu.serve` for `vexor tpu serve`.
     String tableName = String.join(".", words);
     List<OptionTable> tables = OptionTable.all(spec.root());
     OptionTable table =

@@ -56,6 +56,8 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
     return super.execute(allArguments);
   }
 
+  /// Whether `--config` is given or any `VEXOR_` environment variable is set. Otherwise there are
+  /// no settings to look up.
   private boolean mayHaveSettings(String... arguments) {
     return Arrays.stream(arguments).anyMatch(each -> each.startsWith(OptionTable.CONFIG_OPTION))
         || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"));

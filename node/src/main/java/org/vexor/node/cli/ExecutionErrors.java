@@ -13,9 +13,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/// Reports a failed command in one line on standard error, and chooses the exit status. For an
-/// unexpected exception, or a [NodeFailure] that has a cause, the stack trace is saved to a
-/// temporary file whose path is included in that line.
+/// Reports a failed command in one line on standard error, and chooses the exit status: 2 for a
+/// usage or configuration error, and 1 for any other failure. For an unexpected exception, or a
+/// [NodeFailure] that has a cause, the stack trace is saved to a temporary file whose path is
+/// included in that line.
 final class ExecutionErrors implements IExecutionExceptionHandler {
   @Override
   public int handleExecutionException(

@@ -95,7 +95,8 @@ final class HelpPage extends Help {
     var text = new StringBuilder(paragraph(CommandTree.summary(command) + "."));
     text.append("\nExamples:\n");
     for (String example : CommandTree.examples(command)) {
-      // Split only before `--`, so that an option stays on the same line as its value.
+      // Split only before `--`, so that an option stays on the same line as its value. An example
+      // starts at column 2, and its continuation lines are indented by 6 columns.
       List<String> parts = List.of(example.split(" (?=--)", -1));
       text.append("  ").append(wrap(parts, 2, 6, " \\")).append('\n');
     }

@@ -87,8 +87,8 @@ public final class VexorCommand implements Runnable {
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CompletionCommand.class, ConfigCommand.class, HelpCommand.class);
 
-  /// The unqualified names of the long-running commands that get the logging options, such as
-  /// `serve` for `vexor tpu serve`.
+  /// The names of the long-running commands that get the logging options. A subcommand is listed by
+  /// its last word, such as `serve` for `vexor tpu serve` and `socks` for `vexor tunnel socks`.
   private static final Set<String> COMMANDS_WITH_LOG_OPTIONS =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
@@ -128,7 +128,8 @@ public final class VexorCommand implements Runnable {
     CommandSpec command = parseResult.asCommandLineList().getLast().getCommandSpec();
     try {
       if (command.userObject() instanceof RunCommand run) {
-        run.switchUser(); // Switch before the log file is opened, or root would own it.
+        // Switch to the `--user` account before the log file is opened, or root would own it.
+        run.switchUser();
       }
       LogOptions.redirectOutput(parseResult.commandSpec().commandLine(), command);
     } catch (UserException | InterruptedException e) {
@@ -190,6 +191,7 @@ public final class VexorCommand implements Runnable {
   /// Whether a command takes settings from `vexor.toml`, but does not declare a `--config` option
   /// itself.
   private static boolean needsConfigOption(CommandSpec command) {
+    // Word 0 of the qualified name is `vexor`, and word 1 is the top-level command.
     return command.subcommands().isEmpty()
         && !COMMANDS_WITHOUT_SETTINGS.contains(command.qualifiedName(" ").split(" ", -1)[1])
         && !command.optionsMap().containsKey(OptionTable.CONFIG_OPTION);

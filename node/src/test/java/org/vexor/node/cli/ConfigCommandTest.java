@@ -89,6 +89,7 @@ final class ConfigCommandTest {
             leader = "file"
             """);
     var environment = Map.of("VEXOR_CONFIG", file.toString());
+    // Each value is an invalid public key, so the error message shows which one was used.
     assertTrue(run(environment, "shreds", "decode", "x").err().contains("--leader file"));
     var environmentWithLeader =
         Map.of("VEXOR_CONFIG", file.toString(), "VEXOR_SHREDS_DECODE_LEADER", "environment");
@@ -159,6 +160,7 @@ final class ConfigCommandTest {
     String table =
         template.substring(template.indexOf("[proxy]"), template.indexOf("[proxy.limits]"));
     for (String key : ProxyConfig.KEYS) {
+      // `limits` is a table of its own, `[proxy.limits]`. The template comments out every key.
       assertTrue(key.equals("limits") || table.contains("\n#" + key + " = "), key);
     }
   }
@@ -196,6 +198,7 @@ final class ConfigCommandTest {
             .filter(each -> each.name().equals("run"))
             .findFirst()
             .orElseThrow();
+    // Kubernetes sets variables like these for services named `vexor-run` and `vexor-masque-proxy`.
     var serviceVariables =
         Map.of(
             "VEXOR_RUN_SERVICE_HOST",

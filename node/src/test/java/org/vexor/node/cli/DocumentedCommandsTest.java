@@ -21,6 +21,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Checks that the program accepts the command lines in the README and the manual.
 final class DocumentedCommandsTest {
+  /// The root of the repository; tests run in the module's directory.
   private static final Path ROOT = Path.of("..");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 

@@ -36,14 +36,15 @@ import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine;
 
 /// Tests the options that name a text input file. Each must give the same result for common
-/// encodings and line endings, and reject an oversized file. Each except the aggregator's `--state`
-/// must also reject an empty file.
+/// encodings and line endings, and reject an oversized file. Each must also reject an empty file,
+/// except `--state` of `vexor aggregate`, which lists the nodes that have reported so far.
 final class FileOptionsTest {
+  /// The Unicode byte-order mark.
   private static final String BOM = "\uFEFF";
 
-  /// The keys of path options that this test skips, because they name an output, a directory, a
-  /// socket, an executable or a file that Vexor writes. The transaction file of `--like` is covered
-  /// by `TransactionFilesTest`.
+  /// The configuration keys of the path options that this test skips, because they name an output,
+  /// a directory, a socket, an executable or a file that Vexor writes. The key `like` is skipped
+  /// because it names a transaction file, which `TransactionFilesTest` covers.
   private static final Set<String> SKIPPED_KEYS =
       Set.of(
           "access_log",

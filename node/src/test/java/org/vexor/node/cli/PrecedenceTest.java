@@ -27,10 +27,12 @@ import org.vexor.node.settings.Settings;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
 
-/// Tests the precedence of command line, environment and file for `[proxy]` and `[masque]`.
+/// Tests that the command line overrides the environment, and that the environment overrides the
+/// configuration file, for the tables `[proxy]` (MASQUE server) and `[masque]` (MASQUE client).
 final class PrecedenceTest {
   @TempDir private Path directory;
 
+  /// Writes `vexor.toml` and returns its path. Each `;` in `text` becomes a line break.
   private Path writeConfig(String text) throws IOException {
     return Files.writeString(directory.resolve("vexor.toml"), text.replace(";", "\n"));
   }

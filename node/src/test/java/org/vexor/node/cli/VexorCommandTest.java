@@ -172,6 +172,7 @@ final class VexorCommandTest {
   @Test
   void helpShowsOneNameOfEachOption() {
     String help = CliRun.of("proxy", "--help").out();
+    // `--least-stake` is an alias of `--min-stake`, and `--http` is hidden.
     assertTrue(
         help.contains("--min-stake") && !help.contains("--least-stake") && !help.contains("--http"),
         help);

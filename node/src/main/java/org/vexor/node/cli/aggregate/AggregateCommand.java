@@ -39,13 +39,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor aggregate`: collects the status and metrics of many nodes.
+/// `vexor aggregate`: runs an HTTP server to which many nodes report their status and metrics, and
+/// which serves them as one dashboard and one Prometheus target.
 @Command(
     name = "aggregate",
     description = {
       "Collect the status and metrics of many nodes for one dashboard and one Prometheus target.",
       "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
-      "Nodes connect with --report-to URL, also from behind NAT. Runs until Ctrl-C or SIGTERM."
+      "Each node connects to this server with 'vexor run --report-to URL', which also works from behind NAT. Runs until Ctrl-C or SIGTERM."
     },
     mixinStandardHelpOptions = true)
 public final class AggregateCommand implements Callable<Integer>, Validated {
@@ -56,21 +57,24 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       paramLabel = "[ADDR:]PORT",
       required = true,
       description =
-          "TCP address for reports, dashboard and metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
+          "TCP address that receives the nodes' reports and serves the dashboard and"
+              + " metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
   private String listen = "";
 
   @Option(
       names = "--token",
       paramLabel = "FILE",
       description =
-          "File with the bearer token that nodes report with; without --read-token it also grants read access")
+          "File with the bearer token that nodes must send with their reports; without"
+              + " --read-token it also grants access to the dashboard and metrics")
   private @Nullable Path token;
 
   @Option(
       names = "--read-token",
       paramLabel = "FILE",
       description =
-          "File with a separate token for reading: Prometheus sends it as a bearer token, browsers as the password")
+          "File with a separate token for the dashboard and metrics: Prometheus sends it as"
+              + " a bearer token, browsers as the password")
   private @Nullable Path readToken;
 
   @Option(
@@ -86,13 +90,15 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       names = "--state",
       paramLabel = "FILE",
       description =
-          "File that keeps the node names, so that a dead node is still reported after a restart")
+          "File that stores the names of the nodes, so that a node that is down is still"
+              + " listed after the aggregator restarts")
   private @Nullable Path state;
 
   @Spec private CommandSpec spec;
 
   @Override
   public List<?> validate() throws UserException, ConfigException {
+    // Creating the registry validates the `--state` file. Its log and its clock are dummies.
     var registry = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, () -> 0);
     return List.of(registry, authenticator(), loadTlsIdentity());
   }
@@ -110,6 +116,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     var components = new Components();
     components.add(registry);
     var termination = new CompletableFuture<Optional<NodeFailure>>();
+    // SIGINT and SIGTERM complete `termination`. The duration extends the default shutdown timeout.
     StopSignal stopSignal =
         StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
     try (var feed = MetricsOption.createFeed("aggregate", components)) {

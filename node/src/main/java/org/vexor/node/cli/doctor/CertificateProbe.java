@@ -17,16 +17,18 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Verifies the Alpenglow finalization certificates in block footers until it finds a valid one.
-/// Blocks must be delivered by a single thread; [#isVerified] and [#addResultTo] may be called from
-/// any thread.
+/// Verifies the finalization certificates of Alpenglow consensus, which arrive in block footers,
+/// until it finds a valid one. Blocks must be delivered by a single thread; [#isVerified] and
+/// [#addResultTo] may be called from any thread.
 final class CertificateProbe implements BlockListener {
+  /// Returns the validator set of a slot's epoch, or empty if it is not known.
   private final LongFunction<Optional<RankMap>> validatorSetBySlot;
   private final int shredVersion;
 
   /// The slot of the first valid certificate; empty until one is found.
   private volatile OptionalLong verifiedSlot = OptionalLong.empty();
 
+  /// Why the most recent certificate was rejected; empty if it was valid or none has arrived.
   private volatile Optional<String> lastRejection = Optional.empty();
   private final LongAdder completeBlockCount = new LongAdder();
 
@@ -48,6 +50,8 @@ final class CertificateProbe implements BlockListener {
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {}
 
+  /// Verifies a certificate and records the result. A fast certificate has one aggregate signature,
+  /// from one round of votes. A slow one has two: the finalization and the notarization votes.
   private void verify(FinalCertificate certificate) {
     Optional<String> rejectionReason =
         verifyAggregate(

@@ -30,6 +30,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// the cluster with a temporary identity, and its report contains no secrets. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
+  /// The fix that is suggested when a query to the RPC node fails.
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
 
   private final ClusterConfig config;
@@ -46,7 +47,7 @@ public final class ClusterDoctor {
   /// Creates the checks for one cluster.
   ///
   /// @param config must contain entrypoints and an RPC URL
-  /// @param tvuAddress the local address on which to receive shreds
+  /// @param tvuAddress the local address of the TVU, the UDP port that receives shreds
   /// @param clockNs a monotonic clock in nanoseconds
   /// @param report receives the result of each check
   public ClusterDoctor(
@@ -64,7 +65,8 @@ public final class ClusterDoctor {
 
   /// Runs the checks. A check whose prerequisite has failed is reported as skipped.
   ///
-  /// @param timeout how long to wait for peers, shreds, a repair response and a certificate
+  /// @param timeout how long to wait for peers, shreds, a repair response and a finalization
+  ///   certificate
   public void examine(Duration timeout) throws InterruptedException {
     Optional<JoinPlan> plan = checkEntrypoints();
     Optional<EpochFollower> follower = checkRpc();
@@ -147,9 +149,9 @@ public final class ClusterDoctor {
     }
   }
 
-  /// Runs the checks that need the RPC node. Returns a started follower of the leader schedule,
-  /// which the caller must close, or empty if the RPC node does not respond or the schedule could
-  /// not be fetched.
+  /// Runs the checks that need the RPC node. Returns a started [EpochFollower], which keeps the
+  /// leader schedule, stakes and validator sets up to date and which the caller must close. Returns
+  /// empty if the RPC node does not respond or the leader schedule could not be fetched.
   private Optional<EpochFollower> checkRpc() {
     RpcClients clients = config.rpcClients(wallClock);
     try (RpcClient client = clients.open()) {
@@ -171,6 +173,7 @@ public final class ClusterDoctor {
         report.addSkipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
         return Optional.empty();
       }
+      // Warn if any of the configured RPC nodes has failed or lags behind.
       if (!client.troubles().isEmpty()) {
         report.addWarning("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
       }
@@ -216,6 +219,8 @@ public final class ClusterDoctor {
     }
   }
 
+  /// Checks that the RPC node serves address lookup tables, which the account filters of
+  /// transaction streams need. The query is for a dummy address; only its success matters.
   private void checkLookupTables(ClusterRpc rpc) {
     try {
       var _ = rpc.addressTables(List.of(Pubkey.ZERO));
@@ -226,6 +231,8 @@ public final class ClusterDoctor {
     }
   }
 
+  /// Checks this host's clock against that of the RPC node. `offset` is the difference between the
+  /// two, taken from the `Date` header of an HTTP response; empty if there was no such header.
   private void checkClock(Optional<Duration> offset) {
     if (offset.isEmpty()) {
       report.addSkipped("no Date header from the RPC node", "clock");
@@ -240,6 +247,8 @@ public final class ClusterDoctor {
                     "within %d s of the RPC node's".formatted(offset.get().abs().toSeconds() + 1)));
   }
 
+  /// Checks that the current epoch's validator set is available. It is needed to verify the
+  /// certificates of Alpenglow consensus; the older Tower consensus has no certificates.
   private void checkValidatorSet(EpochFollower follower) {
     Optional<RankMap> validatorSet = follower.ranks(follower.known().slot());
     if (validatorSet.isPresent()) {

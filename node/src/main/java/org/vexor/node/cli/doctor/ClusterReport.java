@@ -66,7 +66,8 @@ public final class ClusterReport {
     return findings.stream().noneMatch(finding -> finding.state() == State.PROBLEM);
   }
 
-  /// Returns the whole report as JSON.
+  /// Returns the whole report as JSON. Each element of `checks` has the name of the check, its
+  /// state, what was observed (`fact`), and the suggested fix if there is one.
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("passed", passed());
     ArrayNode checks = json.putArray("checks");

@@ -7,8 +7,8 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.select.Prospect;
 
-/// Prints a diagnosis as text: the findings in columns, then the backend that would be chosen and
-/// why.
+/// Prints the result of the host check of `vexor doctor` as text: the findings in columns, then the
+/// packet backend (AF_XDP, io_uring or UDP sockets) that would be chosen and why.
 ///
 /// ```
 ///   problem  capabilities  effective none; permitted none; ambient none
@@ -32,6 +32,7 @@ public final class DiagnosisText {
     out.println();
     out.println("backend selection");
     boolean hasChosenBackend = false;
+    // The backends come in order of preference. `Open` means available, and `Closed` not used.
     for (Prospect candidate : diagnosis.prospects()) {
       String backend = candidate.backend().label();
       switch (candidate) {

@@ -52,13 +52,13 @@ import picocli.CommandLine.Spec;
       "Example: vexor doctor --interface eth0",
       "Example: vexor doctor --cluster testnet",
       "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
-      "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which backend 'vexor run' would choose. Changes nothing and needs no privileges.",
+      "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which packet backend 'vexor run' would choose. Changes nothing and needs no privileges.",
       "Accepts every option of 'vexor run', and ignores those that it does not check.",
-      "With --proxy, or a node's --enable-masque, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
-      "With --cluster, or --entrypoint and --rpc, joins the cluster with a temporary identity and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
+      "With --proxy, or with the --enable-masque option of 'vexor run', checks a MASQUE proxy over each HTTP version: DNS, reachability, the handshake, the HTTP SETTINGS frame, a tunnel, a UDP echo and the path MTU.",
+      "With --cluster, or --entrypoint and --rpc, joins the cluster with a temporary identity and checks entrypoints, ports, clock, RPC methods, shreds, repair and a finalization certificate. The output contains no secrets."
     },
     exitCodeList = {
-      "1:AF_XDP would not be chosen, the preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a cluster check fails"
+      "1:AF_XDP would not be chosen, the proxy's preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a cluster check fails"
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
@@ -78,14 +78,16 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(
         names = "--fix-script",
         description =
-            "Print the fixes as a shell script for root; disruptive ones are commented out")
+            "Print the fixes as a shell script to run as root; disruptive fixes are"
+                + " commented out")
     private boolean fixScript;
   }
 
   @ArgGroup(exclusive = true)
   private OutputFormat format = new OutputFormat();
 
-  /// The options that check the host against the requirements of another validator client.
+  /// The options that check the host against the AF_XDP requirements of a validator client, Agave
+  /// or Firedancer, instead of those of Vexor.
   static final class OtherValidator {
     @Option(
         names = "--for",
@@ -127,8 +129,8 @@ public final class DoctorCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "Maximum wait for shreds, a repair response and a certificate, in seconds"
-              + " (default ${DEFAULT-VALUE})")
+          "Maximum time in seconds that the cluster check waits for shreds, a repair"
+              + " response and a finalization certificate (default ${DEFAULT-VALUE})")
   private int clusterTimeout;
 
   @Spec private CommandSpec spec;
@@ -138,6 +140,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException, InterruptedException {
     RunOnlyOptions.reportIgnored(spec);
+    // A proxy is selected either by `--proxy` or by the MASQUE options of `vexor run`.
     if (proxy == null && masque.isProxyOptionSet()) {
       int proxyExitCode = examineNodeProxy();
       return cluster.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
@@ -166,6 +169,7 @@ public final class DoctorCommand implements Callable<Integer> {
       DiagnosisText.print(out, diagnosis);
     }
     out.flush();
+    // The host check passes only if AF_XDP would be chosen.
     return diagnosis.isBest() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
@@ -274,8 +278,9 @@ public final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isOptimal() ? 0 : EXIT_PROBLEMS_FOUND;
   }
 
-  /// Returns the packet backend settings for the TVU, from the backend and port options. The
-  /// buffers are sized for the default threading mode, because `doctor` ignores `--threads`.
+  /// Returns the packet backend settings for the TVU (the port that receives shreds), from the
+  /// backend and port options. The buffers are sized for the default threading mode, because
+  /// `doctor` ignores the `--threads` option of `vexor run`.
   private Selection backendSelection() throws UserException {
     try {
       return backendOptions.selection(

@@ -8,12 +8,14 @@ import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.doctor.State;
 import org.vexor.packet.probe.AsRoot;
 
-/// Prints findings and their fixes in columns.
+/// Prints the findings of `vexor doctor` and their fixes in three columns: the state (such as `ok`
+/// or `problem`), the topic (the name of the check), and the text.
 final class FindingLines {
   private static final int STATE_WIDTH = 9;
   private static final int TOPIC_WIDTH = 27;
 
   private final PrintWriter out;
+  /// How the printed fixes obtain root privileges, such as with `sudo`.
   private final AsRoot asRoot;
 
   FindingLines(PrintWriter out, AsRoot asRoot) {
@@ -39,6 +41,8 @@ final class FindingLines {
     }
   }
 
+  /// Prints what was observed (the `fact`), its consequence (the `meaning`), and the alternative
+  /// fixes in a form that can be pasted.
   private void printFinding(Finding finding) {
     boolean isOk = finding.state() == State.OK;
     printRow(

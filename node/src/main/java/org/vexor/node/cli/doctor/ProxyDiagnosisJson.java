@@ -20,11 +20,13 @@ public final class ProxyDiagnosisJson {
     // "best" is true if the preferred HTTP version, which is the first in "versions", works without
     // warnings.
     json.put("best", diagnosis.isOptimal());
+    // "http" is the version that would be used, or null if none works.
     diagnosis
         .choice()
         .ifPresentOrElse(
             chosenVersion -> json.put("http", chosenVersion.label()), () -> json.putNull("http"));
     ArrayNode findings = json.putArray("findings");
+    // A finding's "http" field names the version that it is about. Fixes are given without `sudo`.
     diagnosis
         .findings()
         .forEach(finding -> findings.add(FindingJson.of(finding, "http", AsRoot.DIRECTLY)));
@@ -33,7 +35,7 @@ public final class ProxyDiagnosisJson {
       ObjectNode versionJson = versions.addObject();
       versionJson.put("http", version.label());
       versionJson.put("usable", diagnosis.usable().contains(version));
-      // "obstacle" is the topic of the check that failed for this version, or empty.
+      // "obstacle" is the identifier of the check that failed for this version, or empty.
       versionJson.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
     }
     return json;

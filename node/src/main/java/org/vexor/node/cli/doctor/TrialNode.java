@@ -36,6 +36,7 @@ final class TrialNode implements Service {
   /// requests cycle. One slot is not enough, because its leader may have skipped it.
   private static final int PROBED_SLOTS = 8;
 
+  /// The identity, shred version, addresses and entrypoints with which the node joins gossip.
   private final JoinPlan plan;
 
   /// The source of the leader schedule, stakes and validator sets; empty if the leader schedule
@@ -71,6 +72,7 @@ final class TrialNode implements Service {
   ///   cannot be bound or the entrypoints no longer respond
   void run(Endpoint tvuAddress, Duration timeout, ClusterReport report)
       throws InterruptedException {
+    // Without a leader schedule, the leader lookup always returns false: no leader is known.
     NodeConfig.Builder config =
         NodeConfig.builder()
             .leaders(follower.map(EpochFollower::leaders).orElse((_, _) -> false))
@@ -104,6 +106,7 @@ final class TrialNode implements Service {
       mayHaveRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
       if (follower.isPresent() && repair.answered() == 0) {
         long slot = Math.max(1, follower.get().known().slot() - pollCount % PROBED_SLOTS);
+        // Index 0 with `true` requests the highest shred that the peer has for the slot.
         boolean _ = repair.request(new MissingShred(slot, 0, true));
       }
       Thread.sleep(POLL_INTERVAL);
@@ -111,11 +114,11 @@ final class TrialNode implements Service {
   }
 
   /// Whether nothing remains to wait for. A gossip peer is always awaited. If the leader schedule
-  /// is available, so are a shred, a certificate if the validator set is known, and a repair
-  /// response if a peer may serve repair.
+  /// is available, the following are awaited too: a shred; a certificate, if the validator set is
+  /// known; and a repair response, if a peer may serve repair.
   ///
-  /// The shred and the certificate are not awaited if another node's TVU has the same public IP
-  /// address, which is reported as a problem instead.
+  /// The shred and the certificate are not awaited if another node advertises a TVU on this host's
+  /// public IP address ([Membership#sharedAddress]), which is reported as a problem instead.
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receiveChecksDone =
         (membership.sharedAddress().isPresent()

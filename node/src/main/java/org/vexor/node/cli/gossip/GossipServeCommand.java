@@ -26,11 +26,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor gossip serve`: runs a gossip entrypoint.
+/// `vexor gossip serve`: runs a gossip entrypoint. It includes an IP echo server, from which a
+/// joining node learns its own public IP address and the cluster's shred version.
 @Command(
     name = "serve",
     description = {
-      "Run a gossip entrypoint, with IP echo on the same TCP port.",
+      "Run a gossip entrypoint, with an IP echo server on the TCP port of the same number.",
       "Example: vexor gossip serve --listen 127.0.0.1:8001 --shred-version 1",
       "Runs until Ctrl-C or SIGTERM, or for --seconds, then prints its counters."
     },
@@ -62,7 +63,8 @@ final class GossipServeCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Exit after this many seconds (default: run until stopped)")
+      description =
+          "Exit after this many seconds (default 0, which runs until stopped)")
   private int seconds;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();

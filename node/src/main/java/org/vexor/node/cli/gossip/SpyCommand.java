@@ -39,8 +39,11 @@ import picocli.CommandLine.Spec;
     exitCodeList = {"1:No node was discovered"},
     mixinStandardHelpOptions = true)
 public final class SpyCommand implements Callable<Integer> {
+  /// The timeout of the IP echo request, a TCP query to which an entrypoint responds with the
+  /// cluster's shred version and this host's public address.
   private static final int IP_ECHO_TIMEOUT_MS = 3_000;
   private static final int MAX_WATCH_ROWS = 30;
+  /// The value of `--shred-version` when the option is not given.
   private static final int UNKNOWN_SHRED_VERSION = -1;
   private static final int EXIT_NO_NODES = 1;
 
@@ -77,7 +80,8 @@ public final class SpyCommand implements Callable<Integer> {
       names = "--until",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Stop early once this many nodes are discovered (default: no limit)")
+      description =
+          "Stop early once this many nodes are discovered (default 0, which means no limit)")
   private int until;
 
   @Option(
@@ -161,8 +165,8 @@ public final class SpyCommand implements Callable<Integer> {
     }
   }
 
-  /// Explains why no node was discovered. An entrypoint has already responded to the IP echo
-  /// request over TCP, so UDP is probably blocked.
+  /// Explains why no node was discovered. An entrypoint has already responded over TCP, when it was
+  /// queried for the shred version and this host's address, so UDP is probably blocked.
   private void reportNoNodes(Endpoint localAddress, Endpoint advertised) {
     PrintWriter err = spec.commandLine().getErr();
     err.println(

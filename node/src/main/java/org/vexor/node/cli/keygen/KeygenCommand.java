@@ -46,7 +46,8 @@ public final class KeygenCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "KEY_FILE|-",
       description =
-          "Import a key, as JSON or a wallet's base58, from this file; - for standard input")
+          "Import the private key in KEY_FILE instead of generating one; - reads standard"
+              + " input. The key may be a JSON byte array, or base58 text as exported by wallets")
   private @Nullable String from;
 
   @Override

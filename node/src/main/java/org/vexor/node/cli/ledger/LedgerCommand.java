@@ -12,14 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger`: the parent of the commands that operate on the ledger written by `vexor run
-/// --ledger`.
+/// `vexor ledger`: the parent of the commands that operate on a ledger, the directory in which
+/// `vexor run --ledger` stores shreds and the finality of blocks.
 @Command(
     name = "ledger",
     description = {
       "Inspect, export or import a ledger.",
       "Example: vexor ledger info /var/lib/vexor/ledger",
-      "Reading is safe while the node runs."
+      "It is safe to read a ledger while a node is writing to it."
     },
     subcommands = {
       LedgerInfoCommand.class,

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
   /// The source and destination port of every packet in a pcap file. The ledger stores no
-  /// addresses, so the default TVU port is used.
+  /// addresses, so the port on which a node receives shreds by default (its TVU port) is used.
   private static final int TVU_PORT = 9004;
 
   @Spec private CommandSpec spec;
@@ -89,6 +89,7 @@ final class LedgerExportCommand implements Callable<Integer> {
   /// Writes the stored shreds of one slot, and returns their number.
   private static int writeSlot(StoreContent content, long slot, CaptureWriter writer)
       throws IOException {
+    // Holds an IOException of the callback, which cannot throw checked exceptions.
     IOException[] failure = new IOException[1];
     int shredCount =
         content.read(

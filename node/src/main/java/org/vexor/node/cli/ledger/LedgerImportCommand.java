@@ -21,14 +21,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger import`: adds the shreds in capture files to a ledger.
+/// `vexor ledger import`: adds the shreds in capture files, such as pcap files, to a ledger.
 @Command(
     name = "import",
     description = {
       "Import capture files into a ledger, creating it if necessary.",
       "Example: vexor ledger import ledger blocks.pcap",
       "Stop the node that uses the ledger first.",
-      "Duplicates are skipped. Signatures are not verified."
+      "Shreds that are already stored are skipped. Signatures are not verified."
     },
     mixinStandardHelpOptions = true)
 final class LedgerImportCommand implements Callable<Integer> {
@@ -41,9 +41,10 @@ final class LedgerImportCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Capture files in any format of `vexor shreds decode`")
+      description = "Capture files, such as pcap files, in any format that 'vexor shreds decode' reads")
   private List<Path> files = new ArrayList<>();
 
+  /// The shred parser, which is reused for every datagram.
   private final ShredView shredView = new ShredView();
 
   /// Maps each slot seen in the capture files to the keys of its stored shreds; see [#shredKey]. It
@@ -111,6 +112,7 @@ final class LedgerImportCommand implements Callable<Integer> {
       duplicates++;
       return;
     }
+    // The current time, in nanoseconds since the epoch, is stored as the shred's arrival time.
     store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, shredView.length());
     addedShreds++;
   }

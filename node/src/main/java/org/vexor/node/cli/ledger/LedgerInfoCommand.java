@@ -15,11 +15,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger info`: prints a ledger's slot range, finality, gaps and disk usage.
+/// `vexor ledger info`: prints a ledger's slot range, last finalized slot, gaps and disk usage. A
+/// gap is a range of slots for which the node could not obtain the finalized blocks.
 @Command(
     name = "info",
     description = {
-      "Show a ledger's slot range, finality, gaps and disk usage.",
+      "Show a ledger's slot range, last finalized slot, gaps and disk usage.",
       "Example: vexor ledger info ledger --json"
     },
     mixinStandardHelpOptions = true)
@@ -39,6 +40,7 @@ final class LedgerInfoCommand implements Callable<Integer> {
     long slotCount = count.slots();
     long shredCount = count.shreds();
     OptionalLong firstSlot = content.ceilingSlot(0);
+    // An empty ledger has no last slot; the placeholder -1 is then not printed.
     long lastSlot = content.lastSlot().orElse(-1);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -33,7 +33,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
       index = "1",
       paramLabel = "SLOT",
       converter = SlotSpan.Converter.class,
-      description = "A slot, or FIRST-LAST")
+      description = "A slot, or an inclusive range of slots as FIRST-LAST")
   private SlotSpan span;
 
   @Option(names = "--json", description = "Print a JSON array with one object per slot")
@@ -49,6 +49,8 @@ final class LedgerSlotCommand implements Callable<Integer> {
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
       for (long slot : slots) {
+        // `standing` returns the slot's shreds without duplicates. If two blocks were stored for
+        // the slot, it returns the shreds of the later one.
         content.standing(slot).forEach(decoder::add);
       }
     } catch (IOException e) {

@@ -33,7 +33,9 @@ final class LedgerVerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description = "Have the node fetch the damaged blocks from peers, now or at its next start")
+      description =
+          "Request that the node that uses this ledger fetch the damaged blocks from peers:"
+              + " now if it is running, or else at its next start")
   private boolean repair;
 
   @Override

@@ -25,8 +25,8 @@ public final class BlockEvents implements NodeListener {
     this.json = json;
   }
 
-  /// Prints a JSON event with the TVU's packet backend, at start-up and whenever the backend
-  /// changes. Does nothing in text mode.
+  /// Prints a JSON event with the packet backend (AF_XDP, io_uring or UDP sockets) on which the
+  /// node receives shreds, at start-up and whenever the backend changes. Does nothing in text mode.
   @Override
   public void backend(BackendReport report) {
     if (json) {

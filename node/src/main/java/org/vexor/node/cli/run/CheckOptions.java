@@ -7,13 +7,16 @@ import picocli.CommandLine.Option;
 final class CheckOptions {
   @Option(
       names = "--check-transactions",
-      description = "Verify the signatures of all transactions (about 47 us of CPU each)")
+      description =
+          "Verify the signatures of all transactions, which takes about 47 microseconds of"
+              + " CPU time each")
   private boolean checkTransactions;
 
   @Option(
       names = "--check-poh",
       description =
-          "Verify proof of history (PoH) of Tower blocks, about 1 s each; Alpenglow blocks are always verified")
+          "Verify the proof of history (PoH) of blocks under Tower consensus, which takes"
+              + " about 1 s per block. Under Alpenglow consensus, PoH is always verified")
   private boolean checkPoh;
 
   void configure(NodeConfig.Builder node) {

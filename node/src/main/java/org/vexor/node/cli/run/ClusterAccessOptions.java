@@ -12,7 +12,7 @@ import org.vexor.runtime.cluster.PublicCluster;
 import org.vexor.solana.Hash;
 import picocli.CommandLine.Option;
 
-/// The options that select a cluster, shared by `run` and `doctor`.
+/// The options that select a cluster, shared by `vexor run` and `vexor doctor`.
 public final class ClusterAccessOptions {
   @Option(
       names = "--cluster",
@@ -34,15 +34,16 @@ public final class ClusterAccessOptions {
       description =
           "UDP address for gossip (default: a port of --dynamic-port-range if that is set, or else port "
               + ClusterConfig.DEFAULT_GOSSIP_PORT
-              + " on the TVU's address, or any free port if the TVU is on loopback or port 0)")
+              + " on the IP address of --tvu-bind, or any free port if --tvu-bind is on loopback or has port 0)")
   private @Nullable String gossipBind;
 
   @Option(
       names = {"--rpc", "-u", "--url"},
       paramLabel = "URL",
       description =
-          "RPC node for leader schedules, stakes and validator sets: a URL, mainnet-beta,"
-              + " testnet, devnet or localhost. Repeat it for failover")
+          "RPC node from which to fetch leader schedules, stakes and validator sets: a URL,"
+              + " or one of the names mainnet-beta, testnet, devnet and localhost. Repeat the"
+              + " option for failover")
   private List<String> rpc = List.of();
 
   @Option(

@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 /// identity.
 final class ClusterOptions {
 
+  /// The value of `--shred-version` when the option is not given.
   private static final int UNKNOWN_SHRED_VERSION = -1;
 
   @Option(
@@ -26,8 +27,8 @@ final class ClusterOptions {
       paramLabel = "VERSION",
       defaultValue = "-1",
       description =
-          "Expected shred version, 0 to 65535; other shreds are dropped (default: the version"
-              + " that the entrypoints report)")
+          "Expected shred version, 0 to 65535; shreds with another version are dropped"
+              + " (default: the version that the entrypoints report)")
   private int shredVersion = UNKNOWN_SHRED_VERSION;
 
   @Mixin private ClusterAccessOptions access = new ClusterAccessOptions();
@@ -36,7 +37,9 @@ final class ClusterOptions {
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', {\"identity\": lamports}, or 'KEY LAMPORTS' lines (default: from --rpc)")
+          "File with the stake distribution: JSON from getVoteAccounts or 'solana"
+              + " validators --output json', a JSON object that maps identities to lamports, or"
+              + " 'IDENTITY LAMPORTS' lines (default: fetched from --rpc)")
   private @Nullable Path stakes;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();

@@ -8,8 +8,9 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ConfigException;
 
-/// Pins the TVU's threads to `cpus`, one CPU each, in pipeline order: receive, verify, assemble. If
-/// there are more threads than CPUs in the list, the remaining threads are not pinned.
+/// Pins the threads of the TVU (the pipeline that turns received shreds into blocks) to `cpus`, one
+/// CPU each, in pipeline order: receive, verify, assemble. Each thread runs one [Agent]. If there
+/// are more threads than CPUs in the list, the remaining threads are not pinned.
 record CpuPinning(List<Integer> cpus) implements Service {
   @Override
   public void prepare(NodeContext node) throws ConfigException {
@@ -29,8 +30,8 @@ record CpuPinning(List<Integer> cpus) implements Service {
     node.supervisor()
         .decorate(
             agent -> {
-              // The first stage runs inside a wrapper agent. That wrapper is not in `stages`, so it
-              // is recognized by its role name.
+              // The node runs the first stage inside a wrapper agent. That wrapper is not in
+              // `stages`, so it is recognized by its role name, which is that of the first stage.
               boolean isFirstStage =
                   !stages.contains(agent) && agent.roleName().equals(stages.getFirst().roleName());
               int index = isFirstStage ? 0 : stages.indexOf(agent);

@@ -16,7 +16,9 @@ final class EventsOption {
       names = "--events",
       paramLabel = "FILE|-",
       description =
-          "Append block and finality events as JSON lines to FILE; - for standard output. SIGUSR1 reopens the file, as does SIGHUP with --log or without a terminal")
+          "Append block and finality events as JSON lines to FILE; - for standard output."
+              + " SIGUSR1 reopens the file. SIGHUP also reopens it if --log is set or the process"
+              + " has no terminal")
   private @Nullable String events;
 
   @Option(
@@ -37,11 +39,14 @@ final class EventsOption {
       return () -> {};
     }
     try {
+      // The last argument formats the line that replaces lines dropped from a full output queue.
       LineOutput output =
           events == null || events.equals("-")
               ? LineOutput.stdout(
                   json ? LineOutput.JSON_MARKER : lostLines -> lostLines + " lines lost")
               : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
+      // Digests (SHA-256 hashes of a block's contents) are computed only for JSON events.
+      //
       // JSON finality events use a writer whose flush waits up to a second for a write to a regular
       // file. This normally puts the event for a finalized block in the file before the ledger
       // records the block, so that a crash does not lose the event.

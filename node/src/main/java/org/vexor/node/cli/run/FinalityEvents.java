@@ -11,8 +11,8 @@ import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Prints one line, as JSON or text, for each finalized block and for each gap in the finalized
-/// chain. Blocks whose finality could not be verified are printed too, and are marked as
-/// unverified.
+/// chain. A gap is a range of slots for which the node could not obtain the finalized blocks.
+/// Blocks whose finality could not be verified are printed too, and are marked as unverified.
 public final class FinalityEvents implements NodeListener {
   private static final double NS_PER_MS = 1e6;
 
@@ -58,13 +58,17 @@ public final class FinalityEvents implements NodeListener {
     event.put("slot", block.block().slot());
     event.put("block_id", block.block().id().toString());
     event.put("finality", block.how().name().toLowerCase(Locale.ROOT));
+    // `NAMED` means that only a leader claims finality, and its certificate was not verified.
     event.put("verified", block.how() != How.NAMED);
+    // The total stake is 0 if the block has no verified certificate of its own.
     if (block.totalStake() > 0) {
       event.put("stake", block.stake());
       event.put("total_stake", block.totalStake());
     }
     block.afterNs().ifPresent(ns -> event.put("ms_after_last_shred", ns / NS_PER_MS));
+    // "by_slot" is the slot whose block footer carried the certificate.
     block.toldBy().ifPresent(slot -> event.put("by_slot", slot));
+    // The parent slot is negative if it is unknown because the block has not been received.
     if (block.parentSlot() >= 0) {
       event.put("parent_slot", block.parentSlot());
     }

@@ -11,18 +11,20 @@ import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMapJson;
 import picocli.CommandLine.Option;
 
-/// The options for verifying Alpenglow finality.
+/// The options for verifying the finality of blocks under Alpenglow consensus.
 final class FinalityOptions {
   @Option(
       names = "--rank-map",
       paramLabel = "FILE",
       description =
-          "Validator set of one epoch, as the JSON response of getVatActiveSetRankMap, to verify certificates (default: fetched from --rpc)")
+          "File with the validator set of one epoch, which is used to verify finalization"
+              + " certificates. It holds the JSON response of the RPC method"
+              + " getVatActiveSetRankMap (default: fetched from --rpc)")
   private @Nullable Path rankMap;
 
-  /// The UDP address on which the node receives Alpenglow votes and certificates. A validator sends
-  /// them to an unstaked node only if its operator has listed that node's identity as a peer
-  /// (Agave: `--votor-peer-overrides`).
+  /// The UDP address on which the node receives the votes and certificates of Votor, Alpenglow's
+  /// voting protocol. A validator sends them to an unstaked node only if its operator has listed
+  /// that node's identity as a peer (Agave: `--votor-peer-overrides`).
   @Option(
       names = "--votor-bind",
       paramLabel = "ADDR:PORT",
@@ -37,6 +39,7 @@ final class FinalityOptions {
     if (rankMap == null) {
       return;
     }
+    // Certificates carry BLS signatures, so the validator set is of no use without the BLS library.
     Optional<String> loadError = BlsLibrary.fault();
     if (loadError.isPresent()) {
       throw new UserException("--rank-map: cannot load the BLS library: " + loadError.get());

@@ -17,7 +17,9 @@ final class FrontOptions {
       names = {"--rpc-bind", "--rpc-port"},
       paramLabel = "[ADDR:]PORT",
       description =
-          "Serve a JSON-RPC proxy that sends transactions to the leaders, with WebSocket on the next port; requires --entrypoint and --rpc (default ADDR: 127.0.0.1)")
+          "TCP address on which to serve a JSON-RPC proxy that sends transactions to the"
+              + " leaders; its WebSocket API is on PORT + 1. Requires --entrypoint and --rpc"
+              + " (default ADDR: 127.0.0.1)")
   private @Nullable String bind;
 
   /// Creates the RPC proxy service, or returns empty if `--rpc-bind` is not set.

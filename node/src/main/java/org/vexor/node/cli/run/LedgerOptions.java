@@ -7,13 +7,14 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// The options of the node's ledger.
+/// The options of the node's ledger, the directory in which it stores blocks.
 final class LedgerOptions {
   @Option(
       names = "--ledger",
       paramLabel = "DIR",
       description =
-          "Directory that stores blocks and their finality; after a restart the node backfills from the end of this ledger (default: none)")
+          "Directory that stores blocks and their finality. After a restart, the node"
+              + " fetches the blocks that it has missed since the end of this ledger (default: none)")
   private @Nullable Path directory;
 
   @Option(
@@ -21,7 +22,8 @@ final class LedgerOptions {
       paramLabel = "GIB",
       defaultValue = "20",
       description =
-          "Maximum ledger size in GiB; the oldest slots are purged first (default ${DEFAULT-VALUE}, two hours of mainnet)")
+          "Maximum ledger size in GiB; the oldest slots are purged first. 20 GiB hold about"
+              + " two hours of mainnet blocks (default ${DEFAULT-VALUE})")
   private int gibibytes;
 
   void configure(NodeConfig.Builder node) throws UserException {

@@ -40,6 +40,8 @@ final class NodeOptions {
     PortConfig portConfig = ports.config();
     Selection backendSelection =
         backend.selection(tvuAddress, TvuReceiver.engineOptions(threads.threading()));
+    // The whole cluster is assumed to run on this host if all entrypoints are on loopback and no
+    // public address is configured.
     boolean isLoopbackCluster =
         clusterConfig.entrypoints().areLoopback()
             && portConfig.publicAddress().isEmpty()

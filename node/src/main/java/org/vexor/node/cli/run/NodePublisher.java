@@ -15,15 +15,19 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.dashboard.RoutesJson;
 
-/// Serves a running node's metrics, dashboard and status on the configured HTTP ports and the
-/// status socket. It takes these addresses over from the [StartupMonitor]. If the node uses a
-/// MASQUE proxy, the proxy's status and route changes are published too.
+/// Serves a running node's metrics, dashboard and status on the configured HTTP ports and on the
+/// status socket that `vexor status` queries. It takes these addresses over from the
+/// [StartupMonitor], which serves them during start-up. If the node uses a MASQUE proxy, the
+/// proxy's status and route changes are published too.
 final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions httpOptions;
   private final StatusOptions statusOptions;
   private final ProxyEnvironment environment;
+  /// The stream for messages to the operator, such as the addresses being served.
   private final PrintWriter messages;
+  /// The status rows of the MASQUE proxy; empty if the node uses no proxy.
   private final Components proxyComponents = new Components();
+  /// The handles that close the HTTP ports and the status socket, most recently opened first.
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
 
   NodePublisher(
@@ -54,9 +58,11 @@ final class NodePublisher implements MonitoringService.Publisher {
         .ifPresent(
             proxyUse -> {
               proxyUse.addStatusRows(proxyComponents);
-              // The polling interval is in units of 500 ms, so 2 is once per second.
+              // The dashboard feed polls the routes. Its interval is given in units of 500 ms, so 2
+              // is once per second.
               sources.feed().add("routes", 2, () -> RoutesJson.of(proxyUse.decisions()));
             });
+    // Release the addresses that the start-up monitor has bound, so that they can be bound below.
     environment.startup().close();
     try {
       servers.push(httpOptions.serve(sources, messages, node.supervisor()));

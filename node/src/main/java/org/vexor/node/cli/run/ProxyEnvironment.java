@@ -61,10 +61,14 @@ record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
     return routes().engine(role, options);
   }
 
-  /// Whether the node's UDP port for `role` uses a local socket instead of the proxy. The `tvu`
-  /// port uses the proxy only if the proxy binds public ports for the node, and the `votor` port
-  /// also if the proxy is required. The `forward` ports never use the proxy. All other ports use it
-  /// if it is enabled.
+  /// Whether the node's UDP port for `role`, which names the purpose of the port, uses a local
+  /// socket instead of the proxy.
+  ///
+  /// The `tvu` port, which receives shreds, uses the proxy only if the proxy binds public ports for
+  /// the node. The `votor` port, which receives Alpenglow votes, uses it in that case too, and also
+  /// if the proxy is required in order to hide the node's address. The `forward` ports, which send
+  /// copies of shreds to the addresses given with `--forward`, never use the proxy. All other ports
+  /// use it if it is enabled.
   @Override
   public boolean isDirect(String role) {
     ProxyUsage usage = proxyUsage();

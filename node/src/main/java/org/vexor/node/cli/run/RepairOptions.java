@@ -6,18 +6,25 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.finality.ChainLimits;
 import picocli.CommandLine.Option;
 
-/// Options of the repair client and server.
+/// The options of the repair client, which requests missing shreds from peers, and of the repair
+/// server, which answers such requests. Slots whose blocks the node gives up on are reported as a
+/// gap in the finalized chain.
 final class RepairOptions {
 
+  /// True by default. The option is negatable: `--no-repair` sets it to false, and `--repair` to
+  /// true.
   @Option(
       names = "--no-repair",
       negatable = true,
       defaultValue = "true",
       fallbackValue = "true",
       description =
-          "Do not request missing shreds from peers; lost blocks are then reported as gaps")
+          "Do not request missing shreds from peers; the slots of incomplete blocks are"
+              + " then reported as gaps in the finalized chain")
   private boolean repair;
 
+  /// True by default. The option is negatable: `--no-serve-repair` sets it to false, and
+  /// `--serve-repair` to true.
   @Option(
       names = "--no-serve-repair",
       negatable = true,
@@ -31,7 +38,9 @@ final class RepairOptions {
       names = "--serve-repair-port",
       paramLabel = "PORT",
       description =
-          "UDP port for repair requests from other nodes (default: a port of --dynamic-port-range if that is set, or else the TVU port + 1, or another free port if that is in use)")
+          "UDP port for repair requests from other nodes (default: a port of"
+              + " --dynamic-port-range if that is set, or else the port of --tvu-bind plus 1, or"
+              + " another free port if that is in use)")
   private @Nullable Integer port;
 
   @Option(
@@ -39,7 +48,9 @@ final class RepairOptions {
       paramLabel = "SLOTS",
       defaultValue = "10000",
       description =
-          "Maximum number of slots to repair after an outage or restart; older slots are reported as a gap (default ${DEFAULT-VALUE}, 35 minutes of mainnet)")
+          "Maximum number of missed slots to repair after an outage or restart; older slots"
+              + " are reported as a gap. 10000 slots are about 35 minutes of mainnet"
+              + " (default ${DEFAULT-VALUE})")
   private int backfillSlots;
 
   @Option(

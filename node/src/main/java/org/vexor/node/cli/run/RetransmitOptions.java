@@ -4,14 +4,17 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// The options of turbine retransmit.
+/// The options for retransmitting shreds in turbine, the tree through which a cluster distributes
+/// them.
 final class RetransmitOptions {
   private static final long BYTES_PER_MBIT = 1_000_000 / Byte.SIZE;
 
   @Option(
       names = "--retransmit",
       description =
-          "Retransmit shreds to this node's children in the turbine tree; bandwidth grows with stake, and unstaked nodes on public clusters have no children")
+          "Retransmit shreds to this node's children in the turbine tree. The bandwidth"
+              + " used grows with the node's stake; on public clusters, an unstaked node has no"
+              + " children and sends nothing")
   private boolean retransmit;
 
   @Option(

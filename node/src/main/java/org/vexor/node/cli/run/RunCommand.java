@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
       "Example: vexor run --entrypoint 127.0.0.1:8001 --rpc localhost",
       "Example: vexor run --config vexor.toml",
-      "Runs until Ctrl-C or SIGTERM, then prints a summary of all packets."
+      "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
     },
     mixinStandardHelpOptions = true)
 public final class RunCommand implements Callable<Integer>, Validated {
@@ -43,8 +43,8 @@ public final class RunCommand implements Callable<Integer>, Validated {
   /// write their pending data.
   private static final Duration EXTRA_SHUTDOWN_TIME = Duration.ofSeconds(8);
 
-  /// The delay of the JIT warm-up when a MASQUE proxy is used, so that the warm-up does not compete
-  /// with the proxy handshake for CPU.
+  /// How long the node's JIT warm-up is delayed when a MASQUE proxy is used, so that the warm-up
+  /// does not compete with the proxy handshake for CPU.
   private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
   @Mixin private NodeOptions options = new NodeOptions();
@@ -84,6 +84,8 @@ public final class RunCommand implements Callable<Integer>, Validated {
                   rpcProxyService,
                   new NodePublisher(http, status, environment, messages)));
       NodeConfig nodeConfig = config.build();
+      // Start-up may have to wait for gossip entrypoints, an RPC node or the MASQUE proxy. If any
+      // of them is configured, report the progress on the monitoring ports in the meantime.
       if (nodeConfig.joins() || nodeConfig.hasRpc() || proxy.usage().isAvailable()) {
         startup.open(http, status, messages);
       }
@@ -105,6 +107,8 @@ public final class RunCommand implements Callable<Integer>, Validated {
     return List.of(config);
   }
 
+  /// If `--xdp-confirm` is set and AF_XDP is in use, asks the operator to confirm that the host is
+  /// still reachable. Without a confirmation, the XDP program is detached after the timeout.
   private void promptForXdpConfirmation(NodeContext node, PrintWriter messages) {
     int timeoutSeconds = options.backend.confirmSeconds();
     if (timeoutSeconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {

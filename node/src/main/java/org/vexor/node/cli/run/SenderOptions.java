@@ -14,8 +14,9 @@ final class SenderOptions {
       paramLabel = "CIDR",
       split = ",",
       description =
-          "Allowlist of networks that may send shreds, such as 10.0.0.0/8. Also applies to"
-              + " AF_XDP, which bypasses the host firewall (default: all)")
+          "Allowlist of networks that may send shreds to the TVU port, such as 10.0.0.0/8."
+              + " Unlike the host's firewall, it also applies to packets received with AF_XDP"
+              + " (default: all)")
   private List<String> allowed = new ArrayList<>();
 
   void configure(NodeConfig.Builder node) throws UserException {

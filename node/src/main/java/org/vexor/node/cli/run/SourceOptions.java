@@ -26,7 +26,7 @@ final class SourceOptions {
       paramLabel = "URL",
       description = {
         "Additional shred source: udp://ADDR:PORT, udp://GROUP:PORT?interface=IF (multicast) or file:PATH; repeatable.",
-        "Shreds of a source with the prefix private+ are never retransmitted or forwarded. shredstream://HOST:PORT/REGION is deprecated"
+        "If the URL has the prefix private+, as in private+udp://ADDR:PORT, the shreds of that source are never retransmitted or forwarded. A Jito ShredStream source, shredstream://HOST:PORT/REGION, is also accepted but is deprecated"
       })
   private List<String> urls = List.of();
 
@@ -53,6 +53,7 @@ final class SourceOptions {
 
   /// Adds the configured shred sources to the node.
   ///
+  /// @param idle how the threads of the sources wait when they have no work
   /// @param networkInterface the default interface for multicast groups
   /// @param identity the node's identity, if it is configured
   void configure(
@@ -86,8 +87,9 @@ final class SourceOptions {
     }
   }
 
-  /// Returns the keypair and local address for a `shredstream://` source. If there is no such
-  /// source and no keypair is configured, a random keypair serves as a placeholder.
+  /// Returns the keypair and local address for a `shredstream://` source, which subscribes to the
+  /// ShredStream service of a Jito block engine. If there is no such source and no keypair is
+  /// configured, a random keypair serves as a placeholder.
   private Sources.Subscription shredstreamSubscription(Optional<Keypair> identity)
       throws UserException {
     boolean hasShredstream =

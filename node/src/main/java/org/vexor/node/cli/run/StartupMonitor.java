@@ -18,13 +18,16 @@ import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
 
-/// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
-/// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] and
-/// [#setWaitReason] are thread-safe.
+/// Serves the HTTP ports, and the status socket that `vexor status` queries, while a node starts,
+/// and reports what the node is waiting for. After start-up, [NodePublisher] serves the same
+/// addresses. Only [#status] and [#setWaitReason] are thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
+  /// The text that is reported while no wait reason is set.
   private static final String STARTING = "starting";
 
+  /// The handles that close what [#open] has opened, most recently opened first.
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+  /// What the node is waiting for; empty if it is not waiting.
   private volatile Optional<String> waitReason = Optional.empty();
 
   /// Opens the status socket and the HTTP ports.
@@ -35,6 +38,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     components.add(this);
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
+    // Each entry maps the name of an option, such as `--metrics`, to the address given with it.
     for (Map.Entry<String, String> listenOption : http.listenAddresses().entrySet()) {
       PageFeed feed = HttpOptions.createFeed("run", new Components());
       feed.addComponent(this);
@@ -49,9 +53,10 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Returns the HTTP handlers for start-up. They always serve `/livez`, and serve `/metrics` while
-  /// a wait reason is set. All other requests get status 503 with the reason, so that no client
-  /// mistakes an empty dashboard or partial metrics for those of a running node.
+  /// Returns the HTTP handlers for start-up. They always serve the liveness check `/livez`, and
+  /// serve `/metrics` while a wait reason is set. All other requests get status 503 with the
+  /// reason, so that no client mistakes an empty dashboard or partial metrics for those of a
+  /// running node.
   private HttpSite site(PageFeed feed) throws IOException {
     return new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()

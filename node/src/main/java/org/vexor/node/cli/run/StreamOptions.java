@@ -36,8 +36,8 @@ final class StreamOptions implements Validated {
       names = "--grpc",
       paramLabel = "[ADDR:]PORT",
       description =
-          "TCP port for Yellowstone and ShredStream gRPC clients; on loopback without"
-              + " ADDR (default: none)")
+          "TCP address on which to serve the Yellowstone and Jito ShredStream gRPC APIs;"
+              + " ADDR defaults to loopback (default: none)")
   private @Nullable String grpc;
 
   @Option(
@@ -59,13 +59,16 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--grpc-meta",
       description =
-          "Add a placeholder meta with loaded addresses to Yellowstone transactions, for"
-              + " Carbon, Vixen and solana-streamer. Failed transactions then look successful")
+          "Add a placeholder 'meta' field, with the addresses loaded from lookup tables, to"
+              + " Yellowstone transactions. The client libraries Carbon, Vixen and solana-streamer"
+              + " need it. The node does not execute transactions, so the placeholder reports"
+              + " success even for those that fail")
   private boolean meta;
 
   @Option(
       names = "--no-grpc-compression",
-      description = "Never compress gRPC responses; compression takes up to one core")
+      description =
+          "Never compress gRPC responses; compression uses up to one CPU core")
   private boolean noCompression;
 
   @Option(
@@ -73,16 +76,16 @@ final class StreamOptions implements Validated {
       paramLabel = "MIB",
       defaultValue = "" + GrpcConfig.DEFAULT_MAX_REQUEST_MIB,
       description =
-          "Maximum size of a gRPC request in MiB; one MiB holds 22,000 accounts (default"
-              + " ${DEFAULT-VALUE})")
+          "Maximum size of a gRPC request in MiB; one MiB holds about 22,000 account"
+              + " addresses (default ${DEFAULT-VALUE})")
   private int maxRequestMib;
 
   @Option(
       names = "--sse",
       paramLabel = "[ADDR:]PORT",
       description =
-          "TCP port for server-sent events at /entries; on loopback without ADDR"
-              + " (default: none)")
+          "TCP address on which to serve server-sent events, at the path /entries; ADDR"
+              + " defaults to loopback (default: none)")
   private @Nullable String sse;
 
   @Option(
@@ -90,7 +93,7 @@ final class StreamOptions implements Validated {
       paramLabel = "ORIGIN",
       split = ",",
       description =
-          "Web origins that may read server-sent events (CORS), or * for all (default:" + " none)")
+          "Web origins that may read server-sent events (CORS), or * for all (default: none)")
   private List<String> origins = List.of();
 
   @Option(
@@ -123,8 +126,8 @@ final class StreamOptions implements Validated {
       paramLabel = "N",
       defaultValue = "" + StreamLimits.DEFAULT_ACCOUNTS,
       description =
-          "Maximum number of accounts in the filters of all gRPC subscriptions; each"
-              + " takes 60 bytes of heap (default ${DEFAULT-VALUE})")
+          "Maximum number of account addresses in the filters of all gRPC subscriptions;"
+              + " each takes 60 bytes of heap (default ${DEFAULT-VALUE})")
   private int maxAccounts;
 
   @Mixin private LookupTableOptions lookupTables = new LookupTableOptions();
@@ -134,16 +137,16 @@ final class StreamOptions implements Validated {
       paramLabel = "ADDR:PORT",
       split = ",",
       description =
-          "UDP addresses that are sent a copy of every received or recovered shred"
-              + ", except those of private+ sources (default: none)")
+          "UDP addresses to forward every received or recovered shred to, except shreds"
+              + " from a --source whose URL has the prefix private+ (default: none)")
   private List<String> targets = List.of();
 
   @Option(
       names = "--nats",
       paramLabel = "URL",
       description =
-          "NATS JetStream server to publish entries to; separate the servers of a cluster"
-              + " with commas (default: none)")
+          "URL of the NATS JetStream server to publish block entries to; for a NATS"
+              + " cluster, separate the URLs with commas (default: none)")
   private @Nullable String nats;
 
   @Option(
@@ -195,8 +198,8 @@ final class StreamOptions implements Validated {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Replicas of the NATS stream if the node creates it; use 3 on a cluster"
-              + " (default ${DEFAULT-VALUE})")
+          "Number of replicas of the NATS stream if the node creates it; use 3 on a NATS"
+              + " cluster (default ${DEFAULT-VALUE})")
   private int natsReplicas;
 
   void configure(NodeConfig.Builder node) throws UserException {
@@ -313,11 +316,13 @@ final class StreamOptions implements Validated {
     }
   }
 
+  /// Loads a certificate chain and its private key, or returns empty if `certificateFile` is null.
+  /// If `keyFile` is null, the key is read from the certificate file.
   private static Optional<TlsIdentity> loadTlsIdentity(
-      String option, @Nullable Path certificate, @Nullable Path key) throws UserException {
+      String option, @Nullable Path certificateFile, @Nullable Path keyFile) throws UserException {
     try {
-      return Optional.ofNullable(certificate)
-          .map(file -> TlsIdentity.fromPem(file, key == null ? file : key));
+      return Optional.ofNullable(certificateFile)
+          .map(file -> TlsIdentity.fromPem(file, keyFile == null ? file : keyFile));
     } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new UserException(option + ": " + e.getMessage(), e);
     }

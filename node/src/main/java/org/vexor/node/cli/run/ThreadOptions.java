@@ -11,7 +11,8 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
 
-/// The options for the threading and idle strategy of the TVU.
+/// The options for the threading and idle strategy of the TVU, the pipeline that receives shreds,
+/// verifies them and assembles blocks.
 public final class ThreadOptions {
   /// The minimum number of cores at which `--threads auto` selects dedicated threads: two for the
   /// TVU, one for garbage collection and the other threads, and one for the kernel.
@@ -22,7 +23,7 @@ public final class ThreadOptions {
       paramLabel = "MODE",
       defaultValue = "auto",
       description = {
-        "TVU threads for receiving and verifying: shared (one for both), dedicated (one each), or auto (dedicated with at least 4 cores) (default ${DEFAULT-VALUE})",
+        "Threads that receive and verify shreds: shared (one thread for both tasks), dedicated (one thread for each), or auto (dedicated if there are at least 4 cores, or else shared) (default ${DEFAULT-VALUE})",
         "Ignored if --verify-threads is above 0 or --receive-threads is above 1"
       })
   private String threads = "auto";
@@ -32,9 +33,9 @@ public final class ThreadOptions {
       paramLabel = "STRATEGY",
       defaultValue = "sleep",
       description =
-          "Idle strategy of the TVU threads: sleep, backoff, yield or spin. spin has the lowest"
-              + " latency, takes one core per thread, and also applies to the TPU client"
-              + " (default ${DEFAULT-VALUE})")
+          "How the TVU threads wait when they have no work: sleep, backoff, yield or spin."
+              + " The strategy spin has the lowest latency and takes one core per thread; it also"
+              + " makes the TPU client, which sends transactions, spin (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
 
   @Option(
@@ -42,8 +43,9 @@ public final class ThreadOptions {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "TVU receive threads. They divide the NIC's queues on AF_XDP, and use"
-              + " SO_REUSEPORT otherwise (default ${DEFAULT-VALUE})")
+          "Number of threads that receive shreds. With AF_XDP the NIC's queues are divided"
+              + " among them; otherwise they share the port with SO_REUSEPORT"
+              + " (default ${DEFAULT-VALUE})")
   private int receiveThreads = 1;
 
   @Option(
@@ -51,9 +53,10 @@ public final class ThreadOptions {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Threads that verify shreds in parallel, followed by one that assembles"
-              + " blocks; 0 leaves the layout to --threads, or means 1 with several"
-              + " --receive-threads (default ${DEFAULT-VALUE})")
+          "Number of threads that verify shreds in parallel; one more thread then assembles"
+              + " the blocks. With 0, --threads decides which thread verifies, unless"
+              + " --receive-threads is above 1, in which case 0 is treated as 1"
+              + " (default ${DEFAULT-VALUE})")
   private int verifyThreads;
 
   @Option(

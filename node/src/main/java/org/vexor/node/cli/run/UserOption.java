@@ -19,7 +19,7 @@ final class UserOption implements Validated {
       names = "--user",
       paramLabel = "NAME",
       description =
-          "When started as root, run as this user with at most the capabilities that"
+          "When started as root, run as this user with at most the Linux capabilities that"
               + " AF_XDP needs (default: keep the current user)")
   private @Nullable String user;
 

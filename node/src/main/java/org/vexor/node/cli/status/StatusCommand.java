@@ -14,7 +14,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor status`: queries the status socket of a running process.
+/// `vexor status`: queries the Unix domain socket on which a running Vexor process reports the
+/// state of its components.
 @Command(
     name = "status",
     description = {
@@ -35,7 +36,9 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(
       names = {"--socket", "--status-socket"},
       paramLabel = "PATH",
-      description = "Status socket of the process (default: that of this user's only running node)")
+      description =
+          "Status socket of the process (default: the socket of the current user's running"
+              + " node, if there is exactly one)")
   private @Nullable Path socket;
 
   @Option(
@@ -52,7 +55,7 @@ public final class StatusCommand implements Callable<Integer> {
       JsonNode status = StatusClient.query(socket == null ? StatusClient.find() : socket);
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
-      // A component without a "healthy" field counts as healthy unless it is degraded.
+      // A component whose JSON has no "healthy" field counts as healthy unless it is degraded.
       boolean isUnhealthy =
           status
               .path("components")

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Print transactions from a node's gRPC stream as their shreds arrive.",
       "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY --json",
-      "Works with 'vexor run --grpc' and any server with Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
+      "Works with 'vexor run --grpc' and any other server that implements the Yellowstone gRPC method SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
     mixinStandardHelpOptions = true)
 public final class StreamCommand implements Callable<Integer>, Validated {
@@ -65,7 +65,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       names = "--account",
       paramLabel = "PUBKEY",
       split = ",",
-      description = "Only transactions that use one of these accounts (default: all)")
+      description =
+          "Print only transactions that use one of these accounts (default: all)")
   private List<String> accounts = List.of();
 
   @Option(names = "--votes", description = "Include vote transactions")
@@ -78,7 +79,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       names = "--token-file",
       paramLabel = "FILE",
       converter = InputFile.class,
-      description = "File with the token to send as x-token (default: none)")
+      description =
+          "File with the authentication token to send in the x-token header (default: none)")
   private @Nullable Path tokenFile;
 
   @Option(
@@ -179,6 +181,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     } catch (IllegalArgumentException e) {
       throw new UserException("--account: " + e.getMessage(), e);
     }
+    // "vexor" is an arbitrary name for each filter. Inter-slot updates add slot statuses such as
+    // completed and dead.
     return SubscribeDeshredRequest.newBuilder()
         .putDeshredTransactions("vexor", (votes ? filter : filter.setVote(false)).build())
         .putSlots(
@@ -226,8 +230,9 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     return line.toString();
   }
 
-  /// Formats the new status of a slot. In JSON, a dead slot is reported as the event `taken_back`,
-  /// which tells the consumer to discard the transactions of that slot.
+  /// Formats the new status of a slot. In JSON, a dead slot (one whose block the server has given
+  /// up) is reported as the event `taken_back`, which tells the consumer to discard the
+  /// transactions of that slot.
   private String formatSlotUpdate(SubscribeUpdateSlot update) {
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {

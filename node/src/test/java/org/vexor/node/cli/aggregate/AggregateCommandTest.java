@@ -48,6 +48,7 @@ final class AggregateCommandTest {
             pathOf("cert.pem"),
             "--key",
             pathOf("key.pem"))) {
+      // The aggregator prints three lines, and the last one ends with the URL to report to.
       aggregator.await(() -> aggregator.out().size() == 3);
       String url = aggregator.out().getLast().replaceFirst(".* ", "");
       assertTrue(url.startsWith("https://"), url);
@@ -69,7 +70,9 @@ final class AggregateCommandTest {
             () ->
                 fileContains("log", "warning output events: cannot write")
                     && fileContains("log", "debug   tvu: "));
+        // The check fails because the events cannot be written to /dev/full.
         assertEquals(1, CliRun.of("status", "--check", "--socket", pathOf("socket")).exitCode());
+        // Rotate the log: remove the file, and make the node reopen it with SIGUSR1.
         Files.delete(directory.resolve("log"));
         assertEquals(
             0, new ProcessBuilder("sh", "-c", "kill -USR1 " + node.pid()).start().waitFor());

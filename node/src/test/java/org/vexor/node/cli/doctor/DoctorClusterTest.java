@@ -23,6 +23,8 @@ import org.vexor.testkit.rpc.StubRpc;
 
 /// Tests `vexor doctor` against clusters on loopback.
 final class DoctorClusterTest {
+  /// Runs the cluster check with JSON output. The RPC URL is given the API key `hunter2`, which
+  /// must never be printed.
   private static CliRun doctor(Object entrypoint, Object rpc, int timeoutSeconds) {
     return CliRun.of(
         "doctor",
@@ -84,6 +86,7 @@ final class DoctorClusterTest {
 
   @Test
   void aClusterThatSendsNoUdpFailsTheLiveChecks() throws IOException {
+    // The entrypoint only answers IP echo requests, with the arbitrary shred version 7.
     try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
         var echo = IpEchoServer.start(Endpoint.loopback(0), 7)) {
       CliRun run = doctor(echo.localEndpoint(), rpc.url(), 1);

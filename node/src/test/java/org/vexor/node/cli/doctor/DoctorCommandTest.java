@@ -44,6 +44,7 @@ final class DoctorCommandTest {
           "rss",
           "offloads");
 
+  /// Returns the first finding of the check named `topic` in the output of `vexor doctor --json`.
   static Optional<JsonNode> findByTopic(JsonNode diagnosis, String topic) {
     return StreamSupport.stream(diagnosis.path("findings").spliterator(), false)
         .filter(finding -> finding.path("topic").asText().equals(topic))
@@ -61,6 +62,7 @@ final class DoctorCommandTest {
           Set.of("ok", "warn", "problem", "unknown").contains(finding.path("state").asText()));
       assertTrue(!finding.path("fact").asText().isEmpty(), topic);
     }
+    // "best" is true if AF_XDP would be chosen, and "attempts" lists the backends considered.
     assertEquals(json.path("best").asBoolean() ? 0 : 1, run.exitCode());
     String backend = json.path("backend").asText();
     assertTrue(json.path("attempts").size() >= 2, run.out());
@@ -97,6 +99,7 @@ final class DoctorCommandTest {
     CliRun run = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http", "3", "--json");
     JsonNode json = new ObjectMapper().readTree(run.out());
     assertTrue(!json.path("best").asBoolean() && json.path("http").isNull());
+    // "obstacle" is the topic of the check that failed for an HTTP version.
     assertEquals("dns", json.path("versions").path(0).path("obstacle").asText());
     assertEquals("problem", findByTopic(json, "dns").orElseThrow().path("state").asText());
   }

@@ -45,14 +45,18 @@ final class DoctorSituationsTest {
     return new ObjectMapper().readTree(out);
   }
 
+  /// Returns the state, such as `ok` or `problem`, that the check named `topic` reported.
   private static String state(JsonNode diagnosis, String topic) {
     return DoctorCommandTest.findByTopic(diagnosis, topic).orElseThrow().path("state").asText();
   }
 
+  /// Returns the text that says what the check named `topic` observed.
   private static String fact(JsonNode diagnosis, String topic) {
     return DoctorCommandTest.findByTopic(diagnosis, topic).orElseThrow().path("fact").asText();
   }
 
+  /// Returns the entry of the most preferred packet backend. Its field `open` says whether the
+  /// backend is available.
   private static JsonNode firstBackendAttempt(JsonNode diagnosis) {
     return diagnosis.path("attempts").path(0);
   }
@@ -77,8 +81,8 @@ final class DoctorSituationsTest {
 
   @Test
   void aProcessWithoutAnyCapabilityGetsACommandToPaste() throws Exception {
-    // Run as root without capabilities, because another user might be unable to read the test's
-    // class path.
+    // Run as root without capabilities rather than as an unprivileged user, who might be unable to
+    // read the test's class path.
     JsonNode diagnosis =
         doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
     JsonNode finding = DoctorCommandTest.findByTopic(diagnosis, "capabilities").orElseThrow();

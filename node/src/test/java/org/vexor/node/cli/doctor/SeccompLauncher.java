@@ -40,7 +40,8 @@ final class SeccompLauncher {
 
   private static void install(String[] rules) {
     try (Arena arena = Arena.ofConfined()) {
-      // One load, a comparison and a return for each rule, and a final return.
+      // The program has one load, then a comparison and a return for each rule, then a final
+      // return.
       int instructionCount = 2 + 2 * rules.length;
       MemorySegment filter = arena.allocate((long) instructionCount * INSTRUCTION_BYTES, 4);
       // Load the system call number, which is at offset 0 of struct seccomp_data.

@@ -26,7 +26,11 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.solana.crypto.Keypair;
 
+/// Tests `vexor spy` against an entrypoint on loopback, which consists of a gossip service on UDP
+/// and an IP echo server on TCP.
 final class SpyCommandTest {
+  private static final int SHRED_VERSION = 4242;
+
   private final Keypair identity = Keypair.generate();
   private Endpoint entrypoint;
   private GossipService service;
@@ -37,14 +41,14 @@ final class SpyCommandTest {
     try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
       entrypoint = Endpoint.loopback(socket.getLocalPort());
     }
-    echo = IpEchoServer.start(entrypoint, 4242);
+    echo = IpEchoServer.start(entrypoint, SHRED_VERSION);
     service =
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
             PortOptions.bind(entrypoint),
             identity,
             GossipOptions.of(
-                4242,
+                SHRED_VERSION,
                 Map.of(SocketKey.GOSSIP, entrypoint, SocketKey.TVU, entrypoint.withPort(9)),
                 System.currentTimeMillis() * 1000,
                 List.of()),
@@ -72,7 +76,7 @@ final class SpyCommandTest {
             "--json");
     assertEquals(0, run.exitCode(), run.err());
     JsonNode json = new ObjectMapper().readTree(run.out());
-    assertEquals(4242, json.path("shred_version").asInt());
+    assertEquals(SHRED_VERSION, json.path("shred_version").asInt());
     assertEquals(1, json.path("nodes").size(), run.out());
     JsonNode node = json.path("nodes").get(0);
     assertEquals(identity.publicKey().toString(), node.path("identity").asText());
@@ -94,7 +98,7 @@ final class SpyCommandTest {
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--shred-version", "7");
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());
-    assertTrue(run.err().contains("4242"), run.err());
+    assertTrue(run.err().contains(Integer.toString(SHRED_VERSION)), run.err());
   }
 
   @Test

@@ -16,24 +16,30 @@ import org.vexor.packet.Endpoint;
 import org.vexor.serve.json.ContactRow;
 import org.vexor.solana.Pubkey;
 
+/// Tests how `vexor spy` filters, sorts and formats gossip contacts.
 final class SpyOutputTest {
+  /// The current time, from which the age of a contact is computed.
+  private static final long NOW_MS = 100;
+
+  private static final int AGAVE_CLIENT_ID = 3;
+
   private static final List<KnownContact> CONTACTS =
       List.of(
-          contact(1, new ClientVersion(4, 2, 2, 0, 0, 3), 5), contact(2, ClientVersion.VEXOR, 9));
+          contact(1, new ClientVersion(4, 2, 2, 0, 0, AGAVE_CLIENT_ID), 5), contact(2, ClientVersion.VEXOR, 9));
 
   @Test
   void rowsAreFilteredAndSorted() {
-    assertEquals(2, ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, 100).size());
+    assertEquals(2, ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, NOW_MS).size());
     assertEquals(
-        "Agave", ContactRow.of(CONTACTS, "agave", ContactRow.Order.AGE, 100).getFirst().client());
+        "Agave", ContactRow.of(CONTACTS, "agave", ContactRow.Order.AGE, NOW_MS).getFirst().client());
     assertEquals(
-        "Vexor", ContactRow.of(CONTACTS, "", ContactRow.Order.STAKE, 100).getFirst().client());
+        "Vexor", ContactRow.of(CONTACTS, "", ContactRow.Order.STAKE, NOW_MS).getFirst().client());
     assertEquals(
         List.of(60L, 80L),
-        ContactRow.of(CONTACTS, "10.0.0.", ContactRow.Order.AGE, 100).stream()
+        ContactRow.of(CONTACTS, "10.0.0.", ContactRow.Order.AGE, NOW_MS).stream()
             .map(ContactRow::ageMs)
             .toList());
-    assertEquals(List.of(), ContactRow.of(CONTACTS, "nobody", ContactRow.Order.AGE, 100));
+    assertEquals(List.of(), ContactRow.of(CONTACTS, "nobody", ContactRow.Order.AGE, NOW_MS));
   }
 
   @Test
@@ -41,21 +47,21 @@ final class SpyOutputTest {
     int beta = 2 << 14; // The top two bits of the minor version are the pre-release stage.
     List<KnownContact> contacts =
         List.of(
-            contact(1, new ClientVersion(3, 9, 12, 0, 0, 3), 0),
-            contact(2, new ClientVersion(3, beta | 10, 2, 0, 0, 3), 0),
-            contact(3, new ClientVersion(3, 10, 0, 0, 0, 3), 0),
-            contact(4, new ClientVersion(3, beta | 10, 11, 0, 0, 3), 0),
-            contact(5, new ClientVersion(3, 9, 2, 0, 0, 3), 0));
+            contact(1, new ClientVersion(3, 9, 12, 0, 0, AGAVE_CLIENT_ID), 0),
+            contact(2, new ClientVersion(3, beta | 10, 2, 0, 0, AGAVE_CLIENT_ID), 0),
+            contact(3, new ClientVersion(3, 10, 0, 0, 0, AGAVE_CLIENT_ID), 0),
+            contact(4, new ClientVersion(3, beta | 10, 11, 0, 0, AGAVE_CLIENT_ID), 0),
+            contact(5, new ClientVersion(3, 9, 2, 0, 0, AGAVE_CLIENT_ID), 0));
     assertEquals(
         List.of("3.10.0", "3.10.0-beta.11", "3.10.0-beta.2", "3.9.12", "3.9.2"),
-        ContactRow.of(contacts, "", ContactRow.Order.VERSION, 100).stream()
+        ContactRow.of(contacts, "", ContactRow.Order.VERSION, NOW_MS).stream()
             .map(ContactRow::version)
             .toList());
   }
 
   @Test
   void theSummaryCountsByClientAndVersion() {
-    List<ContactRow> rows = ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, 100);
+    List<ContactRow> rows = ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, NOW_MS);
     var text = new StringWriter();
     ContactTable.print(rows, 1, new PrintWriter(text));
     assertTrue(text.toString().contains("and 1 more"), text.toString());
@@ -65,10 +71,11 @@ final class SpyOutputTest {
   @Test
   void csvHasAColumnForEachSocket() {
     var text = new StringWriter();
-    ContactCsv.print(ContactRow.of(CONTACTS, "", ContactRow.Order.AGE, 100), new PrintWriter(text));
+    ContactCsv.print(ContactRow.of(CONTACTS, "", ContactRow.Order.AGE, NOW_MS), new PrintWriter(text));
     List<String> lines = text.toString().lines().toList();
     assertEquals(3, lines.size());
     for (String line : lines) {
+      // The six fixed columns are separated by five commas, and each socket column adds one.
       assertEquals(5 + SocketKey.values().length, line.chars().filter(c -> c == ',').count(), line);
     }
     assertTrue(lines.get(1).contains("10.0.0.2:8001"), lines.get(1));

@@ -64,7 +64,7 @@ final class KeygenCommandTest {
       {"--show", malformed.toString()},
       {"--show", directory.toString()},
       {"--show", "--force", malformed.toString()},
-      {directory.resolve("no/such/folder.json").toString()},
+      {directory.resolve("no/such/directory.json").toString()},
       {"one.json", "two.json"},
     };
     for (String[] arguments : invalidArguments) {

@@ -98,6 +98,7 @@ final class LedgerCommandTest {
         "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
     String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
     runSuccessfully("ledger", "import", ledger, capture);
+    // Slot 5 is not stored, and 9-5 is not a valid range.
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "9-5").exitCode());
     Path file;
@@ -105,6 +106,7 @@ final class LedgerCommandTest {
       file = files.iterator().next();
     }
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
+      // Overwrite two bytes of one record. The whole record, 1,219 bytes, is reported as corrupt.
       damaged.seek(5_000);
       damaged.write(1);
       damaged.write(2);

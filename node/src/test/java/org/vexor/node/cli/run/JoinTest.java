@@ -54,6 +54,7 @@ final class JoinTest {
           VexorProcess node = VexorProcess.start(arguments.toArray(String[]::new))) {
         node.awaitErr("gossip: 2 peers"::equals);
         node.await(() -> entrypoint.node().contacts().size() == 2);
+        // The start-up line "port ADDR:PORT" gives the address on which the node receives shreds.
         String tvuAddress =
             node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
         assertTrue(
@@ -72,11 +73,13 @@ final class JoinTest {
                 .valueStream()
                 .map(row -> row.path("component").asText() + " " + row.path("state").asText())
                 .toList();
+        // The first four rows, which are skipped, are the three packet backends and the TVU.
         assertEquals(
             List.of("Consensus ready", "Leaders ready", "Gossip ready", "repair degraded"),
             rows.subList(4, 8),
             status.out());
-        // The file may have been saved before the second peer was known. Wait for a new one.
+        // The contacts file may have been saved before the second peer was known. Delete it, and
+        // wait until the node saves it again.
         Files.deleteIfExists(contacts);
         node.await(() -> Files.exists(contacts));
       } finally {
@@ -86,6 +89,7 @@ final class JoinTest {
       }
       arguments.addAll(List.of("--shred-version", Integer.toString(SHRED_VERSION)));
       try (VexorProcess restarted = VexorProcess.start(arguments.toArray(String[]::new))) {
+        // The entrypoint no longer responds, so the node falls back to --shred-version.
         restarted.awaitErr(line -> line.endsWith("continuing with the configured values"));
         restarted.awaitErr("gossip: 1 peers"::equals);
         assertEquals(0, restarted.terminate());

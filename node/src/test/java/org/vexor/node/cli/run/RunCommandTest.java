@@ -32,7 +32,7 @@ final class RunCommandTest {
             tempDirectory.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 5);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
@@ -50,12 +50,14 @@ final class RunCommandTest {
             "0",
             "--status-socket",
             socket)) {
+      // The start-up line "port ADDR:PORT" gives the address on which the node receives shreds.
       String tvuAddress =
           node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
       CliRun replay =
           CliRun.of(
               "shreds", "replay", capture.file().toString(), "--to", tvuAddress, "--rate", "20000");
       assertEquals(0, replay.exitCode(), replay.err());
+      // The capture has five slots, and the node prints one line for each completed block.
       node.await(() -> node.out().size() == 5);
       JsonNode status = status(socket);
       CliRun text = CliRun.of("status", "--socket", socket);

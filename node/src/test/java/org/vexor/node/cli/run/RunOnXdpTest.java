@@ -25,6 +25,10 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Runs `vexor run` on AF_XDP in one network namespace, and sends it shreds with `vexor shreds
 /// replay` from another.
+///
+/// The node runs on the `right` host of [VirtualHosts], whose interface is `v0`, and the sender on
+/// the `left` one. The node is ready once it has logged its `driver` line, and then prints one line
+/// to standard output for each completed block.
 @RequiresRoot
 final class RunOnXdpTest {
   private static final int SLOTS = 40;
@@ -33,7 +37,7 @@ final class RunOnXdpTest {
 
   @Test
   void completesBlocksAndReportsAfXdp() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -57,10 +61,10 @@ final class RunOnXdpTest {
   }
 
   /// Sends at full speed to a JVM that has just started and may therefore drop datagrams. Every
-  /// datagram must be counted as either received or lost.
+  /// datagram must be counted as either received or dropped.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 2 * SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -68,6 +72,7 @@ final class RunOnXdpTest {
       node.await(() -> receivedOrDroppedCount() == capture.shreds());
       node.terminate();
       long received = firstLoggedNumber("datagrams (\\d+) = .*", node).orElseThrow();
+      // This line of the shutdown summary counts the datagrams dropped before they were received.
       long lost = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
       assertEquals(capture.shreds(), received + lost, node.err().toString());
     }
@@ -94,7 +99,7 @@ final class RunOnXdpTest {
 
   @Test
   void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -117,8 +122,9 @@ final class RunOnXdpTest {
   @ValueSource(strings = {"af_xdp", "udp"})
   void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
       throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 4);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 4);
     try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
+      // The forwarding target does not exist, so give it a static neighbor entry.
       hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
       try (var node =
           VexorProcess.startWithWrapper(

@@ -50,13 +50,14 @@ final class RunPeerServicesTest {
 
   @Test
   void servesRepairAtTheAdvertisedAddress(@TempDir Path directory) throws Exception {
-    // A Merkle data shred has 1,203 bytes. This array ends up holding the last data shred of the
-    // FEC set, which has index 31.
+    // A Merkle data shred has 1,203 bytes; coding shreds are longer. This array ends up holding the
+    // last data shred of the FEC set, which has index 31.
     byte[] shred = new byte[1203];
     List<byte[]> shreds = new ArrayList<>();
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
       Shredder shredder = new Shredder(new Ed25519Signer(Keypair.generate())::sign, SHRED_VERSION);
       shredder.startSlot(SLOT, SLOT - 1, new byte[32]);
+      // The payload is arbitrary: 56 zero bytes, at tick 1, which do not end the slot.
       shredder.shred(
           new byte[56],
           0,
@@ -91,6 +92,7 @@ final class RunPeerServicesTest {
       RepairDesk repairQueue = new RepairDesk();
       RepairClient client =
           newRepairClient(repairQueue, new RepairPeer(info.owner(), repairAddress, 0));
+      // Request exactly the shred with index 31.
       MissingShred missing = new MissingShred(SLOT, 31, false);
       byte[][] received = new byte[1][];
       node.await(
@@ -146,6 +148,7 @@ final class RunPeerServicesTest {
             () -> {
               shredder.startSlot(slot[0], slot[0] - 1, new byte[32]);
               slot[0]++;
+              // The payload is arbitrary: 56 zero bytes, at tick 1, which do not end the slot.
               shredder.shred(
                   new byte[56],
                   0,
@@ -189,6 +192,7 @@ final class RunPeerServicesTest {
             new Random(1)));
   }
 
+  /// Starts a gossip node on loopback that advertises `sockets` in addition to its gossip address.
   private static GossipService startEntrypoint(Map<SocketKey, Endpoint> sockets) {
     Map<SocketKey, Endpoint> allSockets = new EnumMap<>(SocketKey.class);
     allSockets.putAll(sockets);

@@ -60,6 +60,7 @@ final class RunRpcProxyTest {
     received.add(bytes);
   }
 
+  /// Starts the leader's gossip node, which advertises `tpu` as its TPU address.
   private GossipService startEntrypoint(TpuServer tpu) {
     return GossipService.start(
         new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256)),
@@ -130,7 +131,8 @@ final class RunRpcProxyTest {
   private static void assertTpuClientIsInThePortRange(VexorProcess node) {
     String line = node.awaitErr(each -> each.startsWith("  TPU client"));
     int port = Integer.parseInt(line.replaceAll("\\D", ""));
-    // The port is not the first of the range, because gossip and repair bind theirs earlier.
+    // The node's --dynamic-port-range is 21300-21400. The port is not the first of that range,
+    // because gossip and repair bind theirs earlier.
     assertTrue(port > 21300 && port < 21400, line);
     assertFalse(PortCheck.isFree(Endpoint.loopback(port)), line);
     assertEquals(1, node.err().stream().filter(each -> each.endsWith("port " + port)).count());
@@ -138,10 +140,12 @@ final class RunRpcProxyTest {
 
   private void assertAnswersQueries(RpcClient client) throws IOException {
     JsonNode nodes = client.call("getClusterNodes");
+    // The cluster consists of the leader and the node under test.
     assertEquals(2, nodes.size(), nodes::toString);
     assertEquals(
         List.of(leader.publicKey().toString(), leader.publicKey().toString()),
         client.call("getSlotLeaders", 3, 2).valueStream().map(JsonNode::asText).toList());
+    // The node forwards getBalance to the stub RPC node, which always responds with 123.
     assertEquals(
         123, client.call("getBalance", leader.publicKey().toString()).path("value").asInt());
   }

@@ -35,7 +35,7 @@ final class RunSourcesTest {
             tempDirectory.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = directory.resolve("status.sock").toString();
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("made.bin"), 5);
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
@@ -46,8 +46,10 @@ final class RunSourcesTest {
             "--source=file:" + capture.file(),
             "--source=private+udp://127.0.0.1:0",
             "--status-socket=" + socket)) {
+      // The node prints one line for each of the five blocks that the file source delivers.
       node.await(() -> node.out().size() == 5);
       JsonNode udpSourceRow = statusRow(socket, "source private+udp://127.0.0.1:0");
+      // The "why" field of the row reads "at ADDR:PORT", and "figures" holds its metrics.
       String udpSourceAddress = udpSourceRow.path("why").asText().replace("at ", "");
       CliRun replay =
           CliRun.of(
@@ -68,6 +70,7 @@ final class RunSourcesTest {
                   == capture.shreds());
       JsonNode fileSourceMetrics =
           statusRow(socket, "source file:" + capture.file()).path("figures");
+      // The file delivered every shred first, ahead of the UDP source.
       assertEquals(capture.shreds(), fileSourceMetrics.path("first").asLong());
       assertTrue(
           fileSourceMetrics.path("ahead_median_us").asDouble() > 0, fileSourceMetrics.toString());
@@ -75,6 +78,7 @@ final class RunSourcesTest {
       String summary =
           node.awaitErr(line -> line.startsWith("source file:"))
               .replaceAll("lead .* ms", "lead T ms");
+      // The replacement removes the thousands separator from the counts.
       assertEquals(
           "source file:%s: %d shreds, first %d times, median lead T ms"
               .formatted(capture.file(), capture.shreds(), capture.shreds()),
@@ -98,6 +102,8 @@ final class RunSourcesTest {
     throw new AssertionError("no row " + name + " in " + run.out());
   }
 
+  /// The URL prefix `private+` marks a source whose shreds must not be passed on to other nodes,
+  /// which serving repair would do.
   @Test
   void aPrivateSourceCannotBeCombinedWithServingRepair(@TempDir Path ledger) throws Exception {
     try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 7)) {

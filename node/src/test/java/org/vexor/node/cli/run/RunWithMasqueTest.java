@@ -97,6 +97,8 @@ final class RunWithMasqueTest {
     }
   }
 
+  /// With the policy `require`, no traffic may bypass the proxy, so the node does not start while
+  /// the proxy is unreachable. Nothing listens on port 9.
   @Test
   void waitsForARequiredProxy() throws Exception {
     Path file =
@@ -141,6 +143,7 @@ final class RunWithMasqueTest {
     }
   }
 
+  /// The node binds 127.0.0.9, but must advertise the proxy's address, 127.0.0.1.
   @Test
   void aRequiredProxyHidesTheBindAddress() throws Exception {
     try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
