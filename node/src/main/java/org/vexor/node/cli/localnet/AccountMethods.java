@@ -25,8 +25,8 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// The JSON-RPC account methods (solana.com/docs/rpc/http), served from a localnet's banks.
-/// Thread-safe.
+/// The JSON-RPC account methods (solana.com/docs/rpc/http), served from a localnet's banks. A bank
+/// holds the state of all accounts at one slot. Thread-safe.
 final class AccountMethods {
   /// The JSON-RPC 2.0 error code for invalid method parameters.
   private static final int INVALID_PARAMS = -32602;
@@ -62,6 +62,9 @@ final class AccountMethods {
   }
 
   /// Executes an account method and returns its result. Returns empty for any other method.
+  ///
+  /// @param params the request's array of positional parameters, in the order that the RPC
+  ///   documentation gives
   Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     return switch (method) {
       case "getBalance" -> {
@@ -138,6 +141,8 @@ final class AccountMethods {
     byte[] data = applyDataSlice(account.data().bytes(), options.path("dataSlice"));
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     String encoding = options.path("encoding").asText("");
+    // Without an encoding, the data is a bare base58 string, as in Agave. Any encoding other than
+    // base58 is answered in base64.
     switch (encoding) {
       case "" -> json.put("data", Base58.encode(data));
       case "base58" -> json.putArray("data").add(Base58.encode(data)).add(encoding);
@@ -194,6 +199,7 @@ final class AccountMethods {
     if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
       throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
     }
+    // `gift` builds the airdrop transaction. It is simulated first, to report errors to the caller.
     Transaction airdrop = localnet.gift(parsePubkey(params.path(0)), lamports.asLong());
     Outcome outcome =
         banks.at(slotAtCommitment.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
@@ -230,6 +236,7 @@ final class AccountMethods {
     return withContext(slot, value);
   }
 
+  /// Returns the error of `outcome`, which is JSON text, as a JSON node; a null node on success.
   private static JsonNode errorJson(Outcome outcome) {
     try {
       return MAPPER.readTree(outcome.error().orElse("null"));

@@ -10,7 +10,7 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.entry.BlsAggregate;
 
-/// The JSON-RPC methods that only Alpenglow clusters have (Agave 4.5).
+/// The JSON-RPC methods (of Agave 4.5) that are specific to clusters with Alpenglow consensus.
 final class AlpenglowMethods {
   /// The flag in the first byte of a BLS signature that marks the point at infinity, which is the
   /// aggregate of zero signatures.
@@ -19,8 +19,8 @@ final class AlpenglowMethods {
   private AlpenglowMethods() {}
 
   /// Returns the result of `getVatActiveSetRankMap`: the validators of an epoch, with their ranks,
-  /// BLS keys and stakes. Its `value` is null if the requested slot is not in the epoch of
-  /// `validatorSet`.
+  /// BLS keys and stakes. A validator's rank is its 0-based position in the validator set. The
+  /// result's `value` is null if the requested slot is not in the epoch of `validatorSet`.
   ///
   /// @param requestedSlot the slot parameter of the request
   /// @param contextSlot the slot to report in the `context` of the result

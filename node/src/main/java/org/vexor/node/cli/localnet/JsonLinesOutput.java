@@ -62,6 +62,7 @@ final class JsonLinesOutput implements LocalnetOutput {
     print(json);
   }
 
+  /// Prints how long the nodes took to discover each other through gossip.
   @Override
   public void discovered(long elapsedNs) {
     print(newEvent("discovered").put("after_ms", elapsedNs / NS_PER_MS));
@@ -72,6 +73,9 @@ final class JsonLinesOutput implements LocalnetOutput {
     print(putSlotReport(newEvent("slot"), report));
   }
 
+  /// Adds the fields of `report` to `json`, and returns `json`. The fields `complete_on` and
+  /// `final_on` are numbers of nodes; `missing_on` and `different_on` list the nodes that lack the
+  /// block or have a different one.
   private static ObjectNode putSlotReport(ObjectNode json, SlotReport report) {
     json.put("slot", report.slot())
         .put("leader", report.leader() + 1)
@@ -130,6 +134,10 @@ final class JsonLinesOutput implements LocalnetOutput {
             .put("dashboard", LocalnetText.httpUrl(address) + "/"));
   }
 
+  /// Prints the summary of the run. `by_quic` counts the transactions that were sent over QUIC:
+  /// `given_up` were abandoned, and `on_their_way` were still pending at the end. In `shreds`,
+  /// `kept` counts the accepted shreds, `after_complete` those that arrived for an already complete
+  /// slot, and `unexplained` those that no other counter accounts for.
   @Override
   public void end(LocalnetSummary summary) {
     ObjectNode json =

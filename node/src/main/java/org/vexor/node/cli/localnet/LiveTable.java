@@ -11,7 +11,10 @@ final class LiveTable extends TextOutput {
   private static final int MAX_ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
+
+  /// The number of lines that the last redraw printed and the next one must erase.
   private int drawnLineCount;
+
   private long slotCount;
 
   /// The number of slots whose block every reachable node has and, with Alpenglow, has finalized.

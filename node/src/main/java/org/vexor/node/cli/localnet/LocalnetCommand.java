@@ -24,7 +24,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor localnet`: runs a cluster in this process, and reports its slots and shred counters.
+/// `vexor localnet`: runs a cluster in this process, and reports its slots and shred counters. The
+/// counters "reconcile" if every sent shred is counted as either received or lost, and every
+/// received shred as accepted or dropped.
 @Command(
     name = "localnet",
     description = {
@@ -62,14 +64,16 @@ public final class LocalnetCommand implements Callable<Integer> {
       names = "--tps",
       paramLabel = "N",
       defaultValue = "200",
-      description = "Generated transfers per second, 0 to 10000 (default ${DEFAULT-VALUE})")
+      description =
+          "Number of generated transfer transactions per second, 0 to 10000 (default ${DEFAULT-VALUE})")
   private int tps;
 
   @Option(
       names = "--loss",
       paramLabel = "FRACTION",
       defaultValue = "0",
-      description = "Injected packet loss for turbine shreds, 0 to 1 (default 0)")
+      description =
+          "Fraction of turbine shreds to drop as injected packet loss, 0 to 1 (default 0)")
   private double loss;
 
   @Option(
@@ -84,7 +88,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       names = {"--rpc-port", "--rpc"},
       paramLabel = "PORT",
       description =
-          "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next free pair)")
+          "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next two free ports)")
   private @Nullable Integer rpcPort;
 
   @Mixin private RulesOptions rulesOptions = new RulesOptions();
@@ -175,8 +179,8 @@ public final class LocalnetCommand implements Callable<Integer> {
     long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);
   }
 
-  /// Starts the IP echo server, from which joining nodes learn the shred version. If that fails,
-  /// prints the error and returns null.
+  /// Starts the IP echo server, a TCP service on the gossip entrypoint's address from which joining
+  /// nodes learn the shred version. If that fails, prints the error and returns null.
   private @Nullable IpEchoServer startIpEcho(Localnet localnet) {
     try {
       return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());

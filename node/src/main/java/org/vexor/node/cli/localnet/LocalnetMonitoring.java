@@ -44,6 +44,8 @@ final class LocalnetMonitoring {
     localnet
         .transactions()
         .ifPresent(history -> feed.add("transactions", 2, () -> TransactionsJson.of(history)));
+    // The arguments are the dashboard feed, the Prometheus metrics text, and the reason why the
+    // cluster is not ready (empty if it is ready).
     return new MonitoringSources(
         feed,
         () ->

@@ -7,7 +7,8 @@ import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
 
-/// Prints the progress and the summary of a localnet. Not thread-safe.
+/// Prints the progress and the summary of a localnet, which is a cluster that runs in this process.
+/// The inherited methods receive the events of the running cluster. Not thread-safe.
 public interface LocalnetOutput extends LocalnetListener {
   /// Called before the nodes start.
   default void prepare(LocalnetOptions options) {}

@@ -31,10 +31,14 @@ import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Serves JSON-RPC from the state of a localnet's first node.
+/// Serves JSON-RPC from the state of the first node of a localnet, which is a cluster that runs in
+/// this process. Slot 0 is the genesis block, so a latest slot of 0 means that no block has been
+/// produced yet.
 public final class LocalnetRpc implements RpcSource {
   private final Localnet localnet;
   private final ChainView chainView;
+
+  /// The account methods, such as `getBalance`; empty if the localnet keeps no account state.
   private final Optional<AccountMethods> accountMethods;
 
   public LocalnetRpc(Localnet localnet) {
@@ -105,6 +109,8 @@ public final class LocalnetRpc implements RpcSource {
     return Optional.of(new TransactionStatus(blockSlot, highestCommitment, confirmations, error));
   }
 
+  /// Executes an RPC method that has no dedicated method in [RpcSource]. Returns empty if the
+  /// localnet does not support it.
   @Override
   public Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     switch (method) {
@@ -116,6 +122,7 @@ public final class LocalnetRpc implements RpcSource {
       }
       default -> {}
     }
+    // The rank map (the ordered validator set) exists only with Alpenglow consensus.
     if (localnet.ranks().isPresent()) {
       switch (method) {
         case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD -> {
@@ -129,7 +136,8 @@ public final class LocalnetRpc implements RpcSource {
         default -> {}
       }
     } else if (method.equals("getAgGenesisCert")) {
-      return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower has no genesis certificate.
+      // A cluster with Tower consensus has no Alpenglow genesis certificate.
+      return Optional.of(JsonNodeFactory.instance.nullNode());
     }
     return accountMethods.isPresent()
         ? accountMethods.get().call(method, params)
@@ -165,6 +173,8 @@ public final class LocalnetRpc implements RpcSource {
     return leaders;
   }
 
+  /// Returns the result of `getClusterNodes`. Each node's RPC address and software version are left
+  /// empty.
   @Override
   public List<RpcNode> nodes() {
     return localnet.cluster().members().stream()

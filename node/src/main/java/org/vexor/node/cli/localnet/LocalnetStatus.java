@@ -16,7 +16,10 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// status is thread-safe.
 public final class LocalnetStatus implements LocalnetListener, ComponentSource {
   private final LocalnetListener delegate;
+
+  /// Why no blocks are being finalized; empty while the cluster is healthy.
   private volatile String stallReason = "the nodes are discovering each other";
+
   private volatile String lastSlotSummary = "";
   private final LongAdder slotCount = new LongAdder();
   private final LongAdder skippedCount = new LongAdder();
@@ -25,6 +28,7 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
     this.delegate = delegate;
   }
 
+  /// Records that the nodes have discovered each other through gossip.
   @Override
   public void discovered(long elapsedNs) {
     stallReason = "";
@@ -79,6 +83,7 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
     return stallReason;
   }
 
+  /// Returns the "Cluster" entry. Its suggested action for the operator is always the empty string.
   @Override
   public List<ComponentStatus> status() {
     return List.of(

@@ -17,7 +17,8 @@ import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 
 /// Formats the human-readable output of `vexor localnet`. The arguments identify nodes by 0-based
-/// indexes, but the output numbers them from 1.
+/// indexes, but the output numbers them from 1. Tower and Alpenglow are the two consensus protocols
+/// that a localnet can run.
 final class LocalnetText {
   private static final double NS_PER_MS = 1e6;
 
@@ -245,6 +246,8 @@ final class LocalnetText {
         finality.longestNs() / NS_PER_MS);
   }
 
+  /// Returns the lines that show the outcomes of the transactions that were sent over QUIC. A
+  /// transaction has "landed" when it is included in a block.
   private static List<String> quicClientLines(ClientAccount client) {
     return List.of(
         String.format(
@@ -287,6 +290,8 @@ final class LocalnetText {
             .collect(Collectors.joining());
   }
 
+  /// Formats the number of shreds that no other counter accounts for, or returns an empty string if
+  /// there are none.
   private static String unexplainedSuffix(long unexplained) {
     return unexplained == 0 ? "" : " + " + unexplained + " UNEXPLAINED";
   }

@@ -24,7 +24,8 @@ final class OptionalRpcServer implements AutoCloseable {
 
   /// Starts the server on loopback.
   ///
-  /// @param port the TCP port, or 0 to start no server
+  /// @param port the TCP port for HTTP, or 0 to start no server. The server also binds the next
+  ///   higher port, for WebSocket, so the maximum is 65534.
   /// @param source creates the implementation of the RPC methods; it is not called if `port` is 0
   /// @param monitoring provides the dashboard, which is served on the same port
   static OptionalRpcServer open(int port, Supplier<RpcSource> source, MonitoringSources monitoring)
@@ -49,9 +50,10 @@ final class OptionalRpcServer implements AutoCloseable {
     }
   }
 
-  /// Finds two consecutive free TCP ports on loopback. It tries 20 pairs, starting at `firstPort`.
+  /// Finds two consecutive free TCP ports on loopback, one for HTTP and one for WebSocket. It tries
+  /// [#MAX_PAIRS_TO_TRY] pairs, starting at `firstPort`.
   ///
-  /// @return the lower port of the first free pair, or 0 if there is none
+  /// @return the lower port of the first free pair, or 0 (which disables JSON-RPC) if there is none
   static int findFreePair(int firstPort) {
     for (int port = firstPort; port < firstPort + 2 * MAX_PAIRS_TO_TRY; port += 2) {
       if (isFree(port) && isFree(port + 1)) {

@@ -16,7 +16,8 @@ import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.common.UserException;
 import picocli.CommandLine.Option;
 
-/// The consensus, slot duration and fault injection options of a localnet.
+/// The consensus, slot duration, repair and fault injection options of `vexor localnet`. Fault
+/// times are in seconds from the start of the first slot.
 final class RulesOptions {
   private static final long NS_PER_MS = 1_000_000;
   private static final double NS_PER_SECOND = 1e9;
@@ -34,13 +35,14 @@ final class RulesOptions {
       names = "--consensus",
       paramLabel = "KIND",
       defaultValue = "alpenglow",
-      description = "Consensus protocol: alpenglow or tower (default" + " ${DEFAULT-VALUE})")
+      description = "Consensus protocol: alpenglow or tower (default ${DEFAULT-VALUE})")
   private String consensus = "alpenglow";
 
   @Option(
       names = "--slot-ms",
       paramLabel = "MS",
-      description = "Slot duration in milliseconds, 50 to 60000 (default 250; with tower 400)")
+      description =
+          "Slot duration in milliseconds, 50 to 60000 (default 250, or 400 with --consensus tower)")
   private @Nullable Integer slotMs;
 
   @Option(
@@ -59,14 +61,14 @@ final class RulesOptions {
       names = "--cut-off",
       paramLabel = "NODES[@FROM[-TO]]",
       description =
-          "Partition NODES from the other validators between seconds FROM and TO, for example 6,7@5-15")
+          "Partition NODES (numbered from 1) from the other validators between seconds FROM and TO, for example 6,7@5-15. FROM defaults to 0; without TO, the partition never ends")
   private List<String> cutOff = List.of();
 
   @Option(
       names = "--fork",
       paramLabel = "NODE[@FROM]",
       description =
-          "Isolate NODE during its first leader window after second FROM, so that its blocks form an abandoned fork; node 1 serves JSON-RPC")
+          "Isolate NODE during its first leader window after second FROM, which defaults to 0, so that its blocks form an abandoned fork. Node 1 serves JSON-RPC, so choose 1 to let RPC clients see the fork")
   private List<String> forks = List.of();
 
   /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus
@@ -95,7 +97,9 @@ final class RulesOptions {
     }
   }
 
-  /// Returns the localnet rules that the options select.
+  /// Returns the localnet rules that the options select. Transactions are always executed against
+  /// accounts. With Alpenglow, shreds propagate through the turbine tree; with Tower, the leader
+  /// sends them to every node.
   ///
   /// @param nodeCount the number of validators
   LocalnetRules rules(int nodeCount) throws UserException {

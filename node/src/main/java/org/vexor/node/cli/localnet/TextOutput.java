@@ -11,6 +11,7 @@ import org.vexor.localnet.LocalnetSummary;
 /// header and the summary; subclasses print the slots.
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
+  // The following fields are set by start(); their initial values are placeholders.
   private int nodeCount;
   private long plannedSlots;
   private String entrypoint = "";

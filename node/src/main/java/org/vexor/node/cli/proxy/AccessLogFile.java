@@ -35,7 +35,8 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     writerThread = Thread.ofPlatform().daemon().name("access-log").start(this::writeUntilClosed);
   }
 
-  /// Creates an access log that appends to `file`.
+  /// Creates an access log that appends to `file`. If the file cannot be written fast enough, lines
+  /// are dropped and replaced by a JSON marker line with their count.
   public static AccessLogFile append(Path file) throws IOException {
     return new AccessLogFile(
         LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
@@ -46,6 +47,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     return new AccessLogFile(out);
   }
 
+  /// Queues the record of a completed request, or drops it if the queue is full. Never blocks.
   @Override
   public void ended(TunnelRecord record) {
     if (!queue.offer(record)) {
@@ -75,6 +77,8 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
   }
 
+  /// Formats a record. `end` states how the tunnel ended or why the request was refused, and
+  /// `assigned` lists the addresses that the proxy assigned to the client.
   private static ObjectNode toJson(TunnelRecord record) {
     ObjectNode node =
         JsonNodeFactory.instance

@@ -51,7 +51,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `vexor proxy`: runs a MASQUE proxy.
+/// `vexor proxy`: runs a MASQUE proxy, which tunnels UDP, TCP and IP traffic over HTTP.
 @Command(
     name = "proxy",
     description = {
@@ -63,7 +63,8 @@ import picocli.CommandLine.Spec;
 public final class ProxyCommand implements Callable<Integer>, Validated {
 
   /// The additional time that a shutdown may take to restore the host's network settings, if IP
-  /// tunnels are enabled.
+  /// tunnels are enabled. It is added to `config.drain()`, the time for which open tunnels may
+  /// continue.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
@@ -153,6 +154,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// Runs the proxy until it is stopped or `--seconds` have elapsed, and prints the start-up lines
+  /// and the summary.
   private void serve(ProxyService service, ProxyConfig config, PrintWriter out)
       throws ConfigException, UserException {
     MasqueProxy proxy = service.proxy();
@@ -162,6 +165,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
             () -> {},
             proxy.ip().isPresent() ? config.drain().plus(CLEANUP_TIMEOUT) : config.drain());
 
+    // Remember the settings at start-up, so that a reload can report the changes that need a
+    // restart.
     var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
     HangupSignal.on(service::requestReload);
     PrintWriter messages = messages();
@@ -191,15 +196,16 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
 
   private static MonitoringSources monitoringSources(Components components, MasqueProxy proxy)
       throws UserException {
-    // Readiness ignores the aggregator connection: an unreachable aggregator must not take the
-    // proxy out of service.
+    // The proxy is ready if all its components are ready, except for the uplink, which is the
+    // connection that reports metrics to `vexor aggregate`. An unreachable aggregator must not take
+    // the proxy out of service.
     var readinessComponents = new Components();
     readinessComponents.add(
         () ->
             components.status().stream()
                 .filter(componentStatus -> !componentStatus.component().equals(Uplink.COMPONENT))
                 .toList());
-    // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
+    // The dashboard's traffic data is polled at an interval of 2, in units of 500 ms.
     return new MonitoringSources(
         HttpOptions.createFeed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
@@ -277,20 +283,23 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// Checks the options for `vexor config check`, without starting the proxy, and returns the
+  /// parsed values.
   @Override
   public List<?> validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
     var parsedValues = new ArrayList<Object>();
-    // Skip loading the credentials if --stakes is a URL, since validation must not query an RPC
-    // node.
+    // Loading the credentials also loads --stakes. Skip it if --stakes is a URL, because validation
+    // must not query an RPC node.
     if (!String.valueOf(stakes).contains("://")) {
       parsedValues.add(
           ProxySetup.settings(config, new CredentialLoader(proxyOptions.stakedNodes())));
     }
     parsedValues.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
-    // Pass the listen address explicitly, because it may come from the configuration file.
+    // Check that the TCP listeners have different addresses. The listen address is passed
+    // explicitly, because it may come from the configuration file.
     TcpListeners.requireDistinct(
         spec,
         Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),

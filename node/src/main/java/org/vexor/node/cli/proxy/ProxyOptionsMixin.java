@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 /// The options of `vexor proxy`. An option that has a corresponding key in the `[proxy]` table of
 /// the configuration file overrides that key.
-@SuppressWarnings("UnusedVariable") // Settings reads the values from picocli's parse result
+@SuppressWarnings("UnusedVariable") // config() reads most values through picocli instead
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
@@ -59,23 +59,22 @@ final class ProxyOptionsMixin {
       names = "--auth",
       paramLabel = "FILE",
       description =
-          "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME "
-              + "ED25519_KEY'; a secret may be sha256:HEX; reloaded when it changes")
+          "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a password or token may be given as its hash, sha256:HEX; reloaded when it changes")
   private @Nullable Path auth;
 
   @Option(
       names = "--stakes",
       paramLabel = "URL|FILE",
       description =
-          "Admit staked nodes by their identity, from an RPC URL or a stakes file; refreshed "
-              + "every ten minutes")
+          "Authenticate staked validators by their identity key; the stakes come from this RPC URL or file, and are refreshed every ten minutes")
   private @Nullable String stakes;
 
   @Option(
       names = {"--min-stake", "--least-stake"},
       paramLabel = "SOL",
       defaultValue = "1",
-      description = "Minimum stake in SOL for --stakes (default: ${DEFAULT-VALUE})")
+      description =
+          "Minimum stake in SOL that a validator needs to be admitted through --stakes (default: ${DEFAULT-VALUE})")
   private long minStake;
 
   @Option(
@@ -88,8 +87,7 @@ final class ProxyOptionsMixin {
       names = "--allow",
       paramLabel = "CIDR[:PORTS]",
       description =
-          "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or "
-              + "[fd00::/8]:443; repeatable")
+          "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or [fd00::/8]:443; repeatable")
   private List<String> allow = List.of();
 
   @Option(
@@ -108,8 +106,7 @@ final class ProxyOptionsMixin {
       names = {"--bound-udp", "--bind-address"},
       paramLabel = "ADDR[=PUBLIC]",
       description =
-          "Offer public UDP ports on this address for NAT traversal (bound UDP); ADDR=PUBLIC "
-              + "behind a one-to-one NAT; repeatable (default: disabled)")
+          "Offer clients public UDP ports on the local address ADDR, for NAT traversal (bound UDP); behind a one-to-one NAT, PUBLIC is its public address; repeatable (default: disabled)")
   private List<String> bindAddresses = List.of();
 
   @Option(
@@ -125,8 +122,7 @@ final class ProxyOptionsMixin {
       names = "--ip-pool",
       paramLabel = "CIDR",
       description =
-          "Enable IP tunnels (CONNECT-IP) and assign client addresses from this network; at "
-              + "most one IPv4 and one IPv6 pool; needs CAP_NET_ADMIN")
+          "Enable IP tunnels (CONNECT-IP) and assign client addresses from this network; at most one IPv4 and one IPv6 pool; needs CAP_NET_ADMIN")
   private List<String> ipPool = List.of();
 
   @Option(
@@ -161,7 +157,7 @@ final class ProxyOptionsMixin {
       names = "--backend",
       paramLabel = "BACKEND",
       description =
-          "Packet I/O for HTTP/3: udp, io_uring, af_xdp (one core) or auto (default: udp)")
+          "Packet I/O for HTTP/3: udp, io_uring, af_xdp (requires --cores 1) or auto (default: udp)")
   private @Nullable String backend;
 
   @Option(
@@ -210,6 +206,7 @@ final class ProxyOptionsMixin {
       throw new UserException("--bound-udp-ports requires --bound-udp");
     }
     try {
+      // A port range from 0 to 0 selects ephemeral ports.
       return bindAddresses.isEmpty()
           ? Optional.empty()
           : Optional.of(

@@ -17,16 +17,14 @@ final class UpstreamOptions implements Validated {
       names = "--upstream",
       paramLabel = "URL",
       description =
-          "Chain UDP and TCP tunnels through the proxy at https://[NAME:PASSWORD@]HOST:PORT, "
-              + "which also resolves names")
+          "Chain UDP and TCP tunnels through the upstream proxy at https://[NAME:PASSWORD@]HOST:PORT, which then also resolves the host names of destinations")
   private @Nullable String url;
 
   @Option(
       names = "--upstream-ca",
       paramLabel = "FILE",
       description =
-          "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust "
-              + "store)")
+          "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust store)")
   private @Nullable Path ca;
 
   @Option(
@@ -48,6 +46,7 @@ final class UpstreamOptions implements Validated {
       }
       return Optional.empty();
     }
+    // The empty arguments mean: no pinned key, no client certificate or key, and any HTTP version.
     var access =
         new ProxyAccess(
             url,
@@ -60,6 +59,8 @@ final class UpstreamOptions implements Validated {
     return Optional.of(access.options());
   }
 
+  /// Checks the options for `vexor config check`, without connecting, and returns the parsed
+  /// values.
   @Override
   public List<?> validate() throws ConfigException {
     return List.of(clientOptions());

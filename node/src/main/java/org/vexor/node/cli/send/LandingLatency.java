@@ -10,8 +10,9 @@ import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionStory;
 
 /// Computes the landing latency of transactions: the number of slots from the first send attempt to
-/// the block that contains the transaction. The history keeps only the latest attempts of a
-/// transaction, so after many retries the latency is measured from the oldest attempt that is kept.
+/// the block that contains the transaction. A [TransactionStory] is the delivery history of one
+/// transaction. It keeps only the latest attempts, so after many retries the latency is measured
+/// from the oldest attempt that is kept.
 final class LandingLatency {
   /// The last bucket of the histogram, which also counts all longer latencies.
   private static final long LAST_BUCKET_SLOTS = 8;
@@ -19,7 +20,7 @@ final class LandingLatency {
   private LandingLatency() {}
 
   /// Returns the latency of one transaction in slots, at least 0. Returns empty if the transaction
-  /// did not land, or if the slot of its first attempt is unknown.
+  /// is in no block, or if the slot of its first attempt is unknown (negative).
   static OptionalLong slots(TransactionStory story) {
     Optional<Sighting> inclusion = story.seen();
     if (inclusion.isEmpty()

@@ -35,8 +35,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options that the commands for sending transactions and votes share, and the factory methods
-/// for their RPC client, cluster link and sender. A cluster link joins gossip, and can also receive
-/// blocks from turbine. A transaction has "landed" when it is included in a block.
+/// for their RPC client, cluster link and sender.
+///
+/// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a [Landing]
+/// if there is an RPC node, and otherwise a [Broadcast]; the nodes that it sends to are its
+/// targets. A transaction has "landed" when it is included in a block.
 public final class LandingOptions {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
@@ -64,7 +67,7 @@ public final class LandingOptions {
       names = "--leaders",
       paramLabel = "N",
       description =
-          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2; 16 nodes if there is neither an RPC node nor a leader schedule)")
+          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2; without an RPC node or a leader schedule, the leaders are unknown and the default is 16 nodes)")
   private @Nullable Integer leaders;
 
   @Option(
@@ -85,7 +88,7 @@ public final class LandingOptions {
   @Option(
       names = "--strict-leader-keys",
       description =
-          "Send only to leaders whose TLS key is their identity, which excludes Firedancer; requires an RPC node")
+          "Send only to leaders whose TLS key is their identity key; this excludes Firedancer validators, which use a separate TLS key. Requires an RPC node")
   private boolean strictKeys;
 
   @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
@@ -182,7 +185,8 @@ public final class LandingOptions {
   }
 
   /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity. Without
-  /// `--entrypoint`, the bind options cause a warning instead of an error.
+  /// `--entrypoint`, the options `--gossip-bind` and `--tvu-bind` cause a warning instead of an
+  /// error.
   public Optional<ClusterLink> createLink(PrintWriter messages) throws UserException {
     if (hasEntrypoints()) {
       return createLink(Keypair.generate(), messages);
@@ -205,6 +209,9 @@ public final class LandingOptions {
   /// Opens a sender that finds its targets through gossip alone, without an RPC node.
   ///
   /// @param schedule the leader schedule, if one is configured
+  /// @param egress the network paths to send on: direct, or through a MASQUE proxy
+  /// @param identity the key with which the sender authenticates its QUIC connections
+  /// @param listener is notified of each delivery step of a transaction
   /// @throws UserException if `--entrypoint` is not set, `--strict-leader-keys` is set, or no
   ///   target is found
   Broadcast startBroadcast(
@@ -270,6 +277,9 @@ public final class LandingOptions {
   /// Each of these later waits has a timeout, after which the sender is used anyway.
   ///
   /// @param clusterLink the cluster link, if any; closing the returned sender closes it
+  /// @param egress the network paths to send on: direct, or through a MASQUE proxy
+  /// @param identity the key with which the sender authenticates its QUIC connections
+  /// @param listener is notified of each delivery step of a transaction
   /// @param warnings receives messages about slow start-up steps, and the sender's later warnings
   /// @throws UserException if the sender cannot be started, or no leader is known before the
   ///   timeout
@@ -330,6 +340,7 @@ public final class LandingOptions {
       throws UserException {
     try {
       InetSocketAddress bindAddress = localAddress().toSocketAddress();
+      // The sender uses 1 local UDP port.
       return new Landing(
           clusterRpc,
           clusterLink,

@@ -19,8 +19,9 @@ import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 
-/// Prints the outcomes of sent transactions, as text or JSON. A transaction has "landed" when it is
-/// included in a block.
+/// Prints the outcomes of sent transactions, as text or JSON. A [TransactionStory] is the delivery
+/// history of one transaction. A transaction has "landed" when it is included in a block; its stage
+/// is then `SEEN`, and `seen()` describes the inclusion.
 final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
@@ -41,8 +42,8 @@ final class LandingReport {
     this(history, signatures, _ -> false, _ -> true);
   }
 
-  /// Creates a report that requires an execution result at the commitment level that `rules`
-  /// specify.
+  /// Creates a report for a sender with an RPC node. Success then requires an execution result at
+  /// the commitment level that `rules` specify.
   LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
     this(landing.history(), signatures, landing::hadAlreadyLanded, rules::isSatisfiedBy);
   }
@@ -73,7 +74,8 @@ final class LandingReport {
   }
 
   /// Prints one JSON line for each transaction that the history contains. The field `double` marks
-  /// a transaction that is repeated in the input or had already landed.
+  /// a transaction that is repeated in the input or had already landed. The field `dropped` lists
+  /// the slots of dead (abandoned) forks that included the transaction.
   void printJson(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {

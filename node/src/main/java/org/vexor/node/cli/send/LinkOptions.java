@@ -16,7 +16,8 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 
 /// The options of the cluster link, for commands that send transactions. A cluster link joins
-/// gossip and, if it has a TVU address, also receives blocks from turbine.
+/// gossip and, if it has a TVU address (the UDP address on which shreds arrive), also receives
+/// blocks from turbine.
 final class LinkOptions {
   /// The timeout of the IP echo request, which asks an entrypoint for the shred version and this
   /// host's public address.
@@ -39,7 +40,7 @@ final class LinkOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. On public clusters, only one node per IP address receives shreds")
+          "UDP address on which to receive shreds, so that transactions are confirmed from the received blocks; requires --entrypoint. Public clusters send shreds to only one node per IP address")
   private @Nullable String tvuBind;
 
   /// Whether gossip entrypoints are configured.
@@ -93,6 +94,7 @@ final class LinkOptions {
       tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
     }
     List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
+    // The empty arguments mean: no expected shred version, and no file that saves known peers.
     return switch (Bootstrap.learn(entrypointAddresses, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Learned learned ->
           Optional.of(

@@ -9,11 +9,12 @@ import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Runs the preflight simulation, which reports errors such as an unfunded fee payer that would
-/// otherwise appear as a timeout.
+/// Runs the preflight simulation: the RPC node simulates a transaction before it is sent. This
+/// reports errors, such as an unfunded fee payer, that would otherwise appear as a timeout.
 final class Preflight {
   /// Simulation errors that do not prevent sending. `BlockhashNotFound` can come from a lagging RPC
-  /// node that does not know a new blockhash yet.
+  /// node that does not know a new blockhash yet. `AlreadyProcessed` means that the transaction is
+  /// already in a block.
   private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
   private Preflight() {}

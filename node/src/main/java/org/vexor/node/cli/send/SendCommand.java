@@ -31,7 +31,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor send`: sends signed transactions to the leaders.
+/// `vexor send`: sends signed transactions to the leaders. A transaction has "landed" when it is
+/// included in a block. The sender is a [Landing] if there is an RPC node, and otherwise a
+/// [Broadcast].
 @Command(
     name = "send",
     description = {

@@ -40,6 +40,7 @@ final class TransactionText {
 
   private record Encoding(String name, Decoder decoder) {}
 
+  // Base64 is listed twice: with the standard alphabet, and with the URL-safe alphabet.
   private static final List<Encoding> ENCODINGS =
       List.of(
           new Encoding("JSON", TransactionText::decodeJsonBytes),

@@ -34,13 +34,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC.
+/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC. [Landing] is the
+/// sender, which tracks each transaction until it lands (is included in a block) or expires.
 @Command(
     name = "transfer",
     description = {
       "Sign SOL transfers, send them to the leaders over QUIC and wait for confirmation.",
       "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
-      "Each transfer includes a random reference key, as in Solana Pay, so that equal transfers with the same blockhash are not deduplicated."
+      "Each transfer lists a random extra account (a reference key, as in Solana Pay), so that equal transfers with the same blockhash are not deduplicated."
     },
     exitCodeList = {"1:A transfer failed or was not confirmed"},
     mixinStandardHelpOptions = true)
@@ -154,6 +155,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     return TransactionFiles.keypair("Solana CLI keypair", file);
   }
 
+  /// Signs and submits the transfers at the requested rate, and returns their signatures.
   private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey recipient)
       throws UserException {
     TransactionSigner signer =
@@ -263,6 +265,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     }
   }
 
+  /// Checks the options for `vexor config check`, without sending anything, and returns the keypair
+  /// if `--identity` is set.
   @Override
   public List<?> validate() throws UserException {
     return identity == null ? List.of() : List.of(TransactionFiles.keypair("--identity", identity));

@@ -76,6 +76,8 @@ public final class BlockText {
             ? ", %d with valid signatures"
                 .formatted(content.transactionSignaturesValid().getAsInt())
             : "");
+    // The "live" entries and transactions are those that remain part of the block. Under Alpenglow,
+    // a leader can switch to another parent within a slot, which discards the earlier entries.
     int discardedTransactions = content.transactions() - content.liveTransactions();
     if (content.liveEntries() < content.entries()) {
       out.printf(
@@ -90,6 +92,8 @@ public final class BlockText {
     }
   }
 
+  /// Prints the footer of an Alpenglow block: the software that produced the block, the time, and
+  /// the finalization certificate if there is one.
   private static void print(PrintWriter out, Footer footer) {
     long timeNs = footer.producerTimeNs();
     out.printf(
@@ -113,6 +117,7 @@ public final class BlockText {
     return text.replaceAll("\\p{C}", "?");
   }
 
+  /// Returns the first characters of a Merkle root, or `nothing` if there is no root.
   private static String abbreviate(Optional<?> root) {
     return root.map(value -> value.toString().substring(0, ROOT_PREFIX_LENGTH)).orElse("nothing");
   }

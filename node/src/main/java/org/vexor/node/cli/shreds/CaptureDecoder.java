@@ -20,22 +20,31 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reassembles the blocks of one shred capture. An instance cannot be reused for another capture.
-/// Not thread-safe.
+/// Reassembles the blocks of one shred capture, which is a recorded sequence of datagrams. An
+/// instance cannot be reused for another capture. Not thread-safe.
 public final class CaptureDecoder {
   private final Optional<LeaderCheck> leaderCheck;
   private final BlockAssembler assembler;
   private final List<BlockSummary> blocks = new ArrayList<>();
   private final Map<ShredRefusal, Integer> invalidShredCounts = new EnumMap<>(ShredRefusal.class);
   private final Map<Long, Integer> badSignaturesBySlot = new TreeMap<>();
+
+  /// How often the assembler has returned each outcome (such as accepted or duplicate) for a shred.
   private final Map<ShredFate, Integer> outcomeCounts = new EnumMap<>(ShredFate.class);
+
   private final MerkleHasher hasher = new MerkleHasher();
+
+  /// The shred that is being added; reused for each datagram.
   private final ShredView shred = new ShredView();
+
+  /// The Merkle root of [#shred]. It is not updated for legacy shreds, which have none.
   private final byte[] merkleRoot = new byte[Hash.LENGTH];
+
   private int datagramCount;
 
   /// Creates a decoder.
   ///
+  /// @param checks the optional checks to run on each block, such as proof-of-history verification
   /// @param leaderCheck verifies shred signatures; if empty, they are not verified
   public CaptureDecoder(BlockChecks checks, Optional<LeaderCheck> leaderCheck) {
     this.leaderCheck = leaderCheck;
@@ -97,7 +106,7 @@ public final class CaptureDecoder {
   }
 
   /// Whether the current shred has a valid leader signature; always true if no leader is
-  /// configured.
+  /// configured. The signature is the first field of a shred, at the offset `shred.base()`.
   private boolean passesLeaderCheck() {
     return leaderCheck
         .map(

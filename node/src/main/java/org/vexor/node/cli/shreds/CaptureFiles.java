@@ -21,13 +21,15 @@ public final class CaptureFiles {
 
   private CaptureFiles() {}
 
-  /// Streams the datagrams of a file to a sink.
+  /// Streams the datagrams of a file to a sink, and reports the progress.
   ///
+  /// @return a description of the capture, which [#warnIfTruncated] accepts
   /// @throws UserException if the file is unreadable or its format unknown
   public static Capture.Recognised read(Path file, DatagramSink sink) throws UserException {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
+    // A total of 0 means that the number of datagrams is unknown.
     try (var progress = Progress.of("datagrams read", 0)) {
       DatagramSink countingSink =
           datagram -> {

@@ -103,6 +103,8 @@ public final class DecodeCommand implements Callable<Integer> {
         .withSignatures(new Ed25519Verifier());
   }
 
+  /// Prints one line with the counts, by reason, of the rejected datagrams that no printed block
+  /// accounts for, or a line stating that the file has no datagrams. Prints nothing otherwise.
   private static void reportRejected(Path file, DecodedCapture decoded, PrintWriter err) {
     String reasons =
         Stream.of(

@@ -8,7 +8,9 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 
-/// Sends datagrams at a constant rate. Runs on the thread that owns the engine.
+/// Sends datagrams at a constant rate on a [PacketPort], which is a UDP port with a send queue. The
+/// port's [PacketEngine] transmits the queue when it is polled with `doWork()`. The sender does
+/// this polling itself, so it must run on the thread that owns the engine.
 public final class PacedSender {
   /// How long to sleep when no datagram is due or the port accepts none. It is short, so that the
   /// datagrams that become due in this time form only a small burst.
@@ -87,6 +89,7 @@ public final class PacedSender {
     }
     MemorySegment.copy(
         MemorySegment.ofArray(datagram), 0, port.sendSegment(), offset, datagram.length);
+    // high() and low() are the upper and lower 64 bits of the destination's 128-bit IP address.
     port.commit(datagram.length, destination.high(), destination.low(), destination.port());
     return true;
   }

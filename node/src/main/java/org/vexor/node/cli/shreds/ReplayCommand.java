@@ -56,7 +56,8 @@ final class ReplayCommand implements Callable<Integer> {
       names = "--loss",
       paramLabel = "FRACTION",
       defaultValue = "0",
-      description = "Injected packet loss, 0 to 1 (default ${DEFAULT-VALUE})")
+      description =
+          "Fraction of the datagrams to omit as injected packet loss, 0 to 1 (default ${DEFAULT-VALUE})")
   private double loss;
 
   @Option(names = "--shuffle", description = "Send the datagrams in random order")
@@ -113,7 +114,9 @@ final class ReplayCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), message);
   }
 
+  /// Sends the datagrams of `plan` from an ephemeral UDP port, and returns that port's counters.
   private TrafficCounters send(ReplayPlan plan, Endpoint destination) throws UserException {
+    // The engine only sends, so it gets just 2 receive buffers (frames), and 64 send buffers.
     try (PacketEngine engine =
         new ChannelEngine(
             EngineOptions.DEFAULT

@@ -16,7 +16,8 @@ public final class PacedLoad {
   /// sending, at about 20 µs each.
   private static final int MAX_PRESIGNED = 200_000;
 
-  /// The maximum number of pending transactions when the rate is 0 (unlimited).
+  /// The maximum number of pending transactions (submitted, but without an outcome yet) when the
+  /// rate is 0, which means unlimited.
   private static final int MAX_PENDING = 8_192;
 
   private static final long POLL_INTERVAL_NS = 100_000;
@@ -31,9 +32,10 @@ public final class PacedLoad {
 
   /// Creates the load, and signs the first transfers in advance.
   ///
+  /// @param transfers generates the signed transfers
   /// @param targets the servers to which every transfer is sent
   /// @param count the number of transfers; at least 1
-  /// @param rate transactions per second; 0 sends as fast as they are acknowledged
+  /// @param rate the number of transfers per second; 0 sends as fast as they are acknowledged
   public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {
     this.transfers = transfers;
     this.targets = List.copyOf(targets);
@@ -47,6 +49,7 @@ public final class PacedLoad {
 
   private SendRequest signNextRequest() {
     Transaction transfer = transfers.next();
+    // NO_LIMIT means that the request has no last valid slot.
     return SendRequest.of(
             transfer.signatures().getFirst(), transfer.toByteArray(), SendRequest.NO_LIMIT)
         .withTargets(targets);
@@ -76,6 +79,8 @@ public final class PacedLoad {
     return Math.max(seconds, 1 / NS_PER_SECOND);
   }
 
+  /// Waits until the next transfer is due or, at an unlimited rate, until fewer than [#MAX_PENDING]
+  /// are pending.
   private void awaitNextSend(TransactionSender sender, long startNs, int sentCount) {
     if (rate == 0) {
       while (sender.pending() >= MAX_PENDING) {

@@ -15,6 +15,8 @@ public final class ServeReport {
   private final TpuServer server;
   private final Pubkey identity;
   private long elapsedSeconds;
+
+  /// The total number of received transactions at the previous [#intervalReport].
   private long previousTotal;
 
   public ServeReport(TpuServer server, Pubkey identity) {

@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor tpu send`: load-tests TPU ports with signed transactions.
+/// `vexor tpu send`: load-tests TPU ports, on which validators receive transactions, with signed
+/// transfers.
 @Command(
     name = "send",
     description = {
@@ -55,7 +56,7 @@ final class TpuSendCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "[KEY@]HOST:PORT",
       description =
-          "TPU QUIC addresses, each of which receives every transaction; KEY@ verifies the server's identity")
+          "TPU QUIC addresses, each of which receives every transaction; with the prefix KEY@, the server must have the identity (public key) KEY")
   private List<String> to = List.of();
 
   @Option(
@@ -145,7 +146,7 @@ final class TpuSendCommand implements Callable<Integer> {
   }
 
   /// Records the error when connecting to a target fails, and removes it when the target connects.
-  /// Called with the connection cache's lock held.
+  /// The sender's QUIC connection cache calls this method with its lock held.
   private void onConnectionEvent(CacheEvent event, Target target, String detail) {
     String address = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
@@ -172,6 +173,7 @@ final class TpuSendCommand implements Callable<Integer> {
       Selection backendSelection,
       SendMeter meter)
       throws UserException {
+    // The sender uses 1 event loop and 1 local UDP port.
     try (MasqueOptions.Outbound outbound = masque.open(spec.commandLine().getErr());
         PortLoops loops =
             busyPoll
@@ -188,6 +190,7 @@ final class TpuSendCommand implements Callable<Integer> {
                 routes.paths().timer(),
                 new SplittableRandom(),
                 this::onConnectionEvent)) {
+      // Start connecting to the targets before the first transaction is submitted.
       sender.warm(targets);
       return new SendResult(sender.counters(), load.send(sender, waitSeconds));
     } catch (PortException | IllegalStateException e) {
@@ -204,9 +207,10 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns the sender's options. Resending is disabled, so that losses appear in the report. A
-  /// target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present any
-  /// certificate.
+  /// Returns the sender's options. Resending is disabled, so that losses appear in the report. All
+  /// transactions may be pending at once, and each target's queue holds at least one second of
+  /// them. A target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present
+  /// any certificate.
   private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)

@@ -31,7 +31,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor tpu serve`: a TPU server that counts and discards transactions.
+/// `vexor tpu serve`: a TPU server, the QUIC server on which a validator receives transactions.
+/// This one only counts and discards them.
 @Command(
     name = "serve",
     description = {
@@ -43,7 +44,8 @@ import picocli.CommandLine.Spec;
 final class TpuServeCommand implements Callable<Integer>, Validated {
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
-  /// The size limit of version 1 transactions (Agave, tpu_config.rs).
+  /// The size limit of transactions in the version 1 format, which is the largest (Agave,
+  /// tpu_config.rs).
   private static final int MAX_TRANSACTION_BYTES = 4_096;
 
   private static final int MAX_CORES = 256;
@@ -61,7 +63,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "Stake distribution, in any format of 'vexor run --stakes'; unstaked clients are limited to 200 transactions per second")
+          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', or 'KEY LAMPORTS' lines; unstaked clients are limited to 200 transactions per second")
   private @Nullable Path stakesFile;
 
   @Option(
@@ -92,7 +94,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "Event loops that share the port with SO_REUSEPORT; each connection stays on one (default ${DEFAULT-VALUE})")
+          "Number of event loops, which share the port with SO_REUSEPORT; each connection stays on one loop (default ${DEFAULT-VALUE})")
   private int cores;
 
   @Option(
@@ -135,8 +137,9 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// Validates `--cores` and selects the packet backend. AF_XDP can serve QUIC on only one core, so
-  /// with several cores `auto` selects UDP sockets.
+  /// Validates `--cores` and selects the packet I/O backend; `selection.wanted()` is the value of
+  /// `--backend`. AF_XDP can serve QUIC on only one core, so with several cores `auto` selects UDP
+  /// sockets.
   private Selection selectBackend(Endpoint listenAddress) throws UserException {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
@@ -176,6 +179,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
         ServerLimits.DEFAULT
             .withTransactionBytes(MAX_TRANSACTION_BYTES)
             .withNewConnections(perMinute, ServerLimits.DEFAULT.newPerSecond());
+    // 0 keeps the defaults. Any other value limits both staked identities and unstaked IP
+    // addresses.
     return perPeer == 0 ? limits : limits.withConnectionsOfOne(perPeer, perPeer);
   }
 
@@ -201,6 +206,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     stop.markFinished();
   }
 
+  /// Checks the options for `vexor config check`, without starting the server, and returns the
+  /// parsed stakes.
   @Override
   public List<?> validate() throws UserException {
     return List.of(readStakes());

@@ -70,6 +70,7 @@ public final class TransferLoad {
   /// Returns the length of the longest memo with which a transaction has at most `bytes` bytes, or
   /// a negative number if not even an empty memo fits.
   private int memoLengthFor(int bytes) {
+    // Measure a transfer of 1 lamport without a memo (-1).
     int minBytes = signTransfer(1, -1).lengthBytes();
     if (bytes < minBytes || bytes > MAX_V1_BYTES) {
       throw new IllegalArgumentException(

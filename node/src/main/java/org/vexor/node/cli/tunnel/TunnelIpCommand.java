@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     description = {
       "Create a VPN interface through a proxy (CONNECT-IP).",
       "Example: vexor tunnel ip --proxy proxy.example:443 --auth credentials",
-      "The LAN and inbound connections such as SSH stay direct. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
+      "LAN traffic and inbound connections such as SSH bypass the tunnel. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
     },
     mixinStandardHelpOptions = true)
 final class TunnelIpCommand implements Callable<Integer> {
@@ -28,7 +28,8 @@ final class TunnelIpCommand implements Callable<Integer> {
       names = "--tun",
       paramLabel = "NAME",
       defaultValue = "vexor%d",
-      description = "Name of the TUN interface (default: the first free vexorN)")
+      description =
+          "Name of the TUN interface (default: the first unused name of vexor0, vexor1 and so on)")
   private String name = "";
 
   @Option(
@@ -50,8 +51,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       names = "--route",
       paramLabel = "CIDR",
       description =
-          "Route only this part of the proxy's routes into the tunnel; repeatable (default: "
-              + "all)")
+          "Route only this network into the tunnel, within the routes that the proxy advertises; repeatable (default: all advertised routes)")
   private List<String> routes = List.of();
 
   @Option(
@@ -81,6 +81,8 @@ final class TunnelIpCommand implements Callable<Integer> {
 
   TunnelIpCommand() {}
 
+  /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
+  /// is not routed into the tunnel.
   @Override
   public Integer call() throws UserException {
     UriTemplate template;

@@ -35,7 +35,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options, output and signal handling that the `vexor tunnel` commands share.
+/// The options, output and signal handling that the `vexor tunnel` commands share. Each command
+/// supplies a [TunnelMode], which feeds one kind of local traffic (UDP ports, SOCKS, transparent
+/// proxy or IP) into the MASQUE proxy client.
 final class TunnelSession {
   /// The additional time that a shutdown may take to restore the host's network settings.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
@@ -121,7 +123,8 @@ final class TunnelSession {
 
   private static MonitoringSources monitoringSources(
       Components components, Supplier<Map<String, Number>> metrics) throws UserException {
-    // The dashboard's traffic data is polled once per second (every 2 ticks of 500 ms).
+    // The dashboard's traffic data is polled at an interval of 2, in units of 500 ms. The tunnel
+    // counts as ready unless a component's state is worse than DEGRADED.
     return new MonitoringSources(
         MetricsOption.createFeed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),

@@ -32,16 +32,14 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       paramLabel = "ADDR:PORT",
       defaultValue = "127.0.0.1:1080",
       description =
-          "SOCKS5 listen address; needs --socks-auth unless it is loopback (default: "
-              + "${DEFAULT-VALUE})")
+          "SOCKS5 listen address; needs --socks-auth unless it is loopback (default: ${DEFAULT-VALUE})")
   private String listen = "";
 
   @Option(
       names = "--socks-auth",
       paramLabel = "FILE|NAME:PASSWORD",
       description =
-          "Credentials required from SOCKS clients: a file with 'basic NAME PASSWORD', or "
-              + "NAME:PASSWORD (default: none)")
+          "Credentials required from SOCKS clients: a file with 'basic NAME PASSWORD', or NAME:PASSWORD (default: none)")
   private @Nullable String socksAuth;
 
   @Option(
@@ -49,7 +47,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       paramLabel = "N",
       defaultValue = "1024",
       description =
-          "Maximum number of TCP connections, and of UDP flows per SOCKS UDP association (default: ${DEFAULT-VALUE})")
+          "Maximum number of TCP connections; the same limit applies separately to the UDP flows of each SOCKS UDP association (default: ${DEFAULT-VALUE})")
   private int tunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();
@@ -77,6 +75,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
               + listenAddress
               + " is not a loopback address, so authentication is required: set --socks-auth");
     }
+    // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
     var limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
     return session.run(
         (proxy, events) -> new SocksMode(proxy, events, listenAddress, limits, login));
@@ -93,6 +92,8 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
     };
   }
 
+  /// Checks the options for `vexor config check`, without connecting, and returns the parsed
+  /// credentials.
   @Override
   public List<?> validate() throws ConfigException {
     return List.of(login());

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     description = {
       "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
       "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
-      "The LAN, the host's name servers, and inbound and open connections stay direct. Needs root and nft; the rules are removed on exit."
+      "The LAN, the host's name servers, and inbound and already open connections bypass the tunnel. Needs root and nft; the rules are removed on exit."
     },
     mixinStandardHelpOptions = true)
 final class TunnelTransparentCommand implements Callable<Integer> {
@@ -25,14 +25,13 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       names = "--route",
       paramLabel = "CIDR",
       description =
-          "Capture only this destination; repeatable (default: all traffic that takes the default "
-              + "route)")
+          "Tunnel only traffic to this network; repeatable (default: all traffic that takes the default route)")
   private List<String> routes = List.of();
 
   @Option(
       names = "--except",
       paramLabel = "CIDR",
-      description = "Do not capture this destination; repeatable")
+      description = "Do not tunnel traffic to this network; repeatable")
   private List<String> exceptions = List.of();
 
   @Option(
@@ -40,18 +39,21 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "4096",
       description =
-          "Maximum number of TCP connections, and of UDP flows (default: ${DEFAULT-VALUE})")
+          "Maximum number of TCP connections; the same limit applies separately to UDP flows (default: ${DEFAULT-VALUE})")
   private int tunnels;
 
   @Option(
       names = "--no-containers",
-      description = "Do not capture traffic that this host forwards from bridges")
+      description =
+          "Do not tunnel containers' traffic, that is, traffic that this host forwards from bridge interfaces")
   private boolean noContainers;
 
   @Mixin private TunnelSession session = new TunnelSession();
 
   TunnelTransparentCommand() {}
 
+  /// Runs the tunnel. The proxy client's own sockets carry a firewall mark, so that their traffic
+  /// is not redirected into the tunnel.
   @Override
   public Integer call() throws UserException {
     List<Network> includedNetworks;
@@ -60,6 +62,8 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     try {
       includedNetworks = routes.stream().map(Network::parse).toList();
       excludedNetworks = exceptions.stream().map(Network::parse).toList();
+      // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP
+      // flow.
       limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -48,7 +48,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1024",
       description =
-          "Maximum number of local senders per port; beyond it the least recently used is evicted (default: ${DEFAULT-VALUE})")
+          "Maximum number of tunnels per --listen port, one for each local sender; at the limit, the least recently used tunnel is closed (default: ${DEFAULT-VALUE})")
   private int tunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();

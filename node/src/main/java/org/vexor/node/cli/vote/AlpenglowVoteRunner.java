@@ -23,7 +23,9 @@ import org.vexor.turbine.verify.SlotLeaders;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Implements `vexor vote send` for Alpenglow: it opens the vote history, fetches the validator
+/// Implements `vexor vote send` for Alpenglow consensus, in which votes are sent directly to the
+/// other validators. (In the older Tower consensus, votes are transactions.) This class opens
+/// the vote history (the record of sent votes, which prevents double votes), fetches the validator
 /// set, joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
 final class AlpenglowVoteRunner {
   private final LandingOptions clusterOptions;
@@ -49,7 +51,9 @@ final class AlpenglowVoteRunner {
 
   /// Sends a vote to the validator set.
   ///
+  /// @param identity the validator's identity
   /// @param voter the vote account's authorized voter
+  /// @param timeout how long to wait for validators to be found and connected
   /// @return the exit code: 0 if at least one validator was reached, otherwise 1
   int send(
       Vote vote,
@@ -81,10 +85,12 @@ final class AlpenglowVoteRunner {
                   () ->
                       new UserException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
+      // The root is the last finalized slot that the history has recorded, or -1 if there is none.
       if (history.votes().isEmpty() && history.root() < 0) {
         warnOfNewHistory(historyDirectory, messages);
       }
-      // Only gossip is needed, so pass a placeholder leader schedule and ignore blocks.
+      // The cluster link can also receive blocks, but only gossip is needed here. Pass a
+      // placeholder leader schedule, and a listener that ignores blocks.
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
       var sender =
           new AlpenglowVoteSender(identity, voter, history, link.shredVersion(), validatorSet);

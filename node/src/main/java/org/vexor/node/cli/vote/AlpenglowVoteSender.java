@@ -26,8 +26,13 @@ import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.voter.Admission;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Sends one Alpenglow vote to the validator set, after recording it in the vote history. The vote
-/// is sent to each validator as soon as that validator is found in gossip and connected.
+/// Sends one Alpenglow vote to the validator set, after recording it in the vote history, which
+/// prevents double votes. The vote is sent to each validator as soon as that validator is found in
+/// gossip and connected.
+///
+/// Votor is Alpenglow's voting protocol, and a [VotorDialler] maintains the outbound QUIC
+/// connections for it. A validator counts as "reached" if it keeps its connection open for
+/// [#REJECTION_WAIT_NS] after the last copy of the vote.
 public final class AlpenglowVoteSender {
   /// The interval between copies of the vote. While the copies are being sent, gossip and the
   /// connections are checked at the same interval.
@@ -85,9 +90,11 @@ public final class AlpenglowVoteSender {
 
   /// Creates a sender.
   ///
-  /// @param voter the vote account's authorized voter
+  /// @param identity the sending validator's identity
+  /// @param voter the vote account's authorized voter, from which the BLS signing key is derived
   /// @param history the vote account's history, which the caller must close
-  /// @param validatorSet the validator set of the vote's epoch
+  /// @param validatorSet the validator set of the vote's epoch; a validator's rank is its index in
+  ///   this set
   public AlpenglowVoteSender(
       Keypair identity,
       Keypair voter,

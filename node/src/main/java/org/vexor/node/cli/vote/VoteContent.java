@@ -12,12 +12,14 @@ import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
 import picocli.CommandLine.Option;
 
-/// The mutually exclusive options that specify a vote.
+/// The mutually exclusive options of `vexor vote send` that specify the vote. The help of each
+/// option starts with the consensus protocol that it applies to, Tower or Alpenglow.
 final class VoteContent {
   @Option(
       names = "--like",
       paramLabel = "FILE|BASE64",
-      description = "Tower: vote transaction, of any vote account, whose TowerSync is copied")
+      description =
+          "Tower: existing vote transaction, of any vote account, whose vote (the TowerSync instruction data) is copied")
   private @Nullable String like;
 
   @Option(

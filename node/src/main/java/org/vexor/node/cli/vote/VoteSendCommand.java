@@ -42,14 +42,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor vote send`: sends one Alpenglow vote, or a copy of a Tower vote.
+/// `vexor vote send`: sends one vote. With Alpenglow consensus, the vote goes directly to the other
+/// validators. With Tower consensus, it is a copy of an existing vote, which is sent to the leaders
+/// as a transaction and has "landed" when it is included in a block.
 @Command(
     name = "send",
     description = {
       "Send one vote, with double-vote protection.",
       "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
       "Vexor does not replay blocks, so you specify the vote. On Alpenglow, use --notarize, --finalize or --skip; the vote is sent to the whole validator set.",
-      "On Tower, use --like; the vote is sent to the next leaders, by default over UDP, and the command waits up to 60 seconds for it to land.",
+      "On Tower, use --like to copy an existing vote; the vote is sent to the next leaders, by default over UDP, and the command waits up to 60 seconds for it to land in a block.",
       "On Tower, leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
       "On Alpenglow, the vote history in --guard rejects a vote that conflicts with an earlier one. On Tower, it rejects a second vote for a slot, and a vote for a lower slot or with a lower root."
     },
@@ -106,7 +108,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--vote-gossip",
       description =
-          "Tower: also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
+          "Tower: also push the vote to gossip; requires --entrypoint. The command joins gossip as --identity, so no other node may be running with that identity")
   private boolean gossip;
 
   @Option(
@@ -216,6 +218,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
         out.flush();
         yield 1;
       }
+      // No leader is known to send the vote to.
       case VoteOutcome.NobodyKnown noLeader -> {
         out.println("not sent, and not recorded: " + noLeader.troubles());
         out.flush();
@@ -276,6 +279,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     return false;
   }
 
+  /// Checks the options for `vexor config check`, without sending anything, and returns the
+  /// keypairs that they name.
   @Override
   public List<?> validate() throws UserException {
     var keypairs = new ArrayList<Keypair>();

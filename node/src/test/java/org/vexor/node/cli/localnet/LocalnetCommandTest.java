@@ -28,7 +28,8 @@ final class LocalnetCommandTest {
     assertTrue(shreds.path("lost_by_injection").asLong() > 0, run.out());
     assertEquals("start", mapper.readTree(lines.getFirst()).path("event").asText());
     assertTrue(lines.stream().anyMatch(line -> line.contains("\"event\":\"discovered\"")));
-    // A slot that was reported can later be skipped by votes, and then does not count as produced.
+    // A slot that has a "slot" event can later get a "skipped" event, if the cluster votes to skip
+    // it. It then does not count as produced.
     Set<Long> producedSlots = new HashSet<>();
     for (String line : lines) {
       JsonNode event = mapper.readTree(line);

@@ -65,6 +65,7 @@ final class LocalnetRpcTest {
     JsonNode response = client.call("getRankMap", 1);
     assertTrue(response.at("/context/slot").isIntegralNumber(), response.toString());
     RankMap validatorSet = RankMapJson.parse(response.path("value"));
+    // The localnet has three validators.
     assertEquals(3, validatorSet.validators().size());
     assertEquals(response.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
     assertEquals(
@@ -75,6 +76,7 @@ final class LocalnetRpcTest {
         "a slot of another epoch must have no rank map");
     JsonNode genesisCertificate = client.call("getAgGenesisCert");
     assertEquals(0, genesisCertificate.at("/block/slot").asLong(-1));
+    // A block ID has 32 bytes, and an uncompressed BLS signature has 192.
     assertEquals(32, genesisCertificate.at("/block/blockId").size());
     assertEquals(192, genesisCertificate.at("/signature/signature").size());
   }
@@ -99,6 +101,7 @@ final class LocalnetRpcTest {
     assertEquals(SOL - 5_000, processedBalance(payer.pubkey()));
     RpcException insufficientFunds =
         assertThrows(RpcException.class, () -> sendTransfer(payer, payee, SOL));
+    // Error 1 of the system program means insufficient funds.
     assertTrue(
         insufficientFunds.toString().contains("custom program error: 0x1"),
         insufficientFunds.toString());
@@ -109,6 +112,7 @@ final class LocalnetRpcTest {
                 payee.toString(),
                 Map.of("encoding", "base64", "commitment", "processed"))
             .path("value");
+    // The owner is the system program.
     assertEquals("11111111111111111111111111111111", account.path("owner").asText());
     assertEquals(SOL, account.path("lamports").asLong());
   }
@@ -117,6 +121,8 @@ final class LocalnetRpcTest {
   void simulatingInvalidBase58IsAnInvalidParamsError() {
     RpcException error =
         assertThrows(RpcException.class, () -> client.call("simulateTransaction", "0OIl"));
+    // -32602 is the JSON-RPC code for invalid parameters; said() is the error message of the
+    // server.
     assertEquals(-32602, error.code(), error.toString());
     assertTrue(error.said().startsWith("invalid base58 encoding"), error.toString());
   }

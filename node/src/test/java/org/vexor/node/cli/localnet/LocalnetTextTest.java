@@ -13,6 +13,8 @@ final class LocalnetTextTest {
   /// Returns the last summary line of a run with these numbers of complete blocks and skipped
   /// slots.
   private static String lastSummaryLine(long blocks, long skipped) {
+    // The run has 2 nodes and 16 planned slots. All shred and transaction counters and all times
+    // are 0.
     var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
     return LocalnetText.summaryLines(
             new LocalnetSummary(

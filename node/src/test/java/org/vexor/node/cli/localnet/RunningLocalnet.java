@@ -16,8 +16,9 @@ import org.vexor.localnet.SlotReport;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
-/// A running localnet for tests, with three nodes by default. The nodes have QUIC TPU ports, and
-/// JSON-RPC and WebSocket share one port. The localnet runs until it is closed.
+/// A running localnet (a cluster in this process) for tests, with three nodes by default. The nodes
+/// have QUIC TPU ports, and JSON-RPC and WebSocket share one port. The localnet runs until it is
+/// closed.
 public final class RunningLocalnet implements AutoCloseable {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 
@@ -37,7 +38,8 @@ public final class RunningLocalnet implements AutoCloseable {
   private final Thread thread;
   private final RpcServer server;
 
-  /// Starts three nodes with the default rules, which keep no accounts.
+  /// Starts three nodes with the default rules: Tower consensus and no account state, so that every
+  /// valid transaction is included without being executed.
   public RunningLocalnet() {
     this(LocalnetRules.DEFAULT);
   }
@@ -64,6 +66,7 @@ public final class RunningLocalnet implements AutoCloseable {
   /// Starts a JSON-RPC server for this localnet on a free port. The caller must close it.
   public RpcServer startRpcServer() {
     try {
+      // The last argument is the version that getVersion reports.
       return RpcServer.start(
           new LocalnetRpc(localnet),
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

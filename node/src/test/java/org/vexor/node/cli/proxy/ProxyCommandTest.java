@@ -17,7 +17,7 @@ final class ProxyCommandTest {
 
   @Test
   void printsItsTemplateAndCaAndExits() {
-    Path pkiDirectory = directory.resolve("own");
+    Path pkiDirectory = directory.resolve("pki");
     CliRun run =
         CliRun.of(
             "proxy",
@@ -42,8 +42,8 @@ final class ProxyCommandTest {
     Path misspelledConfig =
         Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
     Path authWithoutPassword = Files.writeString(directory.resolve("auth"), "basic bob\n");
-    Path emptyAuth = Files.writeString(directory.resolve("nobody"), "# none\n");
-    String pkiDirectory = directory.resolve("own").toString();
+    Path emptyAuth = Files.writeString(directory.resolve("empty-auth"), "# none\n");
+    String pkiDirectory = directory.resolve("pki").toString();
     String loopback = "127.0.0.1:0";
     String[][] invalidArguments = {
       {},

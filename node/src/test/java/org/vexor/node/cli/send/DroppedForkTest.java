@@ -36,9 +36,10 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests sending transactions through an RPC node whose validator repeatedly produces blocks that
-/// the cluster abandons (dead forks). The first node serves RPC. Every two seconds during the first
-/// minute, a fault is injected that isolates this node during its next leader window.
+/// Tests [Landing], the transaction sender, with an RPC node whose validator repeatedly produces
+/// blocks that the cluster abandons (dead forks). The first node serves RPC. Every two seconds
+/// during the first minute, a fault is injected that isolates this node during its next leader
+/// window, which is its next run of consecutive leader slots.
 final class DroppedForkTest {
   private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int BATCH_SIZE = 20;
@@ -47,7 +48,8 @@ final class DroppedForkTest {
   private static final long BATCH_INTERVAL_NS = 100_000_000;
   private static final long TIMEOUT_NS = 400_000_000_000L;
 
-  /// With this seed the first node has a fifth of the stake.
+  /// The options of the cluster. Its stakes are derived from the seed; with seed 3, the first node
+  /// has a fifth of the stake, so the others can finalize blocks without it.
   private static final LocalnetOptions OPTIONS =
       LocalnetOptions.DEFAULT
           .withSeed(3)
@@ -138,6 +140,9 @@ final class DroppedForkTest {
     return signatures;
   }
 
+  /// Asserts that each transfer either landed (stage `SEEN`) in exactly the one block of `chain`
+  /// that its history names, or expired and is in none. A history's `dropped()` lists the slots of
+  /// the dead forks that included the transfer.
   private static void assertOutcomes(List<TransactionStory> stories, List<SeenBlock> chain) {
     int deadForkTransferCount = 0;
     for (TransactionStory story : stories) {

@@ -19,8 +19,10 @@ final class LandingLatencyTest {
   private static final TpuTarget LEADER =
       new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9));
 
-  /// The history of a transaction that was sent in slot 100 and landed in `slot`.
+  /// Returns the history of a transaction that was sent in slot 100 and landed (was included in a
+  /// block) in `slot`.
   private static Optional<TransactionStory> landedIn(long slot) {
+    // Capacity 16, a clock that stays at 0, current slot 100, and no known slot leaders.
     var history =
         new TransactionHistory(16, () -> 0, () -> 100, _ -> Optional.empty(), HistoryListener.NONE);
     Signature signature = Signature.of(new byte[Signature.LENGTH]);

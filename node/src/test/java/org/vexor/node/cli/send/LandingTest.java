@@ -45,7 +45,8 @@ import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
 /// Tests [Landing], the transaction sender, when it gets its cluster data only from RPC and sends
-/// to a localnet over QUIC.
+/// to a localnet over QUIC. A transaction has "landed" when it is included in a block, which its
+/// history records as the stage `SEEN`.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;
@@ -105,6 +106,7 @@ final class LandingTest {
       LandingReport report = new LandingReport(landing, signatures, LandingRules.DEFAULT);
       assertTrue(report.isSuccess());
       assertTrue(reportText(report).startsWith("20 transactions: 20 landed"), reportText(report));
+      // Slot notifications must have arrived over the WebSocket.
       assertTrue(landing.slotsHeard() > 0);
       assertDuplicatesAreReported(signatures.getFirst());
     }
@@ -129,6 +131,8 @@ final class LandingTest {
       Signature landedSignature = submitTransfers(landing, rpc).getFirst();
       await(() -> landing.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
+      // Record twice as many transactions as the history keeps (DEFAULT_STORIES), to evict the
+      // first.
       int lastNumber = 2 * TransactionHistory.DEFAULT_STORIES;
       for (int i = 0; i <= lastNumber; i++) {
         landing.landedBefore(numberedSignature(i), status);

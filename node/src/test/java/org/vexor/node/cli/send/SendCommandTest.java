@@ -55,6 +55,7 @@ final class SendCommandTest {
               cluster.localnet().entrypoint().toString(),
               Base64.getEncoder().encodeToString(transfer.toByteArray()));
       assertEquals(1, run.exitCode(), () -> run.out() + run.err());
+      // Each of the localnet's three validators must acknowledge the transaction.
       assertEquals(
           3,
           run.out().lines().filter(line -> line.startsWith("acknowledged ")).count(),

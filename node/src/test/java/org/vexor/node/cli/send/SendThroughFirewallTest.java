@@ -13,8 +13,9 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests `vexor tpu send` with MASQUE fallback. The sender runs in one network namespace, and a TPU
-/// server (the leader) and a proxy run in another. A firewall blocks the direct path to the leader.
+/// Tests `vexor tpu send` with MASQUE fallback. The sender runs in one network namespace,
+/// `hosts.left()`. A TPU server (the leader) and a proxy run in another, `hosts.right()`, whose
+/// address is 10.77.0.2. A firewall blocks the direct path to the leader.
 @RequiresRoot
 final class SendThroughFirewallTest {
   private static final int LEADER_PORT = 22_009;
@@ -68,6 +69,7 @@ final class SendThroughFirewallTest {
                 "--allow",
                 hosts.right().ipv4() + "/32")) {
       blockDirectPath(hosts);
+      // Wait for the "allowed" line, which ends the start-up output of the proxy.
       proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  allowed")));
       leader.await(() -> !leader.out().isEmpty() || !leader.err().isEmpty());
       try (VexorProcess sender = startSender(hosts)) {

@@ -100,6 +100,7 @@ final class TransactionFilesTest {
 
   @Test
   void importsAKeyExportedFromAWallet() throws Exception {
+    // A wallet exports a keypair as 64 bytes: the 32-byte seed, then the 32-byte public key.
     byte[] keypairBytes = new byte[64];
     Arrays.fill(keypairBytes, 0, 32, (byte) 7);
     Keypair keypair = Keypair.fromSeed(Arrays.copyOf(keypairBytes, 32));
@@ -110,6 +111,7 @@ final class TransactionFilesTest {
     CliRun run = CliRun.of("keygen", file.toString(), "--from", exported.toString());
     assertTrue(run.out().contains(keypair.publicKey().toString()), run.err());
     assertTrue(KeypairFile.read(file).publicKey().equals(keypair.publicKey()));
+    // The error message for a truncated key must not reveal the key.
     Files.writeString(exported, secret.substring(0, 80));
     CliRun truncatedKeyRun = CliRun.of("keygen", file.toString(), "--from", exported.toString());
     assertFalse(truncatedKeyRun.err().contains(secret.substring(0, 8)), truncatedKeyRun.err());

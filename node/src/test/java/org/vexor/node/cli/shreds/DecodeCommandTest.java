@@ -207,8 +207,9 @@ final class DecodeCommandTest {
 
   @Test
   void malformedShredsAndOtherPacketsGiveAtMostOneErrorLine() throws IOException {
-    // The lengths of a common shred header, a gossip ping, a minimal transaction and a data shred.
-    // In each packet, byte 0 is the message type of a ping and byte 64 is the shred variant.
+    // The lengths are those of a common shred header, a gossip ping, a minimal transaction and a
+    // data shred. In each packet, byte 0 is set to 4, the message type of a ping, and byte 64,
+    // which holds a shred's variant (its type), is set to valid and invalid values.
     for (int length : new int[] {83, 132, 134, 1203}) {
       for (int variant : new int[] {0x00, 0x66, 0x80, 0x90, 0x96, 0xa5}) {
         byte[] packet = new byte[length];

@@ -23,8 +23,12 @@ final class PacedSenderTest {
   private static final List<byte[]> DATAGRAMS =
       IntStream.range(0, 300).mapToObj(i -> new byte[] {(byte) i, (byte) (i >> 8), 5}).toList();
 
+  /// The simulated clock, which advances only when the sender sleeps.
   private long nowNs;
+
   private final MemoryNetwork network = new MemoryNetwork(1, () -> nowNs);
+
+  /// An engine with 64 receive buffers and only 16 send buffers, so that its send queue fills up.
   private final PacketEngine senderEngine =
       network.engine(EngineOptions.DEFAULT.withMaxPayloadBytes(1472).withFrames(64, 16));
   private final PacketEngine receiverEngine = network.engine(EngineOptions.DEFAULT);

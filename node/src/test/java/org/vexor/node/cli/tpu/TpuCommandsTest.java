@@ -69,6 +69,7 @@ final class TpuCommandsTest {
     assertTrue(sendRun.out().contains("\"acknowledged\":300"), sendRun.out());
     CliRun serveRun = serveFuture.get(30, TimeUnit.SECONDS);
     assertEquals(0, serveRun.exitCode(), serveRun.err());
+    // The server must count one connection from a staked client.
     assertTrue(serveRun.out().contains("\"staked\":1"), serveRun.out());
     assertTrue(serveRun.out().contains("\"received\":300"), serveRun.out());
   }

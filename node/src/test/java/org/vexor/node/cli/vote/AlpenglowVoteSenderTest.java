@@ -55,6 +55,8 @@ final class AlpenglowVoteSenderTest {
           senderIdentity.publicKey()::equals,
           (_, datagram) -> received.add(datagram));
 
+  /// Returns the validator set of epoch 0, in which both validators have a stake of 50 and use
+  /// their identity as their vote account.
   private RankMap createValidatorSet() {
     List<RankedValidator> validators = new ArrayList<>();
     for (Keypair identity : List.of(senderIdentity, peerIdentity)) {
@@ -134,6 +136,7 @@ final class AlpenglowVoteSenderTest {
                   return Map.of(peerIdentity.publicKey(), server.localAddress());
                 },
                 TIMEOUT);
+    // Reached: 0 validators; in the set: 1 other; found in gossip: 1; reached stake: 0 %.
     assertEquals(
         new AlpenglowVoteSender.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
   }

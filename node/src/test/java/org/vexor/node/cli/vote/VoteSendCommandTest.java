@@ -80,6 +80,7 @@ final class VoteSendCommandTest {
 
   @Test
   void towerVotesAreRejectedOnAnAlpenglowCluster() {
+    // A minimal Tower vote: slot 8 with one confirmation, no root and no timestamp.
     var tower =
         new TowerSync(
             OptionalLong.empty(),
