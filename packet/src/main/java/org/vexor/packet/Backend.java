@@ -1,7 +1,7 @@
 package org.vexor.packet;
 
-/// The I/O mechanisms that a [PacketEngine] can use. The first three reach the network directly and
-/// are listed in order of preference, fastest first.
+/// The I/O mechanisms that a [PacketEngine] can use. [#AF_XDP], [#IO_URING] and [#UDP] reach the
+/// network directly, and are declared in order of preference, fastest first.
 public enum Backend {
   /// AF_XDP sockets, which bypass the kernel's network stack.
   AF_XDP("AF_XDP"),

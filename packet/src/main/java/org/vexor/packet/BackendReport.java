@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the backend that an engine uses, and why preferred backends were not selected.
+/// Describes the backend (I/O mechanism) that a [PacketEngine] uses, and why preferred backends
+/// were not selected.
 ///
 /// @param backend the backend in use
-/// @param mode a backend-specific mode, such as `DatagramChannel` or `native, copy`
+/// @param mode a backend-specific mode, such as `DatagramChannel`, or `native, copy` for AF_XDP
+///   with native XDP and without zero-copy
 /// @param device the network device that the backend is bound to, if any
 /// @param since when the backend became active
 /// @param attempts the backends that were tried or skipped, in order of preference, including the
@@ -65,8 +67,9 @@ public record BackendReport(
   /// @param networkInterface the interface name
   /// @param driver the driver name, or empty if unknown
   /// @param queues the IDs of the receive queues in use
-  /// @param modeAsked the requested mode, such as `auto` or `native`
-  /// @param modeObtained the mode that the kernel reports, such as `native, copy`
+  /// @param modeAsked the requested XDP mode, such as `auto` or `native`
+  /// @param modeObtained the XDP mode and the AF_XDP copy mode that the kernel reports, such as
+  ///   `native, copy`
   public record Device(
       String networkInterface,
       String driver,

@@ -4,6 +4,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /// A flyweight view of a received datagram, valid until the [DatagramHandler] returns.
+///
+/// To avoid allocation, an IP address is returned as two halves: the upper and the lower 64 bits of
+/// an IPv6 address. An IPv4 address has the IPv4-mapped form `::ffff:a.b.c.d`, as in [Endpoint].
 public interface Datagram {
   /// Returned by [#retain] if the engine has no spare frame (receive buffer). The handler must then
   /// copy or drop the datagram.
@@ -19,24 +22,24 @@ public interface Datagram {
   /// The payload length in bytes.
   int length();
 
-  /// The upper half of the source address, encoded as in [Endpoint].
+  /// The upper 64 bits of the source address.
   long sourceHigh();
 
-  /// The lower half of the source address, encoded as in [Endpoint].
+  /// The lower 64 bits of the source address.
   long sourceLow();
 
   /// The source port.
   int sourcePort();
 
-  /// The upper half of the destination address, such as a local or a multicast address. Both halves
-  /// are 0 if the address is unknown. With JDK sockets, that can happen on a port that is bound to
-  /// the wildcard address, for example for a multicast address or an address that was recently
-  /// added to the host.
+  /// The upper 64 bits of the destination address, such as a local or a multicast address. Both
+  /// halves are 0 if the address is unknown. With JDK sockets, that can happen on a port that is
+  /// bound to the wildcard address, for example for a multicast address or an address that was
+  /// recently added to the host.
   default long targetHigh() {
     return 0;
   }
 
-  /// The lower half of the destination address.
+  /// The lower 64 bits of the destination address. See [#targetHigh].
   default long targetLow() {
     return 0;
   }

@@ -13,7 +13,7 @@ public enum DropReason {
   RECEIVE_MALFORMED,
   /// The port was closed before the received datagram could be delivered.
   RECEIVE_PORT_CLOSED,
-  /// The source address is not in [PortOptions#senders].
+  /// The source address is not in the port's allowlist, [PortOptions#senders].
   RECEIVE_NOT_ALLOWED,
   /// The outgoing datagram exceeded the port's maximum payload size or the path MTU.
   SEND_TOO_LARGE,
@@ -27,7 +27,7 @@ public enum DropReason {
   PORT_CLOSED,
   /// A simulated network dropped the datagram deliberately.
   INJECTED_LOSS,
-  /// On a simulated network, no port is bound to the destination, or it is connected to another
-  /// peer.
+  /// On a simulated network, no port is bound to the destination, or the port that is bound to it
+  /// is connected to another peer.
   NO_RECEIVER
 }

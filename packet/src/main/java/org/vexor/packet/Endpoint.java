@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 /// @param low bytes 8 to 15 of the address
 /// @param port 0 to 65535
 public record Endpoint(long high, long low, int port) {
+  /// The `ffff` of `::ffff:a.b.c.d`, at its position in the [#low] half.
   private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
   public Endpoint {
@@ -81,7 +82,7 @@ public record Endpoint(long high, long low, int port) {
     return IPV4_MAPPED_PREFIX | (address & 0xffffffffL);
   }
 
-  /// Returns whether the two halves form an IPv4-mapped address.
+  /// Returns whether the address with these upper and lower 64 bits is an IPv4-mapped address.
   public static boolean isIpv4(long high, long low) {
     return high == 0 && (low >>> 32) == 0xffff;
   }
@@ -113,7 +114,7 @@ public record Endpoint(long high, long low, int port) {
     return new InetSocketAddress(address(), port);
   }
 
-  /// Converts the two halves of an address to an `InetAddress`. Allocates.
+  /// Converts the upper and lower 64 bits of an address to an `InetAddress`. Allocates.
   public static InetAddress address(long high, long low) {
     byte[] bytes =
         isIpv4(high, low)

@@ -6,77 +6,77 @@ import java.util.List;
 ///
 /// It has the delegate's threading rules, and closing it closes the delegate.
 public abstract class ForwardingEngine implements PacketEngine {
-  private final PacketEngine beneath;
+  private final PacketEngine delegate;
 
   /// Creates a decorator.
   ///
-  /// @param beneath the delegate, which is closed when this engine is closed
-  protected ForwardingEngine(PacketEngine beneath) {
-    this.beneath = beneath;
+  /// @param delegate the engine to forward to, which is closed when this engine is closed
+  protected ForwardingEngine(PacketEngine delegate) {
+    this.delegate = delegate;
   }
 
   /// Returns the delegate.
   protected final PacketEngine beneath() {
-    return beneath;
+    return delegate;
   }
 
   @Override
   public PacketPort open(PortOptions options, DatagramHandler handler) {
-    return beneath.open(options, handler);
+    return delegate.open(options, handler);
   }
 
   @Override
   public int doWork() {
-    return beneath.doWork();
+    return delegate.doWork();
   }
 
   @Override
   public void await(long timeoutNs) {
-    beneath.await(timeoutNs);
+    delegate.await(timeoutNs);
   }
 
   @Override
   public void wakeup() {
-    beneath.wakeup();
+    delegate.wakeup();
   }
 
   @Override
   public boolean attend(Companion companion) {
-    return beneath.attend(companion);
+    return delegate.attend(companion);
   }
 
   @Override
   public void leave(Companion companion) {
-    beneath.leave(companion);
+    delegate.leave(companion);
   }
 
   @Override
   public boolean enableGro(PacketPort port) {
-    return beneath.enableGro(port);
+    return delegate.enableGro(port);
   }
 
   @Override
   public void release(long frame) {
-    beneath.release(frame);
+    delegate.release(frame);
   }
 
   @Override
   public BackendReport report() {
-    return beneath.report();
+    return delegate.report();
   }
 
   @Override
   public List<PacketPort> ports() {
-    return beneath.ports();
+    return delegate.ports();
   }
 
   @Override
   public TrafficCounters counters() {
-    return beneath.counters();
+    return delegate.counters();
   }
 
   @Override
   public void close() {
-    beneath.close();
+    delegate.close();
   }
 }

@@ -22,12 +22,17 @@ public final class ModeratedWait {
   /// The rate counts as high if the average interval between packets is at most this long.
   private static final long MAX_NS_PER_PACKET = TimeUnit.SECONDS.toNanos(1) / 25_000;
 
+  /// Blocks until a packet arrives, for at most the given number of nanoseconds.
   private final LongConsumer await;
+
+  /// Sleeps for the given number of nanoseconds, even if packets arrive.
   private final LongConsumer pause;
+
   private final LongSupplier clockNs;
   private long windowStartNs;
 
-  /// The sum of the work counts in the current measurement window.
+  /// The number of packets (the sum of the `work` arguments of [#idle]) in the current measurement
+  /// window.
   private long windowWork;
 
   private boolean isRateHigh;
@@ -50,7 +55,8 @@ public final class ModeratedWait {
   /// Waits if the last duty cycle did no work, and otherwise returns at once. Call it after every
   /// duty cycle.
   ///
-  /// @param work the cycle's work count, which is treated as its number of packets
+  /// @param work the amount of work that the cycle did, such as the result of
+  ///   [PacketEngine#doWork]. It is treated as a number of packets
   /// @param timeoutNs the maximum time to wait
   public void idle(int work, long timeoutNs) {
     if (work > 0) {

@@ -17,8 +17,8 @@ public interface PacketEngine extends AutoCloseable {
   /// Delivers received datagrams to their handlers, sends the datagrams that the ports have queued,
   /// and recycles frames (receive buffers). Does a bounded amount of work and never blocks.
   ///
-  /// @return the number of datagrams received and sent, plus the work count of any registered
-  ///   devices; 0 if idle
+  /// @return the number of datagrams received and sent, plus the number of items processed by the
+  ///   devices that were registered with [#attend]; 0 if idle
   int doWork();
 
   /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires. It may
@@ -50,8 +50,10 @@ public interface PacketEngine extends AutoCloseable {
     return false;
   }
 
-  /// Releases a retained frame. Call it exactly once for each handle that [Datagram#retain]
-  /// returned. Thread-safe.
+  /// Releases a frame (receive buffer) that a handler has retained. Call it exactly once for each
+  /// retained frame. Thread-safe.
+  ///
+  /// @param frame the handle that [Datagram#retain] returned
   void release(long frame);
 
   /// The backend in use, and why any preferred backends were not selected. Thread-safe.

@@ -15,7 +15,8 @@ import java.lang.foreign.MemorySegment;
 /// }
 /// ```
 public interface PacketPort extends AutoCloseable {
-  /// Returned by `reserve` if the send queue is full. Flush, or retry after the next `doWork`.
+  /// Returned by [#reserve] if the send queue is full. Call [#flush], or retry after the next
+  /// [PacketEngine#doWork].
   long FULL = -1;
 
   /// Returned by `reserve` if the length exceeds [#maxPayloadBytes]. Counted as
@@ -40,18 +41,25 @@ public interface PacketPort extends AutoCloseable {
   /// The segment that offsets from [#reserve] refer to. It does not change while the port is open.
   MemorySegment sendSegment();
 
-  /// Queues the first `lengthBytes` of the reservation for the next [#flush] or `doWork`. The
-  /// destination is encoded as in [Endpoint].
+  /// Queues the first `lengthBytes` of the reservation for the next [#flush] or
+  /// [PacketEngine#doWork].
+  ///
+  /// @param high the upper 64 bits of the destination address, which is an IPv6 or an IPv4-mapped
+  ///   address, as in [Endpoint]
+  /// @param low the lower 64 bits of the destination address
+  /// @param port the destination port
   void commit(int lengthBytes, long high, long low, int port);
 
   /// Like [#commit(int, long, long, int)], with an explicit source address for a port that is bound
-  /// to the wildcard address. By default such a port sends from the address that the peer last sent
-  /// to ([Datagram#targetLow]), because a client with a connected socket accepts replies only from
-  /// that address. If that address is unknown, the port uses the route's source address.
+  /// to the wildcard address. By default such a port sends from the local address that the peer
+  /// last sent to, because a client with a connected socket accepts replies only from that address.
+  /// If that address is unknown, the port uses the route's source address.
   ///
-  /// @param fromHigh the upper half of the source address, whose lower half is `fromLow`. The
-  ///   default source address is used if both halves are 0, if the address is not local, or if the
-  ///   backend cannot set a source address
+  /// The default source address is used if `fromHigh` and `fromLow` are both 0, if the address is
+  /// not local, or if the backend cannot set a source address.
+  ///
+  /// @param fromHigh the upper 64 bits of the source address
+  /// @param fromLow the lower 64 bits of the source address
   default void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     commit(lengthBytes, high, low, port);
   }
@@ -103,9 +111,9 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// Enables a filter that drops datagrams which are shorter than a Solana shred, or have another
-  /// shred version, before they reach this process. The filter is best effort, so the handler must
-  /// still validate each datagram.
+  /// Enables a filter that drops datagrams which are shorter than a Solana shred (a fragment of a
+  /// block), or have another shred version (the cluster's identifier), before they reach this
+  /// process. The filter is best effort, so the handler must still validate each datagram.
   ///
   /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per NIC
   /// queue and not per port, so enable the filter on only one port number of an interface.

@@ -2,8 +2,9 @@ package org.vexor.packet;
 
 import org.vexor.linux.KernelException;
 
-/// Thrown when a port or an engine cannot be opened, or an operation on it fails. The message
-/// consists of [#outcome], followed by [#remedy] if that is not empty.
+/// Thrown when a [PacketPort] or a [PacketEngine] cannot be opened, or an operation on it fails.
+/// The message consists of a description of the failure ([#outcome]), followed by a suggested fix
+/// ([#remedy]) if there is one.
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

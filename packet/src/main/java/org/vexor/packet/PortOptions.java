@@ -22,7 +22,7 @@ public record PortOptions(
     boolean reuseAddress,
     List<Subnet> senders) {
   /// The default SO_RCVBUF. It holds about 30 ms of traffic at Solana mainnet's burst rate of about
-  /// 100,000 shreds per second.
+  /// 100,000 shreds (datagrams of about 1,200 bytes) per second.
   private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final int SEND_BUFFER_BYTES = 1 << 20;
@@ -70,8 +70,10 @@ public record PortOptions(
         bind, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, allowed);
   }
 
-  /// Returns whether [#senders] allows datagrams from a source address, whose two halves are
-  /// encoded as in [Endpoint].
+  /// Returns whether [#senders] allows datagrams from a source address.
+  ///
+  /// @param high the upper 64 bits of the IPv6 or IPv4-mapped address, as in [Endpoint]
+  /// @param low the lower 64 bits of the address
   public boolean admits(long high, long low) {
     for (int i = 0; i < senders.size(); i++) {
       if (senders.get(i).holds(high, low)) {

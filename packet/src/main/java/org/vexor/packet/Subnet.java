@@ -4,8 +4,8 @@ import java.net.InetAddress;
 
 /// A CIDR prefix, such as `10.0.0.0/8` or `2001:db8::/32`, or a single address such as `192.0.2.7`.
 ///
-/// @param high the upper half of the network address, encoded as in [Endpoint]
-/// @param low the lower half of the network address
+/// @param high the upper 64 bits of the 128-bit network address, as in [Endpoint]
+/// @param low the lower 64 bits of the network address
 /// @param bits the prefix length within the 128-bit address. IPv4 addresses are IPv4-mapped, so an
 ///   IPv4 /8 has 96 + 8 bits
 public record Subnet(long high, long low, int bits) {
@@ -20,6 +20,7 @@ public record Subnet(long high, long low, int bits) {
     low &= mask(bits - Long.SIZE);
   }
 
+  /// Returns a 64-bit mask whose first `bits` bits are set. `bits` is clamped to 0 to 64.
   private static long mask(int bits) {
     return bits <= 0 ? 0 : bits >= Long.SIZE ? -1L : -1L << (Long.SIZE - bits);
   }
@@ -51,7 +52,7 @@ public record Subnet(long high, long low, int bits) {
         Integer.parseInt(prefixLength) + ADDRESS_BITS - maxLength);
   }
 
-  /// Returns whether the subnet contains an address that is encoded as in [Endpoint].
+  /// Returns whether the subnet contains the address with these upper and lower 64 bits.
   public boolean holds(long otherHigh, long otherLow) {
     return (otherHigh & mask(bits)) == high && (otherLow & mask(bits - Long.SIZE)) == low;
   }

@@ -76,9 +76,12 @@ public final class TrafficCounters {
     add(DROPS + reason.ordinal(), datagrams);
   }
 
-  /// Counts datagrams that the filter of [PacketPort#requireShreds] dropped before they reached the
-  /// handler. They also count as received, as they would if the handler had rejected them, but
-  /// their bytes are not counted.
+  /// Counts datagrams that the in-kernel filter for Solana shreds ([PacketPort#requireShreds])
+  /// dropped before they reached the handler. They also count as received, as they would if the
+  /// handler had rejected them, but their bytes are not counted.
+  ///
+  /// @param tooShort the number of datagrams that were shorter than a shred
+  /// @param wrongVersion the number of datagrams that had the wrong shred version
   public void filtered(long tooShort, long wrongVersion) {
     add(RECEIVED, tooShort + wrongVersion);
     add(TOO_SHORT, tooShort);

@@ -43,7 +43,7 @@ public final class EchoLab implements AutoCloseable {
     return testedEngine;
   }
 
-  /// Opens a port on the left host that echoes every datagram.
+  /// Opens a port on the left host that echoes every datagram. Its port number is [#PORT].
   ///
   /// @param address the address to bind, such as `0.0.0.0`
   public PacketPort openEcho(String address) {
@@ -57,7 +57,7 @@ public final class EchoLab implements AutoCloseable {
         });
   }
 
-  /// Opens a port on the left host.
+  /// Opens [#PORT] on the left host, bound to the given IP address.
   public PacketPort open(String address, DatagramHandler handler) {
     return inNamespace(
         hosts.left(), () -> testedEngine.open(PortOptions.bind(endpoint(address)), handler));

@@ -12,6 +12,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
+/// Tests [Endpoint], which stores an IPv6 or IPv4-mapped address as its upper (`high`) and lower
+/// (`low`) 64 bits.
 final class EndpointTest {
   @Test
   void parsesBothFamilies() {

@@ -56,8 +56,9 @@ final class HostContractTest {
     }
   }
 
-  /// Creates two hosts that are connected by the veth pair `v0`. The left host has the addresses
-  /// 10.77.0.1 and fd77::1.
+  /// Creates two hosts (network namespaces) that are connected by the veth pair `v0`. The left host
+  /// runs the engine under test, and has the addresses 10.77.0.1 and fd77::1. The right host runs
+  /// the clients.
   private static VirtualHosts hosts(VirtualHosts.Options linkOptions) {
     return VirtualHosts.create("packet-host", linkOptions);
   }
@@ -131,8 +132,8 @@ final class HostContractTest {
   @ParameterizedTest
   @EnumSource
   void gsoPacketsFromLocalSenderAreSegmented(Engine engine) {
-    // With offloads enabled, a sender on the same machine passes unsegmented GSO packets with
-    // incomplete checksums.
+    // The options are one queue, MTU 1500, IPv6 and transmit checksum offload. With that offload, a
+    // sender on the same machine passes unsegmented GSO packets with incomplete checksums.
     try (var lab =
         new EchoLab(hosts(new VirtualHosts.Options(1, 1500, true, true)), engine::open)) {
       for (String address : new String[] {"10.77.0.1", "fd77::1"}) {

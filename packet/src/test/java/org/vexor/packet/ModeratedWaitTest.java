@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
+/// Tests [ModeratedWait] on a simulated clock. At low packet rates it awaits the next packet. From
+/// 25,000 packets per second upward it pauses for a fixed time instead.
 final class ModeratedWaitTest {
   private static final long TIMEOUT_NS = 50_000_000;
 
@@ -44,8 +46,8 @@ final class ModeratedWaitTest {
     assertEquals(0, pauses);
   }
 
-  /// Simulates packets that arrive at a fixed interval, each causing one busy and one idle duty
-  /// cycle.
+  /// Simulates packets that arrive at a fixed interval. Each causes one event loop cycle that does
+  /// work (`idle(1, ...)`) and one that does none (`idle(0, ...)`).
   private void receive(int packets, long intervalNs) {
     for (int i = 0; i < packets; i++) {
       nowNs += intervalNs;

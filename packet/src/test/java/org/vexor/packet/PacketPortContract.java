@@ -23,12 +23,18 @@ import org.junit.jupiter.api.Test;
 /// The tests that every [PacketEngine] must pass. A subclass supplies two engines that can reach
 /// each other: the *near* engine on the first host and the *far* engine on the second.
 public abstract class PacketPortContract {
+  /// 64 receive buffers (frames) per engine, and a send queue of 32 datagrams per port.
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
+
   private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private PacketEngine near;
   private PacketEngine far;
+
+  /// The payloads that [#collect] has recorded, in order of arrival.
   private final List<byte[]> received = new ArrayList<>();
+
+  /// The source address of each payload in [#received].
   private final List<Endpoint> sources = new ArrayList<>();
 
   /// Creates an engine on the first host.
@@ -112,6 +118,7 @@ public abstract class PacketPortContract {
     }
     assertEquals(OPTIONS.sendFrames(), committed);
     assertEquals(PacketPort.FULL, sender.reserve(64));
+    // `refusals` counts the reservations that failed because the queue was full.
     assertTrue(sender.counters().refusals() > 0);
     int expected = committed + 1;
     drive(() -> sender.queued() == 0);
@@ -140,6 +147,7 @@ public abstract class PacketPortContract {
     assertTrue(sender.reserve(10) >= 0);
     assertThrows(IllegalStateException.class, () -> sender.reserve(10));
     sender.cancel();
+    // Commit one byte to 127.0.0.1:9 without a reservation.
     assertThrows(
         IllegalStateException.class, () -> sender.commit(1, 0, Endpoint.ipv4Low(0x7f000001), 9));
   }
@@ -251,6 +259,8 @@ public abstract class PacketPortContract {
   @Test
   void dropsDatagramsFromDisallowedSenders() {
     Endpoint client = nearAddress();
+    // `high` and `low` are the halves of a 128-bit address, in which IPv4 is IPv4-mapped, so a
+    // prefix of 128 bits matches exactly one address.
     Subnet clientOnly = new Subnet(client.high(), client.low(), 128);
     Subnet unrelatedSubnet = Subnet.parse(client.isIpv4() ? "198.51.100.0/24" : "2001:db8::/32");
     PortOptions options = PortOptions.bind(farAddress());
@@ -290,6 +300,7 @@ public abstract class PacketPortContract {
 
   @Test
   void aRetainedFrameKeepsItsBytesUntilReleasedFromAnyThread() throws InterruptedException {
+    // Each entry holds a retained frame's handle, and the offset and length of its payload.
     var retained = new ArrayList<long[]>();
     var segments = new ArrayList<MemorySegment>();
     PacketPort receiver =

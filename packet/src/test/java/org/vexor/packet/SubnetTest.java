@@ -39,6 +39,8 @@ final class SubnetTest {
 
   @Property
   void toStringRoundTrips(@ForAll int address, @ForAll @IntRange(max = 32) int bits) {
+    // A Subnet holds the upper and lower 64 bits of an IPv6 address. IPv4 is stored as
+    // ::ffff:a.b.c.d, which adds 96 bits to the prefix length.
     var subnet = new Subnet(0, Endpoint.ipv4Low(address), 96 + bits);
     assertEquals(subnet, Subnet.parse(subnet.toString()));
     assertTrue(subnet.holds(0, Endpoint.ipv4Low(address)));

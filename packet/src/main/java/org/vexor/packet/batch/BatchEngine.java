@@ -22,9 +22,10 @@ import org.vexor.packet.socket.SocketPorts;
 /// call.
 ///
 /// It does not allocate per datagram. The kernel receives directly into the buffers that handlers
-/// read, and sends from the memory that the application wrote. Only a port with generic receive
-/// offload (GRO) needs one extra copy of each received datagram. With [PortOptions#withReusePort],
-/// several engines can bind the same port and divide its flows among them.
+/// read (called frames), and sends from the memory that the application wrote. Only a port with
+/// generic receive offload (GRO) needs one extra copy of each received datagram. With
+/// [PortOptions#withReusePort], several engines can bind the same port and divide its flows among
+/// them.
 public final class BatchEngine implements SocketEngine {
   private final Instant openedAt;
   private final Receiver receiver;
@@ -44,7 +45,8 @@ public final class BatchEngine implements SocketEngine {
     openedAt = clock.instant();
     receiver = new Receiver(options);
     try {
-      ports = new SocketPorts(options, true);
+      boolean wakeOnInput = true;
+      ports = new SocketPorts(options, wakeOnInput);
     } catch (KernelException e) {
       throw PortException.of("engine", e);
     }
@@ -85,16 +87,17 @@ public final class BatchEngine implements SocketEngine {
 
   @Override
   public int doWork() {
+    // Recycle the frames that handlers retained and have since released.
     receiver.ledger().reclaim();
     int work = receiver.resumeDelivery();
     // `now()` returns a snapshot of the open ports, so handlers may open and close ports.
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
     }
-    // Poll the companions (other devices that share this thread), then send the queued datagrams.
+    // Poll the devices that were registered with `attend`, then send the queued datagrams.
     work += ports.serve() + ports.flush();
     if (work == 0) {
-      // Use the idle cycle to check the kernel's drop counters.
+      // There was no work, so use the time to check the kernel's drop counters.
       ports.idle();
     }
     return work;

@@ -18,8 +18,11 @@ import org.vexor.packet.socket.SocketPort;
 /// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
 /// ports' handlers.
 ///
-/// The buffers that handlers read are called frames, and a [FrameLedger] tracks which of them are
-/// free. A slot is one entry of the recvmmsg array. It normally receives one message, which is one
+/// The buffers that handlers read are called frames, and are identified by their index. A
+/// [FrameLedger] tracks which of them are free: `take` allocates a frame, and `give` frees it
+/// unless a handler has retained it for later use.
+///
+/// A slot is one entry of the recvmmsg array. It normally receives one message, which is one
 /// datagram, directly into a frame. On a port with generic receive offload (UDP_GRO), a message can
 /// hold several datagrams. Such messages are received into separate, larger buffers, from which
 /// each datagram is copied into a frame.
@@ -28,8 +31,8 @@ final class Receiver {
   /// call is small compared with the cost of the kernel's UDP stack.
   private static final int BATCH_SIZE = 64;
 
-  /// Once a port has received this many datagrams in one duty cycle, no further batch is read from
-  /// it, so that it cannot starve the other ports.
+  /// Once a port has received this many datagrams in one call of [#receive], no further batch is
+  /// read from it, so that it cannot starve the other ports.
   private static final int MAX_PER_CYCLE = 256;
 
   private static final int CACHE_LINE_BYTES = 64;
@@ -42,9 +45,15 @@ final class Receiver {
   private static final int GRO_BUFFER_BYTES = 64 * 1024 + CACHE_LINE_BYTES;
 
   private final FrameLedger ledger;
+
+  /// The memory of all frames. Frame `i` starts at offset `i * frameBytes`.
   private final MemorySegment frames;
+
   private final ReceiveBatch batch;
+
+  /// The reused view through which a handler reads the current datagram.
   private final FrameDatagram datagram;
+
   private final PacketInfo packetInfo = new PacketInfo();
   private final int frameBytes;
   private final int maxPayloadBytes;
@@ -52,7 +61,8 @@ final class Receiver {
   /// The batch that all ports with UDP_GRO share. It is created on first use.
   private Optional<ReceiveBatch> groBatch = Optional.empty();
 
-  /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
+  /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE] if the slot
+  /// has no frame.
   private final int[] slotFrames;
 
   /// The number of leading slots that were given a frame. A slot whose datagram has been delivered
@@ -68,11 +78,13 @@ final class Receiver {
   /// Iterates over the datagrams of the current batch, which is the one that was received last.
   private final SegmentCursor cursor;
 
+  /// The time at which the current batch was received.
   private long receivedNs;
 
   Receiver(EngineOptions options) {
     int frameCount = options.receiveFrames();
-    ledger = new FrameLedger(frameCount, Math.max(1, frameCount / 8));
+    int nonRetainableFrames = Math.max(1, frameCount / 8);
+    ledger = new FrameLedger(frameCount, nonRetainableFrames);
     frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
@@ -109,6 +121,8 @@ final class Receiver {
       boolean gro = socketPort.usesGro();
       ReceiveBatch receiveBatch = gro ? groBatch() : batch;
       int capacity = gro ? GRO_BATCH_SIZE : refillSlots();
+      // The number of messages, or a negated errno. Without a free frame, act as if the socket were
+      // empty.
       int received =
           capacity == 0 ? -Errno.EAGAIN : receiveBatch.receive(socketPort.number(), capacity);
       if (received <= 0) {
@@ -120,7 +134,8 @@ final class Receiver {
       }
       cursor.reset(receiveBatch, received, gro);
       receivedNs = System.nanoTime();
-      // The drop counter is cumulative, so the last message covers the batch.
+      // Count the datagrams that the kernel dropped. The socket's drop counter (SO_RXQ_OVFL) is
+      // cumulative, so its value in the last message covers the batch.
       socketPort.countLost(receiveBatch.dropped(received - 1));
       work += deliver();
       if (received < capacity) {
@@ -169,6 +184,8 @@ final class Receiver {
         receivingPort.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
         continue;
       }
+      // The source address is passed as its upper and lower 64 bits. If the port does not allow
+      // that source, `admits` counts the drop.
       if (!receivingPort.admits(
           receiveBatch.sourceHigh(message), receiveBatch.sourceLow(message))) {
         continue;

@@ -14,12 +14,16 @@ final class SegmentCursor {
   /// [#next].
   private int message = -1;
 
+  /// The length of the current message.
   private int messageBytes;
+
+  /// The length of each datagram of the current message, except that the last may be shorter.
   private int segmentBytes;
 
   /// The offset of the current datagram within its message.
   private int offsetInMessage;
 
+  /// The length of the current datagram.
   private int length;
 
   /// Creates a cursor that has no datagrams until [#reset] is called.
@@ -52,6 +56,7 @@ final class SegmentCursor {
       message++;
       offsetInMessage = 0;
       messageBytes = batch.length(message);
+      // A segment size of 0 means that the message is a single datagram.
       int groSegmentBytes = isCoalesced ? batch.segmentBytes(message) : 0;
       segmentBytes = groSegmentBytes == 0 ? messageBytes : groSegmentBytes;
     }

@@ -2,9 +2,12 @@
 /// no privileges. Start with [BatchEngine].
 ///
 /// ```
-///  FrameLedger ──frames──▶ Receiver ──recvmmsg──▶ handler      a retained frame is replaced by a free one
-///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel               directly from the ring's memory
+///  pool of receive buffers ──▶ Receiver ──recvmmsg──▶ handler
+///  a port's send queue ──▶ BatchSender ──sendmmsg──▶ kernel
 /// ```
+///
+/// If a handler retains a receive buffer for later use, a free one from the pool replaces it.
+/// Datagrams are sent directly from the memory of the send queue.
 ///
 /// All ports share one receive batch. If a handler throws, the next `doWork` delivers the rest of
 /// the batch.

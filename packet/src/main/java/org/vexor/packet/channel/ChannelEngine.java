@@ -22,8 +22,9 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameLedger;
 
-/// An engine based on `DatagramChannel` and a selector. Like the other engines, it receives into a
-/// pool of off-heap buffers, called frames.
+/// An engine based on `DatagramChannel` and a selector. It receives into a pool of off-heap
+/// buffers, called frames, which are identified by their index. A handler may retain a frame to
+/// keep its datagram, and frees it later with [#release].
 public final class ChannelEngine implements PacketEngine {
   /// The value of [BackendReport#mode] for this engine.
   public static final String MODE = "DatagramChannel";
@@ -32,9 +33,16 @@ public final class ChannelEngine implements PacketEngine {
   private final List<BackendReport.Attempt> failedAttempts;
   private final Selector selector;
   private final Instant openedAt;
+
+  /// Tracks which frames are free, in use or retained.
   private final FrameLedger ledger;
+
+  /// The memory of all frames.
   private final MemorySegment frames;
+
+  /// A `ByteBuffer` view of each frame, by frame index.
   private final ByteBuffer[] frameBuffers;
+
   private final List<ChannelPort> ports = new CopyOnWriteArrayList<>();
   private final TrafficCounters counters = new TrafficCounters();
   private volatile boolean isClosed;
@@ -49,8 +57,8 @@ public final class ChannelEngine implements PacketEngine {
     this.options = options;
     this.failedAttempts = List.copyOf(failedAttempts);
     this.openedAt = clock.instant();
-    this.ledger =
-        new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
+    this.ledger = new FrameLedger(options.receiveFrames(), nonRetainableFrames);
     int frameBytes = frameBytes(options);
     // An automatic arena lets retained frames outlive the engine.
     this.frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes, Long.BYTES);
@@ -96,6 +104,7 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public int doWork() {
+    // Recycle the frames that handlers retained and have since released.
     ledger.reclaim();
     int work = 0;
     for (ChannelPort port : ports) {

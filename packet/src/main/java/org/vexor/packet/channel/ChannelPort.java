@@ -23,9 +23,14 @@ import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// A UDP port of a [ChannelEngine], which sends and receives through `DatagramChannel`s.
+/// A UDP port of a [ChannelEngine], which sends and receives through `DatagramChannel`s. A port
+/// that is bound to the wildcard address can have one channel for each local address.
+///
+/// Outgoing datagrams wait in the slots of a [SendRing]. Incoming ones are received into the
+/// engine's buffers, which are called frames. IP addresses are passed as their upper (`high`) and
+/// lower (`low`) 64 bits, as in [Endpoint].
 final class ChannelPort extends RingPort {
-  /// The maximum number of datagrams from one channel per duty cycle, for fairness.
+  /// The maximum number of datagrams from one channel per call of [#receive], for fairness.
   private static final int RECEIVE_LIMIT = 256;
 
   private final ChannelEngine engine;
@@ -37,7 +42,11 @@ final class ChannelPort extends RingPort {
 
   private final PortOptions portOptions;
   private final DatagramHandler handler;
+
+  /// A view of the send ring's memory.
   private final ByteBuffer sendBuffer;
+
+  /// The reused view through which the handler reads the current datagram.
   private final FrameDatagram datagram;
 
   ChannelPort(
@@ -69,6 +78,8 @@ final class ChannelPort extends RingPort {
     this.datagram = new FrameDatagram(engine.frames(), engine.ledger());
   }
 
+  /// Returns the cache for [#replyAddresses]. A port that is bound to a specific address always
+  /// replies from that address, so its cache stores nothing.
   private static AskedAddresses createReplyAddresses(PortChannels channels) {
     return channels.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
@@ -77,8 +88,14 @@ final class ChannelPort extends RingPort {
     int slotBytes = ChannelEngine.frameBytes(options);
     MemorySegment memory =
         Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, Long.BYTES);
+    int headroomBytes = 0;
     return new SendRing(
-        memory, options.sendFrames(), slotBytes, 0, options.maxPayloadBytes(), counters);
+        memory,
+        options.sendFrames(),
+        slotBytes,
+        headroomBytes,
+        options.maxPayloadBytes(),
+        counters);
   }
 
   @Override
@@ -104,8 +121,9 @@ final class ChannelPort extends RingPort {
       receivedOnPrimary |= i == 0 && received > 0;
       drained &= received < RECEIVE_LIMIT;
     }
-    // The primary channel (index 0) receives the datagrams to addresses that were added since the
-    // last scan of the host's addresses, so traffic on it may call for a new scan.
+    // The primary channel (index 0) is bound to the port's own address. If that is the wildcard
+    // address, it receives the datagrams to addresses that were added since the last scan of the
+    // host's addresses, so traffic on it may call for a new scan.
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }
@@ -125,6 +143,7 @@ final class ChannelPort extends RingPort {
   /// no receive buffer was free.
   private boolean receiveOne(PortChannels.BoundChannel boundChannel) {
     FrameLedger ledger = engine.ledger();
+    // Allocate a frame from the engine's pool.
     int frame = ledger.take();
     if (frame == FrameLedger.NONE) {
       return false;
@@ -152,6 +171,7 @@ final class ChannelPort extends RingPort {
       handler.onDatagram(this, datagram);
       return true;
     } finally {
+      // Free the frame, unless the handler has retained it.
       ledger.give(frame);
     }
   }
@@ -159,6 +179,7 @@ final class ChannelPort extends RingPort {
   /// Sets the datagram's destination address and, if that is known, records it as the source
   /// address for replies to `sender`.
   private void setTarget(Endpoint target, Endpoint sender) {
+    // An all-zero address and the interface index 0 both mean "unknown".
     if (target.isAnyLocal()) {
       datagram.target(0, 0, 0);
     } else {
@@ -186,6 +207,7 @@ final class ChannelPort extends RingPort {
     SendRing ring = ring();
     int sent = 0;
     while (ring.size() > 0) {
+      // Position 0 is the oldest queued datagram.
       int slot = ring.slot(0);
       Outcome outcome = sendOne(slot);
       if (outcome == Outcome.WOULD_BLOCK) {
@@ -206,6 +228,9 @@ final class ChannelPort extends RingPort {
     DROPPED
   }
 
+  /// Sends the datagram in a slot of the send ring, and counts it as dropped if it cannot be sent.
+  /// The slot holds the destination (`high`, `low`, `port`) and the source address (`fromHigh`,
+  /// `fromLow`).
   private Outcome sendOne(int slot) {
     SendRing ring = ring();
     int length = ring.length(slot);
@@ -239,6 +264,7 @@ final class ChannelPort extends RingPort {
         : DropReason.SEND_REFUSED;
   }
 
+  /// Releases the port's resources. Called once, when the port is closed.
   @Override
   protected void release() {
     try {

@@ -34,8 +34,8 @@ final class PortChannels {
   /// A channel and its local address.
   record BoundChannel(DatagramChannel channel, Endpoint local) {}
 
-  /// The maximum number of channels per port, which limits the cost of polling them all in each
-  /// duty cycle. Further addresses are served by the primary channel.
+  /// The maximum number of channels per port, which limits the cost of polling them all. Further
+  /// addresses are served by the primary channel.
   private static final int MAX_CHANNELS = 64;
 
   /// The minimum interval between scans of the local addresses.
@@ -147,6 +147,9 @@ final class PortChannels {
 
   /// Returns the channel to send from a given source address: the one that is bound to that
   /// address, or else the primary channel.
+  ///
+  /// @param high the upper 64 bits of the source address, as in [Endpoint]
+  /// @param low the lower 64 bits of the source address
   DatagramChannel channelForSource(long high, long low) {
     for (int i = 1; i < boundChannels.size(); i++) {
       Endpoint local = boundChannels.get(i).local;

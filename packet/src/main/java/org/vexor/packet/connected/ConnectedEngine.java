@@ -10,11 +10,13 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
 
-/// An engine decorator that also polls a set of [ConnectedSockets] in each duty cycle. `counters()`
-/// and `ports()` return those of the delegate, and do not include the connected sockets. This
-/// engine can itself be wrapped in another decorator.
+/// An engine decorator that also polls a set of connected UDP sockets ([ConnectedSockets]) in each
+/// call of [#doWork]. `counters()` and `ports()` return those of the delegate, and do not include
+/// the connected sockets. This engine can itself be wrapped in another decorator.
 public final class ConnectedEngine extends ForwardingEngine implements SocketEngine {
+  /// The delegate, which the superclass exposes only as a `PacketEngine`.
   private final SocketEngine engine;
+
   private final ConnectedSockets sockets;
 
   /// Creates a decorator with an empty set of connected sockets.
@@ -43,6 +45,8 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
     return engine.open(options, handler);
   }
 
+  /// Sets the additional file descriptors that end `await` when they are readable. The descriptor
+  /// that signals input on the connected sockets is always included.
   @Override
   public void alsoAwait(List<FileDescriptor> descriptors) {
     var allDescriptors = new ArrayList<>(descriptors);
@@ -55,6 +59,7 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
     int work = super.doWork();
     work += sockets.flush();
     work += sockets.receive();
+    // Flush again, to send what the handlers have queued while receiving.
     return work + sockets.flush();
   }
 

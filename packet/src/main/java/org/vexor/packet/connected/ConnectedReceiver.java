@@ -11,9 +11,9 @@ import org.vexor.packet.TrafficCounters;
 /// Receives datagrams from connected sockets into shared buffers, and splits messages that the
 /// kernel coalesced (UDP_GRO).
 ///
-/// The limit per socket and duty cycle is deliberately high. The kernel has already spent CPU time
-/// on the queued datagrams, and a relay that served new client requests first would only let the
-/// socket's receive buffer overflow.
+/// The limit per socket and duty cycle (one iteration of the event loop) is deliberately high. The
+/// kernel has already spent CPU time on the queued datagrams, and a relay that served new client
+/// requests first would only let the socket's receive buffer overflow.
 final class ConnectedReceiver {
   /// The number of datagrams after which a socket's turn ends in a duty cycle. A batch is always
   /// delivered in full, so coalesced messages may exceed this limit.
@@ -22,9 +22,10 @@ final class ConnectedReceiver {
   /// The maximum number of messages per recvmmsg call.
   private static final int BATCH_SIZE = 64;
 
-  /// The size of the buffer for one message. It fits the largest UDP payload; unused pages are
-  /// never touched. The 17 extra cache lines of 64 bytes, an odd number, make consecutive buffers
-  /// start in different CPU cache sets.
+  /// The size of the buffer for one message. It fits the headroom, in which a handler may write
+  /// headers before the payload, and the largest UDP payload; unused pages are never touched. The
+  /// 17 extra cache lines of 64 bytes, an odd number, make consecutive buffers start in different
+  /// CPU cache sets.
   private static final int SLOT_BYTES =
       ConnectedSockets.HEADROOM + ConnectedSockets.MAX_MESSAGE_BYTES + 17 * 64;
 
@@ -55,8 +56,11 @@ final class ConnectedReceiver {
     int delivered = 0;
     boolean mayHaveMore = true;
     while (mayHaveMore && delivered < MAX_PER_CYCLE) {
+      // Estimate how many messages fit in the limit, from the number of datagrams in the socket's
+      // last message.
       int capacity =
           Math.clamp((MAX_PER_CYCLE - delivered) / socket.lastGroSegments, 1, BATCH_SIZE);
+      // The number of messages, or a negated errno.
       int messages = batch.receive(socket.socket().number(), capacity);
       if (messages <= 0) {
         if (messages != 0 && -messages != Errno.EAGAIN && -messages != Errno.EINTR) {
@@ -76,6 +80,7 @@ final class ConnectedReceiver {
   /// Splits the received messages into datagrams and passes them to the socket's handler. Returns
   /// the number of datagrams delivered.
   private int deliver(ConnectedSocket socket, int messages) {
+    // The kernel's drop counter is cumulative, so its value in the last message covers the batch.
     int lost = socket.dropsSinceLastCall(batch.dropped(messages - 1));
     if (lost > 0) {
       counters.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
@@ -84,6 +89,7 @@ final class ConnectedReceiver {
     int undelivered = 0;
     for (int message = 0; message < messages; message++) {
       int length = batch.length(message);
+      // A segment size of 0 means that the message is a single datagram.
       int groSegmentBytes = batch.segmentBytes(message);
       int segmentLength = groSegmentBytes == 0 ? length : groSegmentBytes;
       int datagrams = segmentLength == 0 ? 1 : (length + segmentLength - 1) / segmentLength;

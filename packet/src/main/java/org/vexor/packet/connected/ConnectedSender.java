@@ -8,10 +8,13 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.BatchSender;
 
-/// Sends the datagrams that a connected socket has queued in the shared send buffer ([Staging]).
+/// Sends the datagrams that a connected socket has staged, that is, queued in the shared send
+/// buffer ([Staging]). Each datagram occupies a slot of that buffer, and the slots of a socket form
+/// a linked list that ends with [Staging#NONE].
+///
 /// Consecutive datagrams of equal length are sent as one GSO message (UDP_SEGMENT), or individually
-/// if that fails. If the socket buffer is full they are dropped, because waiting would delay all
-/// other sockets of the engine.
+/// if that fails. If the socket buffer is full, the datagrams are dropped, because waiting would
+/// delay all other sockets of the engine.
 final class ConnectedSender {
   /// The maximum number of datagrams per sendmmsg call.
   private static final int BATCH_SIZE = 128;
@@ -48,7 +51,8 @@ final class ConnectedSender {
   /// The number of datagrams in each message of the batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
 
-  /// The number of GSO messages that failed as unsupported since the last one that was sent.
+  /// The number of GSO messages that failed as unsupported since the last GSO message that
+  /// succeeded.
   private int gsoFailures;
 
   /// The number of messages in the batch.
@@ -97,6 +101,7 @@ final class ConnectedSender {
     int pendingErrors = 0;
     while (index < count && !socket.isClosed()) {
       buildMessages(socket, index, count, gsoDisabledUntilIndex);
+      // The number of messages that were sent, or the negated errno of the first message.
       int accepted = batch.send(socket.socket().number(), 0, messageCount);
       for (int message = 0; message < accepted; message++) {
         index = countSent(socket, message, index);
@@ -112,7 +117,7 @@ final class ConnectedSender {
         socket.handler().failed(socket, errno);
       } else if (segmentCounts[0] > 1 && !isBufferFull(errno)) {
         // A GSO message failed, so send its datagrams individually. The failure counts towards
-        // disabling GSO if the errno means that GSO is unsupported.
+        // disabling GSO if the errno means that GSO is unsupported, which `isOfJoining` tests.
         gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
         gsoDisabledUntilIndex = index + segmentCounts[0];
       } else {

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.vexor.linux.socket.UdpSocket;
 import org.vexor.packet.Endpoint;
 
-/// A UDP socket that is connected to one peer. It belongs to the engine's thread; other threads may
-/// read its counters, and may see stale values.
+/// A UDP socket that is connected to one peer, and is a member of a [ConnectedSockets] set. Only
+/// the thread that polls that set may use it; other threads may read its counters, and may see
+/// stale values.
 public final class ConnectedSocket implements AutoCloseable {
   private final ConnectedSockets owner;
   private final UdpSocket socket;
@@ -14,17 +15,21 @@ public final class ConnectedSocket implements AutoCloseable {
   private final PeerHandler handler;
   private final int index;
   private boolean closed;
+
+  /// The kernel's cumulative drop count that [#dropsSinceLastCall] last recorded.
   private int lastDropCounter;
+
   private long received;
   private long receivedBytes;
   private long sent;
   private long sentBytes;
 
-  /// The [Staging] slot of the first datagram that this socket has queued for sending, or
-  /// [Staging#NONE].
+  /// The head of this socket's send queue, which is a linked list of slots in the shared send
+  /// buffer ([Staging]). It is the slot of the first datagram, or [Staging#NONE] if the queue is
+  /// empty.
   int head = Staging.NONE;
 
-  /// The [Staging] slot of the last datagram that this socket has queued, or [Staging#NONE].
+  /// The slot of the last datagram in the send queue, or [Staging#NONE] if the queue is empty.
   int tail = Staging.NONE;
 
   /// The number of datagrams that the last received message held. It exceeds 1 if the kernel

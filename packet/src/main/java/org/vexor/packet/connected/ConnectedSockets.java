@@ -20,11 +20,12 @@ import org.vexor.packet.TrafficCounters;
 /// receive buffers. Outgoing datagrams are staged (copied to the send buffer) until the next
 /// [#flush]. Not thread-safe, except for the counters.
 public final class ConnectedSockets implements AutoCloseable {
-  /// The number of bytes before each received payload that the handler may overwrite with headers.
+  /// The number of bytes before each received payload that a [PeerHandler] may overwrite with
+  /// headers.
   public static final int HEADROOM = 64;
 
-  /// The maximum number of sockets that are read in one duty cycle. Any other ready sockets are
-  /// read first in the next cycle.
+  /// The maximum number of sockets that are read in one call of [#receive]. Any other ready sockets
+  /// are read first in the next call.
   private static final int MAX_READY_SOCKETS = 128;
 
   /// An upper bound on the size of a UDP payload.
@@ -35,7 +36,11 @@ public final class ConnectedSockets implements AutoCloseable {
 
   private final EpollSet epoll = new EpollSet(MAX_READY_SOCKETS);
   private final TrafficCounters counters = new TrafficCounters();
+
+  /// The shared send buffer. The datagrams of each socket form a linked list in it, from
+  /// `socket.head` to `socket.tail`; both are [Staging#NONE] if the list is empty.
   private final Staging staging = new Staging();
+
   private final ConnectedSender sender = new ConnectedSender(staging, counters);
   private final ConnectedReceiver receiver = new ConnectedReceiver(counters);
   private final List<ConnectedSocket> socketsToFlush = new ArrayList<>();
@@ -43,7 +48,10 @@ public final class ConnectedSockets implements AutoCloseable {
   /// The open sockets by index, which epoll reports for a ready socket. Unused entries are null.
   private ConnectedSocket[] sockets = new ConnectedSocket[64];
 
+  /// The indexes in [#sockets] that closed sockets have freed.
   private final List<Integer> freeIndexes = new ArrayList<>();
+
+  /// The lowest index in [#sockets] that has never been used.
   private int nextIndex;
 
   /// The number of open sockets.

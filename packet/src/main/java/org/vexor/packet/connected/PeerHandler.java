@@ -11,8 +11,8 @@ public interface PeerHandler {
   ///   [ConnectedSockets#HEADROOM] bytes before its position may be overwritten
   void received(ConnectedSocket socket, ByteBuffer payload);
 
-  /// Called after the socket's last datagram in this duty cycle has been passed to [#received],
-  /// unless the socket has been closed.
+  /// Called at the end of a socket's turn in [ConnectedSockets#receive], if at least one datagram
+  /// was passed to [#received] and the socket is still open.
   default void batchEnd(ConnectedSocket socket) {}
 
   /// Called when the kernel reports a socket error that usually means that an earlier datagram was

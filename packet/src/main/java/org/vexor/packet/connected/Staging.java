@@ -20,11 +20,19 @@ final class Staging {
 
   private static final int CACHE_LINE_BYTES = 64;
 
+  /// The memory for payloads.
   private final MemorySegment area = Arena.ofAuto().allocate(AREA_BYTES, CACHE_LINE_BYTES);
+
   private final ByteBuffer areaBuffer = area.asByteBuffer();
+
+  /// The offset of each slot's payload in [#area].
   private final int[] offsets = new int[MAX_SLOTS];
+
   private final int[] lengths = new int[MAX_SLOTS];
+
+  /// For each slot, the slot of the same socket's next datagram, or [#NONE].
   private final int[] nextSlots = new int[MAX_SLOTS];
+
   private int slotCount;
   private int usedBytes;
 
@@ -32,7 +40,8 @@ final class Staging {
     return slotCount < MAX_SLOTS && usedBytes + length <= AREA_BYTES;
   }
 
-  /// Copies a datagram and appends it to the socket's list. Call [#hasRoom] first.
+  /// Copies a datagram and appends it to the socket's list, whose first and last slots are
+  /// `socket.head` and `socket.tail`. Call [#hasRoom] first.
   void add(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
     int slot = slotCount++;

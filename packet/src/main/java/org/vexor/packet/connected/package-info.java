@@ -1,20 +1,21 @@
-/// Thousands of connected UDP sockets on one engine's thread, as a relay needs for its targets.
-/// Linux only. Start with [ConnectedEngine] and [ConnectedSockets].
+/// Thousands of connected UDP sockets on the thread of one packet engine, as a UDP proxy needs,
+/// which opens one socket per destination. Linux only. Start with [ConnectedEngine] and
+/// [ConnectedSockets].
 ///
 /// ```
 ///                         ┌ ports: the delegate engine (io_uring, recvmmsg)
 /// ConnectedEngine.doWork ─┤
 ///                         └ ConnectedSockets ─epoll─▶ ready sockets ─recvmmsg (GRO)─▶ PeerHandler
 ///
-///   ConnectedSocket.send ──copy──▶ staging ─flush─▶ sendmmsg (GSO)
+///   ConnectedSocket.send ──copy──▶ shared send buffer ─flush─▶ sendmmsg (GSO)
 /// ```
 ///
-/// A [org.vexor.packet.PacketPort] has its own buffers and is polled in every duty cycle, which
-/// suits a few ports. These sockets share their buffers, so an idle one needs very little memory.
-/// They always use the kernel's stack, even if AF_XDP serves the engine's ports.
+/// A [org.vexor.packet.PacketPort] has its own buffers and is polled in every call of `doWork`,
+/// which suits a few ports. Connected sockets share their buffers, so an idle one needs very little
+/// memory. They always use the kernel's stack, even if AF_XDP serves the engine's ports.
 ///
-/// Every staged datagram is sent or counted as dropped before `flush` returns. Datagrams are never
-/// fragmented (DF).
+/// Every datagram in the send buffer is sent or counted as dropped before `flush` returns.
+/// Datagrams are never fragmented, because the Don't Fragment bit is set.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.connected;

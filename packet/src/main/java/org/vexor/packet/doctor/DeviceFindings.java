@@ -17,7 +17,9 @@ import org.vexor.packet.probe.Probe;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
 /// Checks whether a network interface is set up well for AF_XDP: link state, driver, XDP program,
-/// MTU, queues, RSS, offloads, VLANs and NUMA node.
+/// MTU, queues, RSS, offloads, VLANs and NUMA node. Each check yields a [Finding], which may
+/// suggest fixes. [Remedy#command] creates a fix from a shell command and the command that undoes
+/// it.
 final class DeviceFindings {
   private final DeviceFacts device;
   private final String interfaceName;
@@ -56,6 +58,10 @@ final class DeviceFindings {
   }
 
   /// Creates a finding about this interface.
+  ///
+  /// @param topic the identifier of the check
+  /// @param meaning the consequence of the observation
+  /// @param remedies the suggested fixes
   private Finding finding(
       String topic, State state, String observation, String meaning, Remedy... remedies) {
     return Finding.on(interfaceName, topic, state, observation, meaning, remedies);
@@ -96,6 +102,7 @@ final class DeviceFindings {
             .driver()
             .map(info -> info.driver() + (info.bus().isEmpty() ? "" : " at " + info.bus()))
             .orElse("unknown driver");
+    // A negative value means that the interface has no MAC address.
     if (device.link().mac() < 0) {
       return finding(
           "driver",
@@ -123,6 +130,7 @@ final class DeviceFindings {
     }
     String observation =
         driver + ": " + (supported.isEmpty() ? "no native XDP" : String.join(", ", supported));
+    // The policy allows native mode only for drivers that are known to be reliable in it.
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
       return finding(
@@ -218,6 +226,7 @@ final class DeviceFindings {
         : finding("queues", State.OK, observation, "one AF_XDP socket per queue");
   }
 
+  /// Returns the maximum number of receive queues, from the channel counts of `ethtool -l`.
   private static int maxQueues(Channels channels) {
     return channels.maxReceive() + channels.maxCombined();
   }
@@ -301,12 +310,13 @@ final class DeviceFindings {
             .filter(cpu -> cpu.node() == device.node())
             .map(cpu -> Integer.toString(cpu.number()))
             .collect(Collectors.joining(","));
+    boolean needsRoot = false;
     return Optional.of(
         finding(
             "numa",
             State.OK,
             "on NUMA node " + device.node(),
             "the CPUs local to this NIC are " + localCpus,
-            Remedy.prefix("taskset -c " + localCpus, false)));
+            Remedy.prefix("taskset -c " + localCpus, needsRoot)));
   }
 }

@@ -18,8 +18,8 @@ import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
-/// namespace support the fastest backends. The checks change nothing, and usually take tens of
-/// milliseconds. Linux only.
+/// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
+/// change nothing, and usually take tens of milliseconds. Linux only.
 public final class Doctor {
   private final Surroundings environment;
 
@@ -28,10 +28,11 @@ public final class Doctor {
   }
 
   /// Checks the process, the host and its interfaces, and predicts which backends are available.
-  /// The firewall rules are checked only if the bind address has a port other than 0.
+  /// The firewall rules are checked only if the bind address of `selection` has a port other than
+  /// 0.
   ///
-  /// @param selection the selection criteria. If they name no interface, the non-loopback
-  ///   interfaces that are up are checked, or those that are down if none is up
+  /// @param selection the criteria for selecting a backend. If they name no interface, the
+  ///   non-loopback interfaces that are up are checked, or those that are down if none is up
   public Diagnosis examine(Selection selection) {
     List<Finding> findings = new ArrayList<>();
     PrivilegeFindings privilegeFindings = new PrivilegeFindings(environment);
@@ -61,8 +62,8 @@ public final class Doctor {
     findings.add(new ProgramFinding(validator, searchPath).of(program));
     findings.addAll(new KernelFindings(environment).forValidatorClients());
     for (Link link : interfacesToCheck(selection)) {
-      DeviceFacts checkInterface = DeviceFacts.read(link, environment.files());
-      findings.addAll(new ValidatorFindings(validator, checkInterface).all());
+      DeviceFacts device = DeviceFacts.read(link, environment.files());
+      findings.addAll(new ValidatorFindings(validator, device).all());
     }
     return findings;
   }
@@ -82,7 +83,8 @@ public final class Doctor {
   /// Returns the size of the UMEM (the packet memory of AF_XDP) for an interface with one queue.
   private static long singleQueueUmemBytes(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
-    return MemoryPlan.of(options, selection.engine()).lockedBytes(1);
+    int engineCount = 1;
+    return MemoryPlan.of(options, selection.engine()).lockedBytes(engineCount);
   }
 
   /// Checks the named interface. Without a name, checks the non-loopback interfaces that are up, or

@@ -27,11 +27,14 @@ public record FirewallRules(String text) {
 
   /// Matches the UDP destination ports of a rule: `udp dport 9004` or `udp dport { 53, 8000-10000
   /// }` for nftables (group `nft`), and `--dport 9004` or `--dports 53,8000:10000` for iptables
-  /// (group `tables`).
+  /// (group `iptables`).
   private static final Pattern PORTS =
-      Pattern.compile("udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<tables>[\\d:,]+)");
+      Pattern.compile(
+          "udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<iptables>[\\d:,]+)");
 
   private static final Pattern DROP_OR_REJECT = Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b");
+
+  /// Matches a port, or a range of ports such as `8000-10000` or `8000:10000`.
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
   /// Reads the rules of this process's network namespace with `nft` or, if that is not installed,
@@ -88,7 +91,8 @@ public record FirewallRules(String text) {
     return text.lines().map(String::strip).filter(line -> matchesPort(line, port)).toList();
   }
 
-  /// Returns those rules of [#naming] that drop or reject datagrams.
+  /// Returns the rules that list this UDP destination port (see [#naming]) and that drop or reject
+  /// datagrams.
   public List<String> refusing(int port) {
     return naming(port).stream().filter(line -> DROP_OR_REJECT.matcher(line).find()).toList();
   }
@@ -98,7 +102,7 @@ public record FirewallRules(String text) {
     if (!rule.find()) {
       return false;
     }
-    String ports = rule.group("nft") == null ? rule.group("tables") : rule.group("nft");
+    String ports = rule.group("nft") == null ? rule.group("iptables") : rule.group("nft");
     Matcher range = RANGE.matcher(ports);
     while (range.find()) {
       long first = Long.parseLong(range.group(1));

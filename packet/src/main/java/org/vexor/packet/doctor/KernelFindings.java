@@ -14,7 +14,8 @@ import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.Surroundings;
 
-/// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls.
+/// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls. Each check yields a
+/// [Finding], which consists of a topic, a severity, an observation, its consequence and any fixes.
 final class KernelFindings {
   /// The first kernel version (major, minor) in which AF_XDP sockets on different queues can share
   /// a UMEM, their packet memory. This version also has the XDP bpf_link (added in 5.9), which
@@ -24,8 +25,8 @@ final class KernelFindings {
   /// The first kernel version (major, minor) in which io_uring supports multishot recvmsg.
   private static final int[] MULTISHOT_VERSION = {6, 0};
 
-  /// The receive buffer size that the TVU (the component that receives shreds) requests for its
-  /// socket.
+  /// The receive buffer size that Vexor requests for its TVU socket, on which it receives Solana's
+  /// block data.
   private static final long RECEIVE_BUFFER_BYTES = 32L << 20;
 
   private static final String SYSCTL_FILE = "/etc/sysctl.d/90-vexor.conf";
@@ -60,7 +61,8 @@ final class KernelFindings {
     return findings;
   }
 
-  /// Runs only the checks that also apply to a validator client, such as Agave, that uses AF_XDP.
+  /// Runs only the checks that also apply to a Solana validator client, such as Agave, that uses
+  /// AF_XDP.
   List<Finding> forValidatorClients() {
     return List.of(checkVersion(), checkLockdown(), checkBpfJit());
   }
@@ -91,7 +93,9 @@ final class KernelFindings {
             Remedy.advice("run Linux 6.1 or newer"));
   }
 
-  /// Converts the result of a probe to a finding. `feature` names what was probed.
+  /// Converts the result of a probe to a finding. `feature` names what was probed. The fix for a
+  /// missing capability is omitted, because the finding `capabilities` of [PrivilegeFindings]
+  /// already gives it.
   private static Finding fromProbe(String topic, String feature, Probe probe) {
     return switch (probe) {
       case Probe.Supported(String details) ->

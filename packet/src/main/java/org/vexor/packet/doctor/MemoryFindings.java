@@ -10,7 +10,8 @@ import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// Checks the locked memory limit, huge pages and CPUs.
+/// Checks the locked memory limit, huge pages and CPUs. Each check yields a [Finding], which
+/// consists of a topic, a severity, an observation, its consequence and any fixes.
 final class MemoryFindings {
   private static final int HUGE_PAGE_BYTES = 1 << 21;
 
@@ -55,7 +56,8 @@ final class MemoryFindings {
       fixes.add(Remedy.inShell("ulimit -l " + umemBytes / 1024));
     }
     // CAP_IPC_LOCK lifts the limit, but cannot be gained if the bounding set lacks a required
-    // capability. If other capabilities are missing too, their fix also grants CAP_IPC_LOCK.
+    // capability (`outOfReach` lists those). If other capabilities are missing too, their fix also
+    // grants CAP_IPC_LOCK.
     if (!environment.capabilities().outOfReach().isEmpty()) {
       fixes.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {

@@ -15,7 +15,9 @@ import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// Checks the process's capabilities, file capabilities on `java`, and container restrictions.
+/// Checks the process's capabilities, file capabilities on `java`, and container restrictions. Each
+/// check yields a [Finding], which consists of a topic, a severity, an observation, its consequence
+/// and any fixes.
 final class PrivilegeFindings {
   private final Surroundings environment;
   private final Privileges privileges;
@@ -37,6 +39,7 @@ final class PrivilegeFindings {
       findings.add(checkNoNewPrivileges());
     }
     environment.launcher().ifPresent(java -> findings.add(checkJavaExecutable(java)));
+    // Check whether `setcap` was mistakenly run on the script that launched this JVM.
     if (CapabilityRemedy.isSetOnScript()) {
       String script = CapabilityRemedy.script().orElseThrow().toString();
       findings.add(
@@ -86,9 +89,9 @@ final class PrivilegeFindings {
         remedies());
   }
 
-  /// Returns the applicable ways to obtain the capabilities for AF_XDP, best first: a helper
-  /// executable that Vexor's launcher scripts use automatically, a command prefix, and the settings
-  /// of a service or container.
+  /// Returns the applicable ways to obtain the capabilities for AF_XDP, best first: installing a
+  /// copy of `setpriv` with file capabilities, which Vexor's launcher scripts then use
+  /// automatically; a command prefix; and the settings of a service or container.
   List<Remedy> remedies() {
     List<Remedy> fixes = new ArrayList<>();
     capabilityRemedy
@@ -99,13 +102,16 @@ final class PrivilegeFindings {
                     Remedy.command(command, capabilityRemedy.undoSetcap())
                         .withNote(
                             "grants them to this user only and survives upgrades; for a single start use sudo vexor run --user NAME")));
+    boolean needsRoot = true;
     capabilityRemedy
         .prefix(gid(environment.files()))
         .ifPresent(
             prefix ->
                 fixes.add(
-                    Remedy.prefix(prefix, true)
+                    Remedy.prefix(prefix, needsRoot)
                         .withNote("applies to a single start and changes nothing on the host")));
+    // `outOfReach` lists the required capabilities that the bounding set lacks. If there are any,
+    // `line` explains how to extend that set.
     fixes.add(
         capabilityRemedy.outOfReach().isEmpty()
             ? Remedy.advice(
@@ -153,6 +159,7 @@ final class PrivilegeFindings {
         path
             + " has the file capabilities "
             + capabilityNames(java.capabilities().get().permitted());
+    // Check whether the dynamic loader can still find libjli.so.
     if (!java.findable()) {
       return Finding.of(
           topic,
@@ -179,6 +186,8 @@ final class PrivilegeFindings {
         removeCapabilitiesFix(path));
   }
 
+  /// Returns a fix that removes the file capabilities of `path`. It must be run as root, has no
+  /// undo command, and is marked as disruptive.
   private static Remedy removeCapabilitiesFix(String path) {
     return new Remedy(
         Remedy.Kind.COMMAND,
@@ -218,6 +227,7 @@ final class PrivilegeFindings {
     if (containerIndicators.isEmpty()) {
       return Finding.of("container", State.OK, observation, "the checks apply to the host itself");
     }
+    // It is a problem if the bounding set of the container lacks a required capability.
     return capabilityRemedy.outOfReach().isEmpty()
         ? Finding.of("container", State.OK, observation, meaning)
         : Finding.of(

@@ -12,7 +12,8 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
 
-/// Checks that a validator's executable has the file capabilities that it needs for AF_XDP.
+/// Checks that the executable of a Solana validator client has the file capabilities that it needs
+/// for AF_XDP.
 final class ProgramFinding {
   private static final String TOPIC = "program";
 
@@ -54,6 +55,7 @@ final class ProgramFinding {
     return checkCapabilities(resolvedPath.get());
   }
 
+  /// Compares the permitted file capabilities of `program` with those that the validator needs.
   private Finding checkCapabilities(Path program) {
     Path realPath;
     long permitted;

@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.Optional;
 import org.vexor.packet.probe.AsRoot;
 
-/// A fix for a [Finding].
+/// A suggested fix for a problem that a diagnostic check has reported as a [Finding].
 ///
 /// @param kind whether `text` is a command, a command prefix or advice
 /// @param text a shell command, a command prefix or advice
@@ -17,7 +17,7 @@ public record Remedy(
   public enum Kind {
     /// A command to run once.
     COMMAND("command"),
-    /// A prefix for the command that starts the program.
+    /// A prefix, such as `taskset -c 2,3`, for the command that starts the program.
     PREFIX("prefix"),
     /// Advice that cannot be expressed as a command.
     ADVICE("advice");

@@ -6,8 +6,9 @@ import org.vexor.linux.process.Capability;
 
 /// A Solana validator client that uses AF_XDP, with its requirements on the host.
 public enum Validator {
-  /// Agave, which can retransmit shreds (Turbine) with AF_XDP since version 3.0.9. It attaches an
-  /// XDP program only for zero-copy, and then in native mode (crate agave-xdp, program.rs).
+  /// Agave, which can use AF_XDP to retransmit block data (the Turbine protocol) since version
+  /// 3.0.9. It attaches an XDP program only for zero-copy, and then in native mode (crate
+  /// agave-xdp, program.rs).
   AGAVE,
   /// Firedancer, which uses AF_XDP for all traffic.
   FIREDANCER;

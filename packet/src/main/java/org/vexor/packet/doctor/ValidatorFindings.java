@@ -9,8 +9,9 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Checks whether an interface meets the AF_XDP requirements of a validator client (Agave or
-/// Firedancer).
+/// Checks whether a network interface meets the AF_XDP requirements of a Solana validator client
+/// (Agave or Firedancer). In the messages, `--xdp-*` are options of Agave, `net.xdp.*` and
+/// `layout.*` are settings of Firedancer, and `fdctl` is Firedancer's executable.
 final class ValidatorFindings {
   /// Drivers whose zero-copy mode is unreliable, according to Agave's documentation or users.
   private static final Set<String> UNRELIABLE_ZERO_COPY_DRIVERS = Set.of("bnxt_en");
@@ -39,6 +40,10 @@ final class ValidatorFindings {
   }
 
   /// Creates a finding about this interface.
+  ///
+  /// @param topic the identifier of the check
+  /// @param meaning the consequence of the observation
+  /// @param remedies the suggested fixes
   private Finding finding(
       String topic, State state, String observation, String meaning, Remedy... remedies) {
     return Finding.on(interfaceName, topic, state, observation, meaning, remedies);

@@ -1,15 +1,17 @@
-/// Diagnoses why the fastest backend is unavailable, and suggests fixes. Start with [Doctor].
+/// Diagnoses why the fastest packet I/O backend (AF_XDP) is unavailable, and suggests fixes. Start
+/// with [Doctor].
 ///
 /// ```
-///  Surroundings, probes ──▶ PrivilegeFindings, KernelFindings, MemoryFindings ─┐
-///  DeviceFacts ───────────▶ DeviceFindings ────────────────────────────────────┼─▶ Diagnosis ─▶ text, JSON,
-///  PacketEngines.prospects(Selection) ─────────────────────────────────────────┘                FixScript
+///  process and host ───▶ PrivilegeFindings, KernelFindings, MemoryFindings ─┐
+///  network interfaces ─▶ DeviceFindings ────────────────────────────────────┼─▶ Diagnosis
+///  predicted availability of each backend ──────────────────────────────────┘
 /// ```
 ///
-/// It can also check the host against the requirements of a Solana [Validator] client.
+/// A [Diagnosis] can be printed as text or JSON, or turned into a shell script by [FixScript]. The
+/// doctor can also check the host against the requirements of a Solana [Validator] client.
 ///
-/// The checks change nothing and can run without privileges. One that cannot read the information
-/// that it needs yields [State#UNKNOWN].
+/// The checks change nothing and can run without privileges. A check that cannot read the
+/// information that it needs yields [State#UNKNOWN].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.doctor;

@@ -7,7 +7,8 @@ package org.vexor.packet.memory;
 /// @param delayNs the minimum delay
 /// @param jitterNs the maximum additional delay, which is uniformly distributed and causes
 ///   reordering
-/// @param queueDatagrams the capacity of each port's receive queue
+/// @param queueDatagrams the capacity of each port's receive queue, including the datagrams whose
+///   delay has not elapsed yet
 public record Impairment(
     double loss, double duplication, long delayNs, long jitterNs, int queueDatagrams) {
   /// No loss, duplication or delay, and receive queues of 65,536 datagrams.

@@ -18,13 +18,20 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameLedger;
 
-/// An engine that simulates one host on a [MemoryNetwork].
+/// An engine that simulates one host on a [MemoryNetwork]. It copies received datagrams into a pool
+/// of buffers, called frames. A handler may retain a frame to keep its datagram, and frees it later
+/// with [#release].
 final class MemoryEngine implements PacketEngine {
   private final MemoryNetwork network;
   private final EngineOptions options;
   private final Instant openedAt = Instant.now();
+
+  /// Tracks which frames are free, in use or retained.
   private final FrameLedger ledger;
+
+  /// The memory of all frames.
   private final MemorySegment frames;
+
   private final List<MemoryPort> ports = new CopyOnWriteArrayList<>();
   private final TrafficCounters counters = new TrafficCounters();
 
@@ -37,8 +44,8 @@ final class MemoryEngine implements PacketEngine {
   MemoryEngine(MemoryNetwork network, EngineOptions options) {
     this.network = network;
     this.options = options;
-    this.ledger =
-        new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    int nonRetainableFrames = Math.max(1, options.receiveFrames() / 8);
+    this.ledger = new FrameLedger(options.receiveFrames(), nonRetainableFrames);
     this.frames =
         Arena.ofAuto().allocate((long) options.receiveFrames() * options.maxPayloadBytes());
   }
@@ -55,6 +62,7 @@ final class MemoryEngine implements PacketEngine {
 
   @Override
   public int doWork() {
+    // Recycle the frames that handlers retained and have since released.
     ledger.reclaim();
     arrivals.drainPermits();
     int work = 0;

@@ -23,7 +23,7 @@ public final class MemoryNetwork {
   private final LongSupplier clockNs;
   private Impairment impairment = Impairment.NONE;
 
-  /// The sequence number of the next datagram, which orders datagrams with the same due time.
+  /// The sequence number of the next datagram, which orders datagrams with the same delivery time.
   private long sequence;
 
   private long duplicates;
@@ -118,7 +118,7 @@ public final class MemoryNetwork {
     }
   }
 
-  /// A datagram in flight, ordered by due time and then by send order.
+  /// A datagram in flight, ordered by delivery time (`dueNs`) and then by send order (`sequence`).
   record InFlight(long dueNs, long sequence, MemorySegment payload, Endpoint source)
       implements Comparable<InFlight> {
     @Override

@@ -18,6 +18,10 @@ import org.vexor.packet.frame.SendRing;
 import org.vexor.packet.memory.MemoryNetwork.InFlight;
 
 /// A simulated UDP port of a [MemoryEngine].
+///
+/// Outgoing datagrams wait in the slots of a [SendRing]. Incoming ones are copied into the engine's
+/// receive buffers, which are called frames. IP addresses are passed as their upper (`high`) and
+/// lower (`low`) 64 bits, as in [Endpoint].
 final class MemoryPort extends RingPort {
   /// The maximum number of datagrams that one call of [#receive] processes, for fairness.
   private static final int RECEIVE_LIMIT = 256;
@@ -27,9 +31,12 @@ final class MemoryPort extends RingPort {
   private final PortOptions portOptions;
   private final DatagramHandler handler;
   private final PriorityQueue<InFlight> receiveQueue = new PriorityQueue<>();
+
+  /// The reused view through which the handler reads the current datagram.
   private final FrameDatagram datagram;
 
-  /// The connected peer. It is also read on the threads of senders.
+  /// The connected peer, or empty if the port is not connected. It is also read on the threads of
+  /// senders.
   private volatile Optional<Endpoint> peer = Optional.empty();
 
   /// Whether a datagram to the connected peer found no receiver. [#flush] reports this to the
@@ -53,7 +60,9 @@ final class MemoryPort extends RingPort {
   private static SendRing createRing(EngineOptions options, TrafficCounters counters) {
     int slotBytes = options.maxPayloadBytes();
     MemorySegment memory = Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes);
-    return new SendRing(memory, options.sendFrames(), slotBytes, 0, slotBytes, counters);
+    int headroomBytes = 0;
+    return new SendRing(
+        memory, options.sendFrames(), slotBytes, headroomBytes, slotBytes, counters);
   }
 
   /// Returns whether this port is unconnected, or connected to `source`. Thread-safe.
@@ -75,7 +84,8 @@ final class MemoryPort extends RingPort {
     return true;
   }
 
-  /// Returns the time until the next datagram is due, or `Long.MAX_VALUE` if none is in flight.
+  /// Returns the time until the next datagram is due for delivery, or `Long.MAX_VALUE` if none is
+  /// in flight.
   long dueInNs(long nowNs) {
     synchronized (receiveQueue) {
       InFlight next = receiveQueue.peek();
@@ -117,6 +127,7 @@ final class MemoryPort extends RingPort {
       return;
     }
     FrameLedger ledger = engine.ledger();
+    // Allocate a frame from the engine's pool.
     int frame = ledger.take();
     if (frame == FrameLedger.NONE) {
       counters().dropped(DropReason.RECEIVE_NO_FRAME, 1);
@@ -129,9 +140,11 @@ final class MemoryPort extends RingPort {
       datagram.payload(frame, offset, length, nowNs);
       Endpoint source = inFlight.source();
       datagram.source(source.high(), source.low(), source.port());
+      // Set the destination address. The interface index is 0, which means unknown.
       datagram.target(local.high(), local.low(), 0);
       handler.onDatagram(this, datagram);
     } finally {
+      // Free the frame, unless the handler has retained it.
       ledger.give(frame);
     }
   }
@@ -182,6 +195,7 @@ final class MemoryPort extends RingPort {
     return local;
   }
 
+  /// Releases the port's resources. Called once, when the port is closed.
   @Override
   protected void release() {
     engine.network().unbind(local);

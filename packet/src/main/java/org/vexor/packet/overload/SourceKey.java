@@ -3,8 +3,8 @@ package org.vexor.packet.overload;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 
-/// Encodes the address of a sender as one `long` key. The key is the IPv4 address, or the /64
-/// prefix of an IPv6 address.
+/// Encodes the address of a sender as one `long` key. For IPv6, the key is the /64 prefix. For
+/// IPv4, it is the lower 64 bits of the IPv4-mapped address `::ffff:a.b.c.d`.
 public final class SourceKey {
   private SourceKey() {}
 
@@ -13,7 +13,7 @@ public final class SourceKey {
     return of(datagram.sourceHigh(), datagram.sourceLow());
   }
 
-  /// Returns the key of an address whose two halves are encoded as in [Endpoint].
+  /// Returns the key of an IPv6 or IPv4-mapped address, given as its upper and lower 64 bits.
   public static long of(long high, long low) {
     return Endpoint.isIpv4(high, low) ? low : high;
   }

@@ -1,8 +1,9 @@
 package org.vexor.packet.overload;
 
-/// A set-associative cache of reputation scores by [SourceKey]. Useful packets raise a source's
-/// score and bad ones lower it. An unknown source has the score 0. A new source of bad packets
-/// never evicts a source with a positive score. Not thread-safe.
+/// A set-associative cache of reputation scores by source. A source is a sender's IP address,
+/// encoded as a [SourceKey]. Useful (valid and new) packets raise a source's score and bad ones
+/// lower it. An unknown source has the score 0. A new source of bad packets never evicts a source
+/// with a positive score. Not thread-safe.
 final class SourceScores {
   /// The base-2 logarithm of the number of sets.
   private static final int SET_BITS = 12;
@@ -13,7 +14,9 @@ final class SourceScores {
   private static final int MAX_SCORE = 64;
   private static final int PENALTY = 8;
 
+  /// The source in each slot. The slots of a set are adjacent.
   private final long[] keys = new long[WAYS << SET_BITS];
+
   private final byte[] scores = new byte[WAYS << SET_BITS];
   private final long seed;
 

@@ -12,10 +12,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class TopSources {
   private static final int INDEX_BITS = 8;
 
+  /// The candidate of each bucket, as a [SourceKey].
   private final AtomicLongArray keys = new AtomicLongArray(1 << INDEX_BITS);
+
+  /// The vote count of each bucket: a packet from the candidate adds 1, and any other packet
+  /// subtracts 1. At 0, the next sender becomes the candidate.
   private final AtomicLongArray counts = new AtomicLongArray(1 << INDEX_BITS);
 
-  /// Counts one packet from a sender, given as a [SourceKey].
+  /// Counts one packet from a sender.
+  ///
+  /// @param source the sender's IP address, encoded as a [SourceKey]
   public void add(long source) {
     int bucket = SourceKey.index(source, INDEX_BITS);
     long count = counts.getPlain(bucket);

@@ -3,7 +3,8 @@ package org.vexor.packet.overload;
 import java.util.Arrays;
 
 /// A rate limit on *wasted* signature checks, which are those of invalid or duplicate packets.
-/// Checks of useful packets take no tokens.
+/// Checks of useful packets take no tokens. A source is the IP address of a packet's sender,
+/// encoded as a [SourceKey].
 ///
 /// There are four token buckets. Every packet may use the common bucket. When that is empty, a
 /// packet needs one of the other three, which a flood cannot drain as easily. The proven bucket is

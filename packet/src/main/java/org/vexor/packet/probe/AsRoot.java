@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.text.ShellWord;
 
-/// How the current user runs a command as root.
+/// The ways in which the current user can run a command as root.
 public enum AsRoot {
   /// The user is already root, so commands run without `sudo` or `su`.
   DIRECTLY,

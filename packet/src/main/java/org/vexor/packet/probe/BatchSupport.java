@@ -10,8 +10,8 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.linux.socket.SendBatch;
 import org.vexor.linux.socket.UdpSocket;
 
-/// Probes recvmmsg and sendmmsg. Every supported kernel has them, but a seccomp profile may block
-/// them.
+/// Tests whether this process can use recvmmsg and sendmmsg. Every supported kernel has them, but a
+/// seccomp profile may block them.
 public final class BatchSupport {
   private static final int MESSAGE_BYTES = 64;
 
@@ -33,6 +33,8 @@ public final class BatchSupport {
     }
     try (UdpSocket socket = UdpSocket.open(AddressFamily.INET);
         Arena arena = Arena.ofConfined()) {
+      // Both calls return a number of messages, or a negated errno. The first asks for one message,
+      // and the second sends none.
       int received = new ReceiveBatch(arena, 1, MESSAGE_BYTES).receive(socket.number(), 1);
       if (received < 0 && received != -Errno.EAGAIN) {
         return classifier.classify(failure("recvmmsg", -received));

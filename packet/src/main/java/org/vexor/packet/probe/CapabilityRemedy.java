@@ -105,7 +105,7 @@ public final class CapabilityRemedy {
     return "rm -f " + HELPER_PATH_PREFIX + privileges.uid();
   }
 
-  /// Returns a command prefix with which root can run the program once, as this user and with the
+  /// Returns a command prefix with which root can run Vexor once, as this user and with the
   /// required capabilities. Returns empty if the bounding set lacks one of them.
   ///
   /// @param gid this user's group ID

@@ -2,7 +2,8 @@ package org.vexor.packet.probe;
 
 import java.util.Locale;
 
-/// The reason why a feature is unsupported. Each cause needs a different fix.
+/// The reason why a system feature, such as AF_XDP or io_uring, is unsupported. Each cause needs a
+/// different fix.
 public enum Cause {
   /// The process lacks a capability.
   CAPABILITY,
@@ -10,8 +11,8 @@ public enum Cause {
   USER_NAMESPACE,
   /// RLIMIT_MEMLOCK is too low, or the kernel could not allocate the memory.
   LOCKED_MEMORY,
-  /// The kernel is too old or was built without the feature. This is also the cause of errors that
-  /// fit no other.
+  /// The kernel is too old or was built without the feature. Errors that fit no other constant are
+  /// also given this cause.
   KERNEL,
   /// A seccomp filter blocks the system call.
   SECCOMP,
@@ -27,7 +28,7 @@ public enum Cause {
   DRIVER,
   /// The interface's MTU is too large.
   MTU,
-  /// Another AF_XDP socket is bound to the queue.
+  /// Another AF_XDP socket is bound to the interface's receive queue.
   QUEUE_TAKEN,
   /// Another XDP program is attached to the interface.
   FOREIGN_PROGRAM;

@@ -92,6 +92,8 @@ public record DeviceFacts(
     return boundQueues;
   }
 
+  /// Returns the name of an XDP program, or an empty string if it cannot be read or a seccomp
+  /// filter would kill the process for calling bpf().
   private static String readProgramName(AttachedXdp program, HostFiles files) {
     Privileges privileges = Privileges.here(files);
     return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF).isPresent()
@@ -113,9 +115,9 @@ public record DeviceFacts(
         .toList();
   }
 
-  /// Returns the NUMA node of an interface, or -1. sysfs shows the network namespace in which it
-  /// was mounted, so the interface index is compared to confirm that sysfs describes the same
-  /// interface.
+  /// Returns the NUMA node of an interface, or -1 if it is unknown. sysfs shows the network
+  /// namespace in which it was mounted, so the interface index is compared to confirm that sysfs
+  /// describes the same interface.
   private static int readNumaNode(Link link, HostFiles files) {
     String directory = "sys/class/net/" + link.name() + "/";
     boolean isSameInterface =

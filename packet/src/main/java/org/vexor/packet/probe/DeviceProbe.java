@@ -8,8 +8,9 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Predicts from [DeviceFacts] whether and in which mode the XDP program would attach. It does not
-/// try to attach the program, because that would disturb the host's traffic.
+/// Predicts from the properties of a network interface ([DeviceFacts]) whether and in which mode
+/// Vexor's XDP program would attach. It does not try to attach the program, because that would
+/// disturb the host's traffic.
 public final class DeviceProbe {
   /// The largest MTU for single-buffer native XDP: a 4096-byte page minus headroom (256),
   /// skb_shared_info (320) and the Ethernet header (14). Measured on veth with Linux 6.18, where
@@ -26,8 +27,9 @@ public final class DeviceProbe {
   }
 
   /// Predicts whether an XDP program would attach and receive packets. If so, the result names the
-  /// mode: `native` if [#nativeMode] confirms support for it, and otherwise `generic`. A link that
-  /// is down or has no carrier is reported as unsupported, although the program could attach to it.
+  /// mode: `native` if [#nativeMode] confirms support for it and the driver is known to be reliable
+  /// in that mode ([DriverPolicy]), and otherwise `generic`. A link that is down or has no carrier
+  /// is reported as unsupported, although the program could attach to it.
   public Probe attach(DeviceFacts device) {
     String name = device.link().name();
     if (device.program().isPresent()) {

@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.Syscall;
 
-/// The system calls, among [SyscallProbeProcess#CALLS], for which this process's seccomp filter
-/// kills the process instead of returning an error, as systemd's `SystemCallFilter=` does without
-/// `SystemCallErrorNumber=`.
+/// The system calls for which this process's seccomp filter kills the process instead of returning
+/// an error, as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`. Only the calls
+/// in [SyscallProbeProcess#CALLS] are tested.
 ///
 /// A process cannot test this on itself. If a filter is active, a child process makes the calls
-/// with harmless arguments. Each time a call kills it, a new child continues with the remaining
-/// calls. The test usually takes a fraction of a second, and runs only once.
+/// with harmless arguments. It prints the name of each call before making it, and
+/// [SyscallProbeProcess#ALIVE] at the end. Each time a call kills it, a new child continues with
+/// the remaining calls. The test usually takes a fraction of a second, and runs only once.
 final class FatalSyscalls {
   private static final FatalSyscalls NONE = new FatalSyscalls(Set.of());
   private static final long TIMEOUT_SECONDS = 5;

@@ -22,7 +22,9 @@ import org.vexor.linux.process.FileCapabilities;
 /// @param findable whether the loader finds `libjli.so` in secure-execution mode
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
+  /// The directories that Debian's dynamic loader trusts in secure-execution mode.
   private static final List<String> TRUSTED_DIRECTORIES = List.of("/lib/", "/usr/lib/");
+
   // Field indexes in a line of /proc/self/mounts.
   private static final int MOUNT_POINT = 1;
   private static final int MOUNT_OPTIONS = 3;

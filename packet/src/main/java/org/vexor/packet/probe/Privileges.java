@@ -67,7 +67,8 @@ public record Privileges(
   }
 
   /// Returns the capabilities that the process lacks for AF_XDP, in the order in which they are
-  /// needed. CAP_IPC_LOCK is not considered; see [#mayLock].
+  /// needed. CAP_IPC_LOCK is not considered, because a high enough RLIMIT_MEMLOCK replaces it; see
+  /// [#mayLock].
   public List<Capability> missingForXdp() {
     return missing(Need.RAW_SOCKETS, Need.NETWORK_ADMINISTRATION, Need.BPF);
   }

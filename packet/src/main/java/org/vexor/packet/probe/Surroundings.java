@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.vexor.linux.host.HostFiles;
 
 /// The environment of this process (its privileges and the host's files), and a factory for the
-/// probes that test which backends work in it.
+/// probes that test which packet I/O backends work in it.
 ///
 /// @param files access to files such as those in /proc and /sys
 /// @param privileges the capabilities and limits of the process
@@ -25,7 +25,7 @@ public record Surroundings(
         files, privileges, JavaLauncher.here(files), AsRoot.of(privileges.uid(), path));
   }
 
-  /// Returns the fixes for missing capabilities.
+  /// Returns an object that suggests fixes for missing capabilities.
   public CapabilityRemedy capabilities() {
     return new CapabilityRemedy(privileges, launcher, root);
   }

@@ -12,7 +12,7 @@ final class SyscallProbeProcess {
   /// The last line that this process prints if it survives all calls.
   static final String ALIVE = "alive";
 
-  /// The calls to test. They are made with an invalid first argument, so they have no effect.
+  /// The calls to test. They are made with an invalid first argument (-1), so they have no effect.
   static final List<Syscall> CALLS =
       List.of(
           Syscall.BPF,

@@ -53,6 +53,8 @@ public final class UringSupport {
     }
   }
 
+  /// Finds the cause of an EPERM. The sysctl [#DISABLED_SYSCTL] disables io_uring for all processes
+  /// if it is 2, and for unprivileged processes if it is 1.
   private Probe permissionDenied(KernelException failure) {
     String value = files.sysctl(DISABLED_SYSCTL).value().orElse("0");
     boolean disabled =

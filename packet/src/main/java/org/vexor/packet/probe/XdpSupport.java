@@ -10,8 +10,9 @@ import org.vexor.linux.xdp.program.XdpFilter;
 /// Probes whether this process may use AF_XDP, by opening a socket and loading the XDP program.
 /// Nothing is bound or attached.
 public final class XdpSupport {
-  /// The options of the test socket. They need very little locked memory, so that the test also
-  /// passes under a low RLIMIT_MEMLOCK.
+  /// The options of the test socket: 16 packet buffers (frames) of 2048 bytes, and four rings of 8
+  /// entries. They need very little locked memory, so that the test also passes under a low
+  /// RLIMIT_MEMLOCK.
   private static final XdpSocketOptions MINIMAL_OPTIONS =
       new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
@@ -46,6 +47,7 @@ public final class XdpSupport {
     if (fatalCall.isPresent()) {
       return fatalCall.get();
     }
+    // Load the program for one receive queue, and without multi-buffer support.
     try (XdpFilter _ = XdpFilter.load(1, MINIMAL_OPTIONS.frameBytes(), false)) {
       return new Probe.Supported("");
     } catch (KernelException e) {
@@ -73,6 +75,7 @@ public final class XdpSupport {
     if (privileges.mayRaiseTo(bytes)) {
       return "ulimit -l " + (bytes >> 10);
     }
+    // Suggest gaining CAP_IPC_LOCK, unless the bounding set lacks a required capability.
     return remedy.outOfReach().isEmpty()
         ? remedy.line()
         : "start it with LimitMEMLOCK=infinity (systemd), --ulimit memlock=-1 (docker), or after"

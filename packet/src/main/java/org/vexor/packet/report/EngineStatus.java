@@ -16,7 +16,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
 
-/// A snapshot of an engine's backend, traffic and drops.
+/// A snapshot of a [PacketEngine]'s backend (I/O mechanism), traffic and drops.
 ///
 /// @param ports the bound addresses
 /// @param backend the report on the backend in use, and on those that were tried
@@ -39,7 +39,7 @@ public record EngineStatus(
     drops = drops.isEmpty() ? Map.of() : new EnumMap<>(drops);
   }
 
-  /// The traffic since the engine was opened.
+  /// The datagrams and payload bytes that were received and sent since the engine was opened.
   public record Totals(long received, long receivedBytes, long sent, long sentBytes) {}
 
   /// Takes a snapshot. Thread-safe.
@@ -72,6 +72,8 @@ public record EngineStatus(
         .toList();
   }
 
+  /// Returns whether `other` is less preferred than the backend in use. The constants of [Backend]
+  /// are declared in order of preference.
   private boolean isLessPreferred(Backend other) {
     return other.compareTo(backend.backend()) > 0;
   }

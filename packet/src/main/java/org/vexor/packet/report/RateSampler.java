@@ -28,7 +28,10 @@ public final class RateSampler {
 
   private final TrafficCounters counters;
   private final LongSupplier clockNs;
+
+  /// The time of each sample. This array and [#counts] are ring buffers with the same indexes.
   private final long[] timesNs = new long[MAX_SAMPLES];
+
   private final long[][] counts = new long[MAX_SAMPLES][COUNTERS_PER_SAMPLE];
 
   /// The number of samples taken. The newest is at index `sampleCount - 1`, modulo [#MAX_SAMPLES].

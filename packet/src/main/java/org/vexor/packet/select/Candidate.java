@@ -5,7 +5,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.PacketEngine;
 
-/// A backend that a [FallbackChain] can try.
+/// A packet I/O backend, such as AF_XDP or io_uring, that a [FallbackChain] can try to open.
 interface Candidate {
   /// Returns the backend that this candidate opens.
   Backend backend();

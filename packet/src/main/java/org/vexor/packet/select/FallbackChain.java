@@ -9,7 +9,11 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
-/// Tries backends in order of preference, and records the outcome of each attempt.
+/// Tries to open packet I/O backends in order of preference, and records the outcome of each
+/// attempt.
+///
+/// The process may have removed capabilities from its effective set. [EffectiveCapabilities#raise]
+/// makes them effective again while a backend is opened or probed.
 final class FallbackChain {
   private final List<Candidate> candidates;
 

@@ -10,8 +10,8 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.TrafficCounters;
 
-/// A view of a group of engines that share a port. It forwards calls to the first engine, but its
-/// counters and its report cover all engines of the group.
+/// A view of a group of engines that share a UDP port, one for each receive thread. It forwards
+/// calls to the first engine, but its counters and its report cover all engines of the group.
 final class GroupView extends ForwardingEngine {
   private final List<PacketEngine> group;
   private final TrafficCounters counters;
@@ -36,6 +36,7 @@ final class GroupView extends ForwardingEngine {
   @Override
   public BackendReport report() {
     List<BackendReport> reports = group.stream().map(PacketEngine::report).toList();
+    // The constants of `Backend` are declared fastest first.
     BackendReport slowest = Collections.max(reports, Comparator.comparing(BackendReport::backend));
     List<Integer> queues =
         reports.stream()

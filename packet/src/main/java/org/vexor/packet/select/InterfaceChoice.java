@@ -45,6 +45,7 @@ sealed interface InterfaceChoice {
 
   /// Chooses an interface from the given links and addresses.
   ///
+  /// @param addresses the IP addresses that are assigned to the links
   /// @param defaultRouteLink the link of the default route for `bind`'s address family
   static InterfaceChoice of(
       List<Link> links,
@@ -85,6 +86,7 @@ sealed interface InterfaceChoice {
           "bind an address of the interface that receives the packets");
     }
     for (OwnAddress address : addresses) {
+      // `high` and `low` are the upper and lower 64 bits of an IP address.
       if (address.high() == bind.high() && address.low() == bind.low()) {
         for (Link link : links) {
           boolean hasAddress = link.index() == address.interfaceIndex();
@@ -141,6 +143,7 @@ sealed interface InterfaceChoice {
   }
 
   private static boolean isEthernet(Link link) {
+    // `mac` is negative if the link has no MAC address.
     return !link.isLoopback() && link.mac() >= 0;
   }
 

@@ -12,14 +12,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A Solana validator that is running on this host, or is installed as an enabled service. It may
-/// fail to start if Vexor occupies the XDP hook or the NIC queue that it needs.
+/// A Solana validator (Agave or Firedancer) that is running on this host, or is installed as an
+/// enabled service. It may fail to start if Vexor occupies the XDP hook or the NIC queue that it
+/// needs.
 ///
 /// @param evidence the name of its executable, and the process or systemd unit in which that name
 ///   was found
 /// @param needsProgram whether its command line shows that it attaches its own XDP program, as
 ///   Firedancer does, and Agave in zero-copy mode; otherwise it is assumed to need only queue 0
 record LocalValidator(String evidence, boolean needsProgram) {
+  /// Matches the first word of a command line if it is Agave's executable, one of Firedancer's
+  /// (`fdctl`, `firedancer`) or a start script such as `validator.sh`.
   private static final Pattern VALIDATOR_EXECUTABLE =
       Pattern.compile(
           "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");

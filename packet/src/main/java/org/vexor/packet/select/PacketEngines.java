@@ -10,7 +10,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.socket.SocketEngine;
 
-/// Factory methods for packet engines.
+/// Factory methods that select a backend (I/O mechanism) and open a [PacketEngine] on it.
 public final class PacketEngines {
   private PacketEngines() {}
 
@@ -82,13 +82,15 @@ public final class PacketEngines {
   }
 
   /// Predicts the availability of each backend that `selection` allows, fastest first and without
-  /// side effects. [#open] is expected to use the first one that is a [Prospect.Open].
+  /// side effects. [#open] is expected to use the first one that is available, which a
+  /// [Prospect.Open] indicates.
   public static List<Prospect> prospects(Selection selection) {
     return fallbackChain().prospects(selection);
   }
 
-  /// Confirms that the host is still reachable over the network, so that an engine with a
-  /// confirmation timeout ([Selection#confirmSeconds]) stays on AF_XDP. Does nothing for other
+  /// Confirms that the host is still reachable over the network. An AF_XDP engine with a
+  /// confirmation timeout ([Selection#confirmSeconds]) detaches its XDP program unless this is
+  /// called in time, so that the program cannot lock an operator out. Does nothing for other
   /// engines. Thread-safe.
   public static void confirm(PacketEngine engine) {
     if (engine instanceof SelectedEngine selected) {

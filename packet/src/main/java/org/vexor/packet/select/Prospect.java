@@ -2,7 +2,7 @@ package org.vexor.packet.select;
 
 import org.vexor.packet.Backend;
 
-/// A prediction of whether a backend could be opened now.
+/// A prediction of whether a packet I/O backend could be opened now.
 public sealed interface Prospect {
   /// Returns the backend that the prediction is about.
   Backend backend();

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 /// Specifies which receive queues of a network interface AF_XDP uses.
 public sealed interface QueueChoice {
   /// Every queue, except those that another program's AF_XDP socket is bound to. Queue 0 is also
-  /// left out if a validator on this host may need it.
+  /// left out if a Solana validator on this host may need it for its own AF_XDP socket.
   record Auto() implements QueueChoice {}
 
-  /// Every queue, so that no flow is missed.
+  /// Every queue, so that every flow arrives through AF_XDP.
   record All() implements QueueChoice {}
 
   /// The first `count` queues, starting with queue 0.

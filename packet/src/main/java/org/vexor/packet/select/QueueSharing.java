@@ -7,9 +7,10 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 
-/// Selects the receive queues for [QueueChoice.Auto], so that AF_XDP can share a NIC with a
-/// validator and other programs. Datagrams on the queues that are left out arrive through the
-/// kernel socket.
+/// Selects the receive queues for [QueueChoice.Auto], so that AF_XDP can share a NIC with a Solana
+/// validator and other programs. A validator that uses AF_XDP is assumed to need queue 0, and some
+/// also attach their own XDP program, of which an interface can have only one. Datagrams on the
+/// queues that are left out arrive through the kernel socket.
 final class QueueSharing {
   /// On a physical NIC with at least this many queues, queue 0 is left free for a validator even if
   /// none is found.
@@ -26,11 +27,13 @@ final class QueueSharing {
   static List<Integer> available(List<Integer> allQueues, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
     boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();
+    // `verifies` is true for the known drivers of physical NICs.
+    boolean isPhysical = ChecksumPolicy.verifies(device.driverName());
     return available(
         allQueues,
         device.receiveQueues(),
         device.takenQueues(),
-        ChecksumPolicy.verifies(device.driverName()),
+        isPhysical,
         isVirtual ? Optional.empty() : LocalValidator.find(Path.of("/")));
   }
 

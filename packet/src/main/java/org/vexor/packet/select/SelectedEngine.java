@@ -24,7 +24,9 @@ final class SelectedEngine extends ForwardingEngine {
     this.earlierAttempts = List.copyOf(earlierAttempts);
   }
 
-  /// Implements [PacketEngines#confirm].
+  /// Confirms that the host is still reachable, so that an AF_XDP engine with a confirmation
+  /// timeout keeps its XDP program attached. Does nothing for other engines. See
+  /// [PacketEngines#confirm].
   void confirm() {
     if (beneath() instanceof XdpEngine xdp) {
       xdp.confirm();

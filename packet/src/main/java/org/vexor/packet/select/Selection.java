@@ -5,13 +5,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-/// The criteria for selecting a packet engine.
+/// The criteria for selecting the backend (I/O mechanism) of a packet engine.
 ///
-/// @param wanted the requested backend
+/// @param wanted the requested backend, or [Wanted#AUTO] for the fastest available one
 /// @param bind the address to be bound, which determines the default interface
 /// @param networkInterface the name of the interface for AF_XDP, or empty to select it
 ///   automatically
-/// @param xdpMode the XDP mode
+/// @param xdpMode the XDP mode, such as native or generic
 /// @param queues the receive queues that AF_XDP uses
 /// @param confirmSeconds the timeout after which the XDP program is detached unless
 ///   [PacketEngines#confirm] has been called, so that the program cannot lock an operator out of a

@@ -15,7 +15,9 @@ import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 
-/// The candidates for backend selection that use kernel sockets and need no privileges.
+/// The candidates for backend selection that use kernel sockets and need no privileges. A candidate
+/// can open an engine, or predict the result as a [Prospect]: `Open` if the backend is available,
+/// and `Closed` if it is not.
 final class SocketCandidates {
   /// The end of the error message for a backend that works only on Linux.
   static final String NEEDS_LINUX =

@@ -3,7 +3,7 @@ package org.vexor.packet.select;
 import java.util.Optional;
 import org.vexor.packet.Backend;
 
-/// The backend that the user requests, or [#AUTO] for automatic selection.
+/// The packet I/O backend that the user requests, or [#AUTO] for automatic selection.
 public enum Wanted {
   /// The fastest available backend.
   AUTO("auto", Optional.empty()),

@@ -22,7 +22,9 @@ import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.NicLayout;
 
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on one interface, layered on the
-/// best available socket engine.
+/// best available socket engine, whose kernel sockets reserve the port numbers and carry the
+/// traffic that AF_XDP cannot. It can also predict the result as a [Prospect]: `Open` if AF_XDP is
+/// available, and `Closed` if it is not.
 final class XdpCandidate implements Candidate {
   /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
   /// a burst from one peer is a single flow and arrives on a single queue.
@@ -31,9 +33,9 @@ final class XdpCandidate implements Candidate {
   /// The largest ring size that NIC drivers report.
   private static final int MAX_RING_ENTRIES = 8192;
 
-  /// The maximum number of frames (packet buffers) that this class requests on its own. It limits
-  /// the UMEM, the packet memory of AF_XDP, to 512 MiB. With more than 128 queues, each queue
-  /// therefore gets fewer frames.
+  /// The limit up to which [#engineOptions] raises the requested number of frames (packet buffers).
+  /// It corresponds to 512 MiB of UMEM, the packet memory of AF_XDP. With more than 128 queues,
+  /// each queue therefore gets fewer than [#MIN_RING_ENTRIES] frames.
   private static final int MAX_FRAMES = 1 << 18;
 
   private static final int TRANSMIT_ENTRIES = 2048;
@@ -81,8 +83,10 @@ final class XdpCandidate implements Candidate {
           case ZERO_COPY -> deviceProbe.zeroCopy(device);
         };
     XdpOptions options = options(selection, device);
+    int engineCount = 1;
     long lockedBytes =
-        MemoryPlan.of(options, engineOptions(selection, options.queues(), device)).lockedBytes(1);
+        MemoryPlan.of(options, engineOptions(selection, options.queues(), device))
+            .lockedBytes(engineCount);
     for (Probe probe :
         List.of(
             environment.xdp().socket(),
@@ -100,8 +104,10 @@ final class XdpCandidate implements Candidate {
   }
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
+  /// The fill ring is twice as large as the receive ring.
   ///
-  /// @throws PortException if a requested queue does not exist, or a validator needs the interface
+  /// @throws PortException if a requested queue does not exist, or a Solana validator on this host
+  ///   needs the interface
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String interfaceName = device.link().name();
     List<Integer> queues = queueIds(selection.queues(), device, interfaceName);

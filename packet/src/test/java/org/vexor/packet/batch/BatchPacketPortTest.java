@@ -7,6 +7,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPortContract;
 
+/// Runs the tests of [PacketPortContract] against [BatchEngine] on IPv4 loopback addresses. "Near"
+/// and "far" are the two engines that exchange datagrams.
 final class BatchPacketPortTest extends PacketPortContract {
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {

@@ -22,10 +22,12 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// Tests ports with UDP_GRO. On loopback, a run of equal datagrams that is sent with GSO arrives as
-/// one buffer.
+/// Tests ports with UDP_GRO. The sending engine sends consecutive datagrams of equal length with
+/// GSO, and on loopback they arrive as one buffer.
 final class GroTest {
+  /// The number of receive buffers of the engine under test, and the size of its send queues.
   private static final int FRAMES = 16;
+
   private static final int MAX_PAYLOAD_BYTES = 1_000;
   private static final PortOptions LOOPBACK = PortOptions.bind(Endpoint.loopback(0));
 

@@ -6,6 +6,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPortContract;
 
+/// Runs the tests of [PacketPortContract] against [ChannelEngine] on the IPv6 loopback address.
+/// "Near" and "far" are the two engines that exchange datagrams.
 final class ChannelPacketPortIpv6Test extends PacketPortContract {
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {

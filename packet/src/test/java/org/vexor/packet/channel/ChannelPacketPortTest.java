@@ -13,6 +13,8 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPortContract;
 import org.vexor.packet.PortOptions;
 
+/// Runs the tests of [PacketPortContract] against [ChannelEngine] on the IPv4 loopback address.
+/// "Near" and "far" are the two engines that exchange datagrams.
 final class ChannelPacketPortTest extends PacketPortContract {
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {

@@ -44,7 +44,11 @@ final class ConnectedSocketsTest {
 
   private static final class RecordingHandler implements PeerHandler {
     private final List<byte[]> payloads = new ArrayList<>();
+
+    /// The errno of each reported failure.
     private final List<Integer> failures = new ArrayList<>();
+
+    /// The number of calls of [#batchEnd].
     private int batches;
 
     @Override
@@ -156,6 +160,7 @@ final class ConnectedSocketsTest {
       ConnectedSocket socket =
           engine.sockets().open(peerAddress.withPort(gsoPeer.localPort()), handler);
       gsoPeer.connect(socket.local().high(), socket.local().low(), socket.local().port());
+      // Send ten segments of 1200 bytes and one of 7 bytes. Each starts with its index.
       var gsoBatch = new SendBatch(arena, 1, AddressFamily.INET);
       MemorySegment bytes = arena.allocate(10 * 1200 + 7);
       for (int i = 0; i <= 10; i++) {
@@ -204,6 +209,7 @@ final class ConnectedSocketsTest {
     assertTrue(socket.send(ByteBuffer.allocate(1)));
     workUntil(() -> !handler.failures.isEmpty());
     assertEquals(List.of(Errno.ECONNREFUSED), handler.failures);
+    // The handler has closed the socket, so the number of open sockets is 0.
     assertEquals(0, engine.sockets().open());
     assertFalse(socket.send(ByteBuffer.allocate(1)), "send must fail on a closed socket");
   }
@@ -211,6 +217,8 @@ final class ConnectedSocketsTest {
   @Test
   void dropsAndCountsOversizedDatagrams() {
     ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
+    // The kernel rejects the first datagram, which exceeds the UDP maximum by one byte. The second
+    // exceeds 64 KiB, so `send` itself rejects it.
     assertTrue(socket.send(ByteBuffer.allocate(65_508)));
     int _ = engine.doWork();
     assertFalse(socket.send(ByteBuffer.allocate(70_000)));

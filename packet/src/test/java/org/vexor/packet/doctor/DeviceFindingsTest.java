@@ -30,13 +30,15 @@ final class DeviceFindingsTest {
 
   private static final NetdevFeatures NO_XDP_FEATURES = new NetdevFeatures(0, 0, 0);
 
-  /// Two NUMA nodes with two CPUs each.
+  /// Two NUMA nodes with two CPUs each. The arguments of a `Cpu` are number, socket, core and node.
   private static final CpuTopology FOUR_CPUS =
       new CpuTopology(
           IntStream.range(0, 4)
               .mapToObj(i -> new CpuTopology.Cpu(i, i / 2, i % 2, i / 2))
               .toList());
 
+  /// Returns the interface `eth7` with index 3, a MAC address, operational state 6 (up), two
+  /// receive queues and no XDP program.
   private static Link link(int flags, int mtu) {
     return new Link(3, "eth7", 0x020000000001L, mtu, flags, 6, 2, 0, 0);
   }
@@ -82,11 +84,13 @@ final class DeviceFindingsTest {
         base.node());
   }
 
+  /// Runs the checks on `device`, and returns the finding with this topic.
   private static Finding find(DeviceFacts device, String topic) {
     return new DeviceFindings(device, AsRoot.SUDO, FOUR_CPUS)
         .all().stream().filter(finding -> finding.topic().equals(topic)).findFirst().orElseThrow();
   }
 
+  /// Returns the finding's first fix as a user would type it, with `sudo` if it needs root.
   private static String firstFixCommand(Finding finding) {
     return finding.remedies().getFirst().paste(AsRoot.SUDO);
   }

@@ -15,7 +15,8 @@ import org.vexor.packet.select.Selection;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Runs the doctor on virtual interfaces.
+/// Runs the host checks of [Doctor] on virtual interfaces. `VirtualHosts` creates two network
+/// namespaces, left and right, that are connected by the veth pair `v0`.
 final class DoctorTest {
   private static final Selection V0_SELECTION =
       Selection.automatic(Endpoint.parse("0.0.0.0:9004")).withInterface("v0");
@@ -44,6 +45,8 @@ final class DoctorTest {
   @RequiresRoot
   void detectsForeignProgramInBothModes() {
     for (XdpMode mode : List.of(XdpMode.NATIVE, XdpMode.GENERIC)) {
+      // The filter simulates a foreign XDP program. It is loaded for one queue, frames of up to
+      // 1792 bytes and no multi-buffer support.
       try (VirtualHosts hosts = VirtualHosts.create("doctor");
           var _ = NetworkNamespace.enter(hosts.left().path());
           XdpFilter filter = XdpFilter.load(1, 1792, false);

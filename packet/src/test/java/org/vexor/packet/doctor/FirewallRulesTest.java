@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Tests [FirewallRules]. `naming(port)` returns the rules that list a UDP port, and
+/// `refusing(port)` returns those of them that drop or reject datagrams.
 final class FirewallRulesTest {
   private static final FirewallRules NFT =
       new FirewallRules(

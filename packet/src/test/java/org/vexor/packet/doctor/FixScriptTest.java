@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.probe.Surroundings;
 
+/// Tests [FixScript], which turns findings into a shell script. A finding has a topic, a severity,
+/// an observation, a consequence and fixes. `Remedy.command` takes a command and its undo command.
 final class FixScriptTest {
   @TempDir private Path directory;
 
@@ -45,7 +47,7 @@ final class FixScriptTest {
   @Test
   void commentsOutEveryLineOfDisruptiveAndUndoCommands() {
     Remedy remedy = Remedy.command("ls 'a\nb'", "ls 'c  d\ne'").disruptive("note");
-    String script = script(Finding.of("link", State.WARN, "f", "m", remedy));
+    String script = script(Finding.of("link", State.WARN, "observation", "consequence", remedy));
     assertTrue(
         script.contains("\n#   undo: ls 'c  d\n# e'\n# { ls 'a\n# b'; } || failed=1\n"), script);
   }
@@ -58,22 +60,28 @@ final class FixScriptTest {
   void runsFirstRootFixPerFindingAndCommentsOutDisruptiveOnes() {
     String script =
         script(
-            Finding.of("fine", State.OK, "f", "m", Remedy.command("not this", "u")),
+            Finding.of(
+                "fine", State.OK, "observation", "consequence", Remedy.command("not this", "undo")),
             Finding.of(
                 "memory",
                 State.WARN,
-                "f",
-                "m",
+                "observation",
+                "consequence",
                 Remedy.inShell("ulimit -l 1"),
                 Remedy.command("sysctl -w a=1", "sysctl -w a=0").withNote("until the next boot"),
-                Remedy.command("second way", "u")),
+                Remedy.command("second way", "undo")),
             Finding.of(
                 "mtu",
                 State.PROBLEM,
-                "f",
-                "m",
+                "observation",
+                "consequence",
                 Remedy.command("ip link x", "ip link y").disruptive("others must agree")),
-            Finding.of("seccomp", State.PROBLEM, "f", "m", Remedy.advice("allow bpf")));
+            Finding.of(
+                "seccomp",
+                State.PROBLEM,
+                "observation",
+                "consequence",
+                Remedy.advice("allow bpf")));
     List<String> commands = script.lines().filter(line -> line.startsWith("{")).toList();
     assertEquals(List.of("{ sysctl -w a=1; } || failed=1"), commands);
     assertTrue(script.contains("\n#   undo: sysctl -w a=0\n"), script);
@@ -86,8 +94,14 @@ final class FixScriptTest {
   void failedCommandSetsExitCode() throws Exception {
     String script =
         script(
-            Finding.of("one", State.WARN, "f", "m", Remedy.command("false", "u")),
-            Finding.of("two", State.WARN, "f", "m", Remedy.command("touch reached", "u")));
+            Finding.of(
+                "one", State.WARN, "observation", "consequence", Remedy.command("false", "undo")),
+            Finding.of(
+                "two",
+                State.WARN,
+                "observation",
+                "consequence",
+                Remedy.command("touch reached", "undo")));
     // Disable the script's root check.
     Files.writeString(directory.resolve("fix.sh"), script.replace("-ne 0 ]", "-lt 0 ]"));
     assertEquals(1, run("sh", "fix.sh"));

@@ -24,6 +24,7 @@ import org.vexor.packet.probe.Surroundings;
 
 /// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {
+  /// A capability mask with all bits set.
   private static final long ALL_CAPABILITIES = -1;
 
   /// The capability mask of CAP_NET_ADMIN (bit 12), CAP_NET_RAW (bit 13) and CAP_BPF (bit 39).
@@ -39,6 +40,8 @@ final class HostFindingsTest {
     Files.writeString(file, text);
   }
 
+  /// Returns the environment of a process of user 1000 outside any container, with an 8 MiB locked
+  /// memory limit and Linux 5.15. Host files are read from the temporary directory.
   private Surroundings surroundings(ProcessStatus status, JavaLauncher java) {
     return new Surroundings(
         new HostFiles(root),
@@ -52,11 +55,13 @@ final class HostFindingsTest {
         AsRoot.SUDO);
   }
 
-  /// Returns the status of a process with the given capability mask and no seccomp filter.
+  /// Returns the status of a process with the given effective and permitted capability mask, no
+  /// ambient capabilities, a full bounding set, no seccomp filter and without NoNewPrivs.
   private static ProcessStatus status(long effective) {
     return new ProcessStatus(effective, effective, 0, ALL_CAPABILITIES, Seccomp.OFF, false);
   }
 
+  /// Returns a `java` executable with these file capabilities, on a file system without nosuid.
   private static JavaLauncher java(Optional<FileCapabilities> capabilities, boolean findable) {
     return new JavaLauncher(Path.of("/opt/jdk/bin/java"), capabilities, false, findable);
   }
@@ -76,6 +81,8 @@ final class HostFindingsTest {
         topic);
   }
 
+  /// Returns the locked memory finding for a process that has this capability mask and needs to
+  /// lock 64 MiB.
   private Finding memlockFinding(long effective) {
     Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
     return find(
@@ -182,6 +189,7 @@ final class HostFindingsTest {
 
   @Test
   void doesNotSuggestFileCapabilitiesUnderNoNewPrivs() {
+    // A process without capabilities, with a full bounding set and with NoNewPrivs set.
     ProcessStatus restricted = new ProcessStatus(0, 0, 0, ALL_CAPABILITIES, Seccomp.OFF, true);
     Finding result = privilegeFinding(restricted, java(Optional.empty(), true), "capabilities");
     assertEquals(Remedy.Kind.PREFIX, result.remedies().getFirst().kind());

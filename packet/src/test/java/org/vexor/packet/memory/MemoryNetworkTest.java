@@ -15,6 +15,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
+/// Tests the simulated network. `withDelay` takes a minimum delay and a maximum jitter, both in
+/// nanoseconds, and the first argument of `MemoryNetwork` is a random seed.
 final class MemoryNetworkTest {
   private static final int DATAGRAM_COUNT = 2000;
 

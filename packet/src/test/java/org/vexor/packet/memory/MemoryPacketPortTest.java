@@ -6,6 +6,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPortContract;
 
+/// Runs the tests of [PacketPortContract] against a simulated [MemoryNetwork]. "Near" and "far" are
+/// the two engines that exchange datagrams.
 final class MemoryPacketPortTest extends PacketPortContract {
   private final MemoryNetwork network = new MemoryNetwork(1);
 

@@ -8,11 +8,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
 
+/// Tests [VerificationBudget], a rate limit on signature checks of useless packets, and
+/// [TopSources]. Each budget here allows 100 wasted checks per second and bucket, and starts at
+/// time 0. `admits` takes a key that identifies the sender, and the time in nanoseconds.
 final class VerificationBudgetTest {
   @Test
   void limitsFloodFromManyAddressesAndStillAdmitsProvenSource() {
     var budget = new VerificationBudget(100, 0);
-    // Source -1 has sent a useful packet. The flood comes from sources 0 and up, one per 100 µs.
+    // The source with the key -1 has sent a useful packet. The flood comes from the sources with
+    // keys 0 and up, one per 100 µs.
     budget.useful(-1);
     int checks = 0;
     for (long source = 0; source < 1_000_000; source++) {
@@ -39,6 +43,7 @@ final class VerificationBudgetTest {
   void findsTopSourceAmongMany() {
     var sources = new TopSources();
     for (int i = 0; i < 100_000; i++) {
+      // Every tenth packet comes from 10.0.0.1, and each other packet from a different address.
       sources.add(Endpoint.ipv4Low(i % 10 == 0 ? 0x0a000001 : i));
     }
     assertEquals(Set.of("10.0.0.1"), TopSources.top(List.of(sources), 1).keySet());

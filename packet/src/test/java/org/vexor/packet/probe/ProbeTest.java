@@ -21,14 +21,18 @@ import org.vexor.linux.process.ProcessStatus.Seccomp;
 import org.vexor.linux.process.ResourceLimit;
 
 final class ProbeTest {
+  /// A capability mask with all bits set.
   private static final long ALL_CAPABILITIES = -1;
+
   private static final long NO_CAPABILITIES = 0;
+
+  /// No evidence of a container, and no user namespace.
   private static final ContainerSigns NO_CONTAINER =
       new ContainerSigns(List.of(), Optional.of(false));
   private static final Path JAVA_EXECUTABLE = Path.of("/opt/jdk/bin/java");
 
-  /// Returns the privileges of a process of user 1000 with the given capability mask, an 8 MiB
-  /// locked memory limit and Linux 6.1.
+  /// Returns the privileges of a process of user 1000 with the given effective and permitted
+  /// capability mask, a full bounding set, an 8 MiB locked memory limit and Linux 6.1.
   private static Privileges privileges(long effective, Seccomp seccomp, ContainerSigns container) {
     return new Privileges(
         new ProcessStatus(effective, effective, NO_CAPABILITIES, ALL_CAPABILITIES, seccomp, false),
@@ -45,6 +49,7 @@ final class ProbeTest {
         AsRoot.SUDO);
   }
 
+  /// Classifies a bpf() call that failed with `errno` in a process with these privileges.
   private static Probe classify(Privileges privileges, int errno) {
     return new ErrorClassifier(privileges, remedy(privileges, true))
         .classify(
@@ -148,6 +153,8 @@ final class ProbeTest {
         lowLimit.why());
   }
 
+  /// A JVM that no Vexor launcher script has started, such as this one, gets the `setpriv` prefix
+  /// as a fix, but not the `setcap` command.
   @Test
   void neverSuggestsSetcapToEmbeddingProgram() {
     Privileges user = privileges(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);

@@ -18,6 +18,7 @@ final class RateSamplerTest {
   private final TrafficCounters counters = new TrafficCounters();
   private final RateSampler sampler = new RateSampler(counters, () -> nowNs);
 
+  /// Advances the clock, and counts received datagrams of 100 bytes each.
   private void advance(long ns, int datagrams) {
     nowNs += ns;
     for (int i = 0; i < datagrams; i++) {
@@ -40,6 +41,8 @@ final class RateSamplerTest {
     counters.dropped(DropReason.RECEIVE_BUFFER_FULL, 8);
     counters.dropped(DropReason.SEND_REFUSED, 2);
     assertTrue(sampler.sample());
+    // The measurement lasts 2 s. The rates per second follow: received datagrams and bits, sent
+    // datagrams and bits, and drops.
     assertEquals(Optional.of(new Rates(2, 500, 400_000, 0.5, 200, 5)), sampler.lastSecond());
   }
 

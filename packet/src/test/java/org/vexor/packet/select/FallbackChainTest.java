@@ -30,6 +30,8 @@ final class FallbackChainTest {
     return new FakeCandidate(backend, false);
   }
 
+  /// A backend that records each attempt to open it. If it does not work, it reports the reason "no
+  /// BACKEND" and the fix "buy BACKEND".
   private final class FakeCandidate implements Candidate {
     private final Backend backend;
     private final boolean works;

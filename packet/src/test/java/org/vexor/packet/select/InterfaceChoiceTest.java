@@ -15,7 +15,9 @@ final class InterfaceChoiceTest {
   /// The interface flags IFF_UP and IFF_RUNNING.
   private static final int UP_AND_RUNNING = 0x1 | 0x40;
 
-  /// The loopback interface; the flag 0x8 is IFF_LOOPBACK.
+  /// The loopback interface; the flag 0x8 is IFF_LOOPBACK. The arguments of a `Link` are index,
+  /// name, MAC address, MTU, flags, operational state (6 is up, 2 is down), number of receive
+  /// queues, XDP mode and XDP program ID.
   private static final Link LO = new Link(1, "lo", 0, 65536, UP_AND_RUNNING | 0x8, 0, 1, 0, 0);
 
   private static final Link ETH0 =
@@ -36,6 +38,8 @@ final class InterfaceChoiceTest {
           address("10.9.0.1:0", TUN),
           address("10.7.7.7:0", LO));
 
+  /// Returns an address with prefix length 24 that is assigned to `link`. The port in `text` is
+  /// ignored.
   private static OwnAddress address(String text, Link link) {
     Endpoint endpoint = Endpoint.parse(text);
     return new OwnAddress(endpoint.high(), endpoint.low(), 24, link.index(), 0, 0);

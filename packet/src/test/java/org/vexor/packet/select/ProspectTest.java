@@ -24,6 +24,9 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Checks that the backend which [PacketEngines#prospects] predicts is the one that
 /// [PacketEngines#open] then opens. Each test whose name starts with `agreeOn` checks this in one
 /// situation.
+///
+/// The tests run in the left of two network namespaces, which are connected by the veth pair `v0`.
+/// The pair has one queue, queue 0.
 @RequiresRoot
 final class ProspectTest {
   private static final Selection V0_SELECTION =
@@ -60,6 +63,8 @@ final class ProspectTest {
         host -> {
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION);
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.GENERIC));
+          // AF_XDP is unavailable in these cases: veth has no zero-copy mode, and neither queue 1
+          // nor the interface v7 exists.
           assertPredictedAndOpened(
               Backend.IO_URING, V0_SELECTION.withXdpMode(DeviceMode.ZERO_COPY));
           assertPredictedAndOpened(
@@ -111,6 +116,8 @@ final class ProspectTest {
       runOnLeftHost(
           LINK_OPTIONS,
           host -> {
+            // The filter simulates a foreign XDP program. It is loaded for one queue, frames of
+            // up to 1792 bytes and no multi-buffer support.
             try (XdpFilter foreignFilter = XdpFilter.load(1, 1792, false);
                 XdpLink _ = foreignFilter.attach(host.interfaceIndex(), mode)) {
               assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);

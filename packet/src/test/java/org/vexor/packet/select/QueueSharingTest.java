@@ -12,6 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.PortException;
 
+/// Tests which receive queues AF_XDP may use on a NIC that it may have to share with a Solana
+/// validator. The arguments of `available` are all queue IDs, the number of active queues, the
+/// queues that another AF_XDP socket is bound to, whether the NIC is physical, and the validator on
+/// this host, if any.
 final class QueueSharingTest {
   private static final List<Integer> FOUR_QUEUES = List.of(0, 1, 2, 3);
 
@@ -40,8 +44,10 @@ final class QueueSharingTest {
   @Test
   void rejectsInterfaceIfValidatorNeedsItsOwnXdpProgram(@TempDir Path root) throws IOException {
     Path cmdlineFile = Files.createDirectories(root.resolve("proc/7")).resolve("cmdline");
+    // A process that has the executable only as an argument is not a validator.
     Files.writeString(cmdlineFile, "less\0/bin/agave-validator\0");
     assertEquals(Optional.empty(), LocalValidator.find(root));
+    // In zero-copy mode, the Agave validator attaches its own XDP program.
     Files.writeString(cmdlineFile, "/bin/agave-validator\0--xdp-zero-copy\0");
     Optional<LocalValidator> validator = LocalValidator.find(root);
     assertThrows(

@@ -21,7 +21,9 @@ import org.vexor.testkit.net.VirtualHosts;
 /// each local address must arrive and be answered from that address, and the report must say
 /// whether they arrived through AF_XDP or through kernel sockets.
 ///
-/// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
+/// Each topology starts with two hosts (network namespaces) that are connected by the veth pair
+/// `v0`. The left host, 10.77.0.1, runs the engine under test, and the right host, 10.77.0.2, runs
+/// the client. Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
 final class TopologiesTest {
   /// The number of requests per address. It exceeds the 100 datagrams that must arrive through
@@ -246,7 +248,11 @@ final class TopologiesTest {
         "10.77.0.1");
 
     private final String setup;
+
+    /// The interface that AF_XDP is expected to use.
     private final String device;
+
+    /// The addresses to test, separated by spaces.
     private final String addresses;
 
     Topology(String setup, String device, String... addresses) {
