@@ -35,14 +35,16 @@ public final class FrameDatagram implements Datagram {
     receivedNs = newReceivedNs;
   }
 
-  /// Sets the source address and port.
+  /// Sets the source address and port. `high` and `low` are the upper and lower 64 bits of the IP
+  /// address in IPv6 form, in which an IPv4 address is IPv4-mapped.
   public void source(long high, long low, int port) {
     sourceHigh = high;
     sourceLow = low;
     sourcePort = port;
   }
 
-  /// Sets the destination address and the receiving interface.
+  /// Sets the destination address, in the same form as for [#source], and the index of the
+  /// receiving interface. An address or an index of 0 means that it is unknown.
   public void target(long high, long low, int newInterfaceIndex) {
     targetHigh = high;
     targetLow = low;

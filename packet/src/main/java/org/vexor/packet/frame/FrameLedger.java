@@ -4,12 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/// A reference-counted pool of an engine's receive frames.
+/// A reference-counted pool of an engine's receive frames. A frame is a buffer for one packet, and
+/// is identified by its number.
 ///
-/// The owner, which is the engine's thread, takes a frame, passes it to a handler, and gives it
-/// back. A handler may retain the frame any number of times. The last release, on any thread,
-/// pushes the frame onto a lock-free stack. The owner reclaims the whole stack at once, which
-/// avoids the ABA problem.
+/// The owner, which is the engine's thread, obtains a frame with [#take], passes it to a handler,
+/// and gives it back with [#give]. A handler may [#retain] the frame any number of times. The last
+/// [#release], on any thread, pushes the frame onto a lock-free stack. The owner reclaims the whole
+/// stack at once, which avoids the ABA problem.
 public final class FrameLedger {
   /// Returned by [#take] if no frame is free.
   public static final int NONE = -1;
@@ -24,6 +25,7 @@ public final class FrameLedger {
     }
   }
 
+  /// A stack of the numbers of the free frames, with `freeCount` entries.
   private final int[] freeFrames;
 
   /// The reference count of each retained frame. It includes one reference of the owner until the
@@ -37,6 +39,7 @@ public final class FrameLedger {
   /// the frame.
   private final boolean[] isRetained;
 
+  /// The number of frames that cannot be retained, so that reception can continue.
   private final int reserve;
   private int freeCount;
   private int retainedCount;

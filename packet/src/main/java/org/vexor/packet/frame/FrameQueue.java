@@ -32,7 +32,7 @@ public final class FrameQueue {
   public interface Taker {
     /// Handles a frame, which is valid until this method returns.
     ///
-    /// @param receivedNs see [Datagram#receivedNs]
+    /// @param receivedNs the receive time, from `System.nanoTime` or the engine's clock
     void onFrame(MemorySegment segment, long offset, int length, long receivedNs);
   }
 
@@ -54,6 +54,8 @@ public final class FrameQueue {
   private final MemorySegment[] segments;
   private final long[] offsets;
   private final int[] lengths;
+
+  /// For each slot, the handle that [Datagram#retain] returned, with which the frame is released.
   private final long[] frameHandles;
   private final long[] receiveTimesNs;
   private final long[] sourceKeys;
@@ -144,7 +146,8 @@ public final class FrameQueue {
     return count;
   }
 
-  /// Returns the [SourceKey] of the sender of the current frame. Valid only inside [Taker#onFrame].
+  /// Returns the [SourceKey], a `long` that identifies the sender, of the current frame. Valid only
+  /// inside [Taker#onFrame].
   public long source() {
     return sourceKeys[(int) indexes[CONSUMER_POSITION] & mask];
   }

@@ -8,6 +8,10 @@ import org.vexor.packet.TrafficCounters;
 /// A base class for ports that queue outgoing datagrams in a [SendRing]. Subclasses implement
 /// [#flush].
 ///
+/// An IP address is passed as its upper and lower 64 bits: `high` and `low` for the destination,
+/// and `fromHigh` and `fromLow` for the source. A source address of 0 selects the default source
+/// address.
+///
 /// Not thread-safe, except for [#isOpen] and [#counters].
 public abstract class RingPort implements PacketPort {
   private final SendRing ring;

@@ -21,12 +21,16 @@ public final class SendRing {
   private final int headroomBytes;
   private final int maxPayloadBytes;
   private final int[] lengths;
+  // Each IP address is stored as its upper (high) and lower (low) 64 bits. The target is the
+  // destination of the datagram.
   private final long[] targetHighs;
   private final long[] targetLows;
   private final int[] targetPorts;
   private final long[] sourceHighs;
   private final long[] sourceLows;
   private final TrafficCounters counters;
+
+  /// The slot of the oldest queued datagram.
   private int head;
   private int count;
 
@@ -84,7 +88,10 @@ public final class SendRing {
     return segment;
   }
 
-  /// Implements [PacketPort#reserve] for an open port.
+  /// Reserves the next slot, as [PacketPort#reserve] does for an open port.
+  ///
+  /// @return the offset in [#segment] at which to write the payload, or [PacketPort#TOO_LARGE] or
+  ///   [PacketPort#FULL]
   public long reserve(int lengthBytes) {
     if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
@@ -101,12 +108,15 @@ public final class SendRing {
     return offset(slot(count));
   }
 
-  /// Implements [PacketPort#commit].
+  /// Queues the datagram in the reserved slot, with an unspecified source address. `high` and `low`
+  /// are the upper and lower 64 bits of the destination IP address, and `port` is the destination
+  /// port.
   public void commit(int lengthBytes, long high, long low, int port) {
     commit(lengthBytes, high, low, port, 0, 0);
   }
 
-  /// Implements [PacketPort#commit] with an explicit source address.
+  /// Queues the datagram in the reserved slot, with the source address whose upper and lower 64
+  /// bits are `fromHigh` and `fromLow`.
   public void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     if (!reserved) {
       throw new IllegalStateException("commit without a reservation");
@@ -125,7 +135,7 @@ public final class SendRing {
     sourceLows[slot] = fromLow;
   }
 
-  /// Implements [PacketPort#cancel].
+  /// Cancels the current reservation, if any.
   public void cancel() {
     reserved = false;
   }

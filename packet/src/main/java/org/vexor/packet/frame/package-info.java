@@ -1,16 +1,18 @@
-/// Frame pools and queues that all backends share.
+/// Frame pools and queues that all backends share. A frame is a buffer for one packet. The diagram
+/// shows the states of a frame, and the methods that move it between them.
 ///
 /// ```
 ///   receive:  free ──take──▶ engine ──retain──▶ users ──release (any thread)──▶ returned ──reclaim──▶ free
+///                            engine ──give (if not retained)──▶ free
 ///   send:     free ──reserve──▶ user ──commit──▶ queued ──pop──▶ free
 /// ```
 ///
 /// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
 /// [FrameQueue] passes frames between threads by reference, and [ByteRing] by copying.
 ///
-/// Only the engine's thread takes and gives back receive frames, and reserves and commits send
-/// slots. A release on any thread happens-before the engine's reuse of the frame. Nothing allocates
-/// after construction.
+/// Only the engine's thread calls `take`, `retain`, `give` and `reclaim` on receive frames, and
+/// reserves and commits send slots. Any thread may call `release`, which happens-before the
+/// engine's reuse of the frame. Nothing allocates after construction.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.frame;

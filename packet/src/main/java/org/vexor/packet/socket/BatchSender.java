@@ -49,6 +49,8 @@ public final class BatchSender {
   private final int[] segmentCounts = new int[BATCH_SIZE];
 
   private final int maxSegmentBytes;
+
+  /// Whether the socket is an IPv4 socket.
   private final boolean ipv4;
 
   /// The number of datagrams at the head of the ring to send individually, because their GSO
@@ -57,7 +59,8 @@ public final class BatchSender {
 
   private int gsoFailures;
 
-  /// The result of the next call of [#takePendingError].
+  /// Whether, since the last call of [#takePendingError], a send has failed with what may be the
+  /// pending error of an earlier datagram.
   private boolean sawPendingError;
 
   /// Whether IP_RECVERR is set, so that a send can fail with the pending error of any earlier

@@ -17,6 +17,8 @@ import org.vexor.packet.PortSetting;
 public final class BoundSocket implements AutoCloseable {
   private final UdpSocket socket;
   private final Endpoint local;
+
+  /// The latest value of the kernel's drop counter that [#lost] has seen.
   private int lastDropCounter;
 
   private BoundSocket(UdpSocket socket, Endpoint local) {
@@ -141,7 +143,7 @@ public final class BoundSocket implements AutoCloseable {
         "UDP port " + local + ": " + operation + " failed: " + e.getMessage(), e);
   }
 
-  /// Implements [org.vexor.packet.PacketPort#connect].
+  /// Connects the socket to `peer`, so that it receives only from that peer.
   void connect(Endpoint peer) {
     try {
       socket.connect(peer.high(), peer.low(), peer.port());
@@ -150,7 +152,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// Implements [org.vexor.packet.PacketPort#disconnect].
+  /// Disconnects the socket from its peer, and keeps it bound to the same port.
   void disconnect() {
     try {
       socket.disconnect();
@@ -163,7 +165,8 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// Implements [org.vexor.packet.PacketPort#set].
+  /// Sets the socket option that corresponds to `setting` in the socket's address family. For a
+  /// boolean setting, a `value` of 0 means off.
   void set(PortSetting setting, int value) {
     boolean ipv4 = family() == AddressFamily.INET;
     SocketOption option =
@@ -198,7 +201,7 @@ public final class BoundSocket implements AutoCloseable {
     return socket.trySet(SocketOption.UDP_GRO, 1) >= 0;
   }
 
-  /// Implements [org.vexor.packet.PacketPort#join].
+  /// Joins a multicast group on an interface. The port of `group` is ignored.
   void join(Endpoint group, int interfaceIndex) {
     try {
       socket.joinMulticast(group.high(), group.low(), interfaceIndex);
@@ -207,7 +210,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// Implements [org.vexor.packet.PacketPort#leave].
+  /// Leaves a multicast group that was joined with [#join].
   void leave(Endpoint group, int interfaceIndex) {
     try {
       socket.leaveMulticast(group.high(), group.low(), interfaceIndex);

@@ -22,7 +22,12 @@ public final class SocketPort extends RingPort {
   private final DatagramHandler handler;
   private final Consumer<SocketPort> onClose;
   private final BatchSender sender;
+
+  /// The local address that each recent peer sent to, if this port is bound to the wildcard
+  /// address.
   private final AskedAddresses replyAddresses;
+
+  /// Whether the socket is bound to a specific address rather than to the wildcard address.
   private final boolean hasSpecificAddress;
   private final PortOptions portOptions;
   private Optional<ErrorReader> errorReader = Optional.empty();
@@ -85,7 +90,8 @@ public final class SocketPort extends RingPort {
     }
   }
 
-  /// Returns whether datagrams from this source are allowed, and counts a drop if they are not.
+  /// Returns whether the port's allowlist permits a source address, and counts a drop if it does
+  /// not. `high` and `low` are the upper and lower 64 bits of the address.
   public boolean admits(long high, long low) {
     boolean admitted = portOptions.admits(high, low);
     if (!admitted) {
@@ -112,7 +118,7 @@ public final class SocketPort extends RingPort {
     return usesGro;
   }
 
-  /// Returns the port's handler.
+  /// Returns the handler of the datagrams that this port receives.
   public DatagramHandler handler() {
     return handler;
   }

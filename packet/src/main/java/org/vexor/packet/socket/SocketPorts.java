@@ -23,7 +23,7 @@ public final class SocketPorts implements AutoCloseable {
   private static final SocketPort[] NO_PORTS = {};
 
   /// [#idle] reads the clock only on every 16th call, because reading it costs as much as the rest
-  /// of an idle duty cycle.
+  /// of an idle duty cycle (one iteration of the engine's event loop).
   private static final int IDLE_CYCLE_MASK = 15;
 
   private static final long DROP_POLL_INTERVAL_NS = 100_000_000L;
@@ -102,7 +102,7 @@ public final class SocketPorts implements AutoCloseable {
     return ports;
   }
 
-  /// Implements [org.vexor.packet.PacketEngine#ports].
+  /// Returns an immutable list of the open ports.
   public List<PacketPort> list() {
     return List.of(ports);
   }
@@ -112,19 +112,21 @@ public final class SocketPorts implements AutoCloseable {
     return counters;
   }
 
-  /// Implements [SocketEngine#alsoAwait].
+  /// Replaces the list of additional descriptors that end [#await] when they are readable. The
+  /// caller keeps ownership of the descriptors.
   public void alsoAwait(List<FileDescriptor> descriptors) {
     extraDescriptors = List.copyOf(descriptors);
     updatePollSet();
   }
 
-  /// Implements [org.vexor.packet.PacketEngine#attend].
+  /// Registers a [Companion], which is a device other than a port that the engine's thread also
+  /// serves. [#serve] polls it, and [#await] returns when its descriptor is readable.
   public void attend(Companion companion) {
     companions.add(companion);
     updatePollSet();
   }
 
-  /// Implements [org.vexor.packet.PacketEngine#leave].
+  /// Unregisters a companion that was passed to [#attend].
   public void leave(Companion companion) {
     if (companions.remove(companion) && !closed) {
       updatePollSet();
@@ -169,7 +171,9 @@ public final class SocketPorts implements AutoCloseable {
     return nothingElse;
   }
 
-  /// Implements [org.vexor.packet.PacketEngine#await].
+  /// Waits for at most `timeoutNs`. The wait ends early on [#wakeup], when an additional descriptor
+  /// or a companion is readable, when a socket with unsent datagrams is writable, or, if
+  /// `awaitInput` is set, when a socket is readable.
   public void await(long timeoutNs) {
     pollDropsIfDue();
     SocketPort[] openPorts = ports;
@@ -211,7 +215,7 @@ public final class SocketPorts implements AutoCloseable {
     }
   }
 
-  /// Implements [org.vexor.packet.PacketEngine#wakeup].
+  /// Makes the current or next wait return. Thread-safe.
   public void wakeup() {
     sleeper.wakeup();
   }

@@ -31,8 +31,8 @@ final class UringReceiver {
 
   private static final int SUBMISSION_ENTRIES = 64;
 
-  /// Once this many datagrams have been received in a duty cycle, [#receive] returns so that the
-  /// send queues can be flushed.
+  /// Once this many datagrams have been received in a duty cycle (one iteration of the engine's
+  /// event loop), [#receive] returns so that the send queues can be flushed.
   private static final int MAX_PER_CYCLE = 256;
 
   /// The `user_data` of the poll request on the wakeup eventfd. The IDs of port requests count up
@@ -82,6 +82,8 @@ final class UringReceiver {
   }
 
   /// Releases a retained frame. Thread-safe.
+  ///
+  /// @param frame the handle that retaining the datagram returned, which is the frame number
   void release(long frame) {
     buffers.ledger().release(Math.toIntExact(frame));
   }
@@ -266,6 +268,7 @@ final class UringReceiver {
     return 1;
   }
 
+  /// Returns the index in [#requests] of the request with this ID, or -1 if there is none.
   private int indexOfRequest(long requestId) {
     if (lastFoundIndex < requests.size() && requests.get(lastFoundIndex).id() == requestId) {
       return lastFoundIndex;

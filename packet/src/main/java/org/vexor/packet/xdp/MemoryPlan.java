@@ -19,10 +19,13 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
   private static final int SMALL_FRAME_BYTES = 2048;
 
   private static final int LARGE_FRAME_BYTES = 4096;
+
+  /// The space that the kernel leaves before each received packet (XDP_PACKET_HEADROOM).
   private static final int KERNEL_HEADROOM_BYTES = 256;
 
   /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdpOptions, EngineOptions options) {
+    // frameBytes(false) is the size of the Ethernet, IPv6 and UDP headers.
     int requiredFrameBytes =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)

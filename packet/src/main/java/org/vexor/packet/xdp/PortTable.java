@@ -18,15 +18,16 @@ final class PortTable {
 
   private volatile XdpPort[] ports = EMPTY;
 
-  // Caches the last successful lookup, because consecutive packets nearly always have the same
-  // destination.
+  // These fields cache the last successful lookup, because consecutive packets nearly always have
+  // the same destination. They hold the port that was found, the upper and lower 64 bits of the
+  // address, and the port number.
   private @Nullable XdpPort lastPort;
   private long lastHigh;
   private long lastLow;
   private int lastNumber;
 
-  /// Returns the port that receives datagrams to this address and port number, or null if there is
-  /// none.
+  /// Returns the port that receives datagrams to an address and port number, or null if there is
+  /// none. `high` and `low` are the upper and lower 64 bits of the IP address.
   @Nullable XdpPort find(long high, long low, int portNumber) {
     if (lastPort != null && portNumber == lastNumber && low == lastLow && high == lastHigh) {
       return lastPort;

@@ -24,19 +24,26 @@ final class QueueDriver {
   private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   /// The NIC driver is considered hung if packets are in flight and none completes for this many
-  /// seconds. A NIC reset takes only one or two seconds.
+  /// calls of [#tick], which is called once per second. A NIC reset takes only one or two seconds.
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
   private final XdpDevice device;
   private final TrafficCounters counters;
+
+  /// The socket's cumulative statistics as of the last [#countDrops].
   private XdpStatistics countedStatistics = ZERO_STATISTICS;
+
+  /// The attachment of the session in use, or 0 if there is none.
   private int activeAttachment;
 
   /// Whether [#poll] found a stale session that [#giveUpIfStale] has not handed back yet.
   private boolean isSessionStale;
 
+  /// The cumulative number of completed transmissions as of the last [#tick].
   private long completedAtLastTick;
+
+  /// The XDP program's cumulative drop counts as of the last [#countDrops].
   private FilterDrops countedFilterDrops = FilterDrops.NONE;
   private TrafficCounters filterDropCounters;
   private int stalledTicks;
@@ -48,7 +55,8 @@ final class QueueDriver {
     filterDropCounters = counters;
   }
 
-  /// Sets the counters to which the drops of the XDP program's shred filter are added.
+  /// Sets the counters to which the XDP program's drops of invalid shreds (datagrams that are too
+  /// short or have the wrong shred version) are added.
   void setFilterDropCounters(TrafficCounters portCounters) {
     filterDropCounters = portCounters;
   }

@@ -17,7 +17,8 @@ final class Receiver {
   private static final int BATCH_SIZE = 64;
 
   /// No further batch is read from a queue once this many packets have been read from it in one
-  /// duty cycle, so that the other queues are served too.
+  /// duty cycle (one iteration of the engine's event loop), so that the other queues are served
+  /// too.
   private static final int MAX_PER_CYCLE = 256;
 
   private final MemorySegment frames;
@@ -27,6 +28,8 @@ final class Receiver {
   private final int maxPayloadBytes;
   private final TrafficCounters engineCounters;
   private final QueueRings.Arrival packetHandler = this::dispatch;
+
+  /// The `System.nanoTime()` at which the current batch was read.
   private long receivedNs;
   private int interfaceIndex;
 
@@ -78,6 +81,7 @@ final class Receiver {
     return work;
   }
 
+  /// Parses a packet and delivers its datagram. `address` is the packet's offset in `frames`.
   private void dispatch(int frame, long address, int length) {
     if (!parser.parse(frames, address, length)) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);

@@ -19,10 +19,12 @@ final class SendQueue {
   private final TrafficCounters counters;
   private final int maxPayloadBytes;
 
-  /// Each slot holds the frame, length, port, destination address (two longs) and source address
-  /// (two longs).
+  /// Each slot holds the frame number, the payload length, the destination port, the destination
+  /// address and the source address, in that order. Each IP address takes two longs: its upper and
+  /// its lower 64 bits.
   private final long[] slots;
 
+  /// The offset in [#slots] of the oldest queued datagram.
   private int head;
   private int count;
 
@@ -39,7 +41,10 @@ final class SendQueue {
     slots = new long[LONGS_PER_SLOT * capacity];
   }
 
-  /// Implements [PacketPort#reserve] for an open port.
+  /// Reserves a frame for a datagram, as [PacketPort#reserve] does for an open port.
+  ///
+  /// @return the offset in the UMEM at which to write the payload, or [PacketPort#TOO_LARGE] or
+  ///   [PacketPort#FULL]
   long reserve(int lengthBytes) {
     if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
@@ -58,7 +63,9 @@ final class SendQueue {
     return memory.offset(reservedFrame) + HeaderWriter.HEADROOM_BYTES;
   }
 
-  /// Implements [PacketPort#commit].
+  /// Queues the datagram in the reserved frame. `high` and `low` are the upper and lower 64 bits of
+  /// the destination address. `fromHigh` and `fromLow` are those of the source address, and are
+  /// both 0 if it is unspecified.
   void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     if (reservedFrame == PacketMemory.NONE) {
       throw new IllegalStateException("commit without a reservation");
@@ -78,7 +85,7 @@ final class SendQueue {
     reservedFrame = PacketMemory.NONE;
   }
 
-  /// Implements [PacketPort#cancel].
+  /// Cancels the current reservation, if any, and returns its frame to the pool.
   void cancel() {
     if (reservedFrame != PacketMemory.NONE) {
       memory.giveTransmit(reservedFrame);
@@ -129,6 +136,7 @@ final class SendQueue {
     return slots[slot + 5];
   }
 
+  /// Returns the lower half of the source address.
   long fromLow(int slot) {
     return slots[slot + 6];
   }

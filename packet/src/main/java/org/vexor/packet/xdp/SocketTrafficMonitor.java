@@ -9,8 +9,10 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// Classifies the datagrams that arrive through kernel sockets, to distinguish expected ones from
-/// those that AF_XDP should have received. Not thread-safe, except for [#note].
+/// Classifies the datagrams that an AF_XDP engine receives through its fallback kernel sockets, to
+/// distinguish expected ones from those that AF_XDP should have received. If most datagrams bypass
+/// AF_XDP, it creates a *note*, which is a message for the operator. Not thread-safe, except for
+/// [#note].
 final class SocketTrafficMonitor {
   /// The reason why a datagram did not arrive through AF_XDP.
   private enum Reason {
@@ -53,19 +55,28 @@ final class SocketTrafficMonitor {
   /// The part of each count that has decayed. The recent count is the difference.
   private final long[] decayedCounts = new long[Reason.values().length];
 
+  /// The latest state of the interface. Its `carrying()` is true while AF_XDP is active.
   private DeviceState device;
+
+  /// The number of socket datagrams with [Reason#NONE], as of the last [#tick].
   private long previousUnexplainedCount;
+
+  /// The number of datagrams received through AF_XDP, as of the last [#tick].
   private long previousXdpCount;
+
+  /// The number of datagrams received through AF_XDP, as of the last decay.
   private long xdpCountAtDecay;
+
+  /// The number of datagrams received through AF_XDP between the last two decays.
   private long lastIntervalXdpCount;
   private int faultySeconds;
   private int elapsedSeconds;
 
-  /// The upper half of the last destination address that was counted as [Reason#ADDRESS]. The note
-  /// gives that address as an example.
+  /// The upper 64 bits of the last destination address that was counted as [Reason#ADDRESS]. The
+  /// note gives that address as an example.
   private long exampleTargetHigh;
 
-  /// The lower half of that address.
+  /// The lower 64 bits of that address.
   private long exampleTargetLow;
 
   private volatile Optional<Note> note = Optional.empty();
@@ -90,6 +101,7 @@ final class SocketTrafficMonitor {
   ///
   /// @return whether it was sent to a local unicast address
   boolean classify(Datagram datagram) {
+    // The destination address is 0 in both of its 64-bit halves if it is unknown.
     boolean hasTarget = (datagram.targetHigh() | datagram.targetLow()) != 0;
     boolean isTargetLocal =
         hasTarget && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
@@ -112,6 +124,7 @@ final class SocketTrafficMonitor {
     if (hasTarget && !device.hasAddress(datagram.targetHigh(), datagram.targetLow())) {
       return Reason.ADDRESS;
     }
+    // headerBytes(false) is the size of the IPv6 and UDP headers.
     boolean fitsMtu = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
     return fitsMtu ? Reason.NONE : Reason.FRAGMENTS;
   }

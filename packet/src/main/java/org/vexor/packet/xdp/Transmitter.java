@@ -25,6 +25,8 @@ final class Transmitter {
   private final MemorySegment segment;
   private final XdpQueue queue;
   private final Destinations destinations;
+
+  /// The latest state of the interface. Its `carrying()` is true while AF_XDP is active.
   private DeviceState device;
 
   Transmitter(PacketMemory memory, XdpQueue queue, Destinations destinations, DeviceState device) {
@@ -71,6 +73,7 @@ final class Transmitter {
     return isBound() ? sendViaXdp(port, queue.session().get().rings()) : sendViaSocket(port);
   }
 
+  /// Returns whether the queue has an AF_XDP socket that is bound to the interface.
   private boolean isBound() {
     return queue.session().isPresent() && queue.session().get().state() == QueueSession.State.BOUND;
   }
@@ -223,8 +226,8 @@ final class Transmitter {
   }
 
   /// Reclaims the frames of completed transmissions. The engine calls this only after it has sent
-  /// the datagrams of a duty cycle, because other cores write to the completion ring and reading it
-  /// is likely to miss the cache.
+  /// the datagrams of an event loop iteration, because other cores write to the completion ring and
+  /// reading it is likely to miss the cache.
   void reclaimCompleted() {
     if (isBound()) {
       int _ = queue.session().get().rings().complete();

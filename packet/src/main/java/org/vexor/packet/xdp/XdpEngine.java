@@ -30,15 +30,16 @@ import org.vexor.packet.xdp.route.Destinations;
 /// An engine that uses AF_XDP on the queues of one interface. It is layered on a [SocketEngine], to
 /// which it falls back while AF_XDP is unavailable.
 ///
-/// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its UMEM.
+/// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its packets.
 public final class XdpEngine implements PacketEngine {
   /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
 
   /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries.
+  /// The IP address of each takes two longs in [#nextHopBuffer].
   private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The seconds between neighbor refresh requests; less than the device's refresh period.
+  /// The seconds between neighbor refresh requests. The device handles them at a longer interval.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
   /// The initial interval between polls of idle kernel sockets while AF_XDP is active; it grows
@@ -47,8 +48,8 @@ public final class XdpEngine implements PacketEngine {
 
   private static final long MAX_SOCKET_POLL_NS = 500_000;
 
-  /// After socket traffic, the sockets are polled in every duty cycle for this long, because the
-  /// peer may be in a request-response exchange.
+  /// After socket traffic, the sockets are polled in every call of [#doWork] for this long, because
+  /// the peer may be in a request-response exchange.
   private static final long SOCKET_ACTIVE_NS = 1_000_000;
 
   /// The longest wait while datagrams are unsent, because no event signals TX ring progress.
@@ -185,7 +186,7 @@ public final class XdpEngine implements PacketEngine {
     return port;
   }
 
-  void requireShreds(XdpPort port, int shredVersion) {
+  void setShredFilter(XdpPort port, int shredVersion) {
     for (QueueDriver driver : drivers) {
       driver.setFilterDropCounters(port.counters());
     }

@@ -30,6 +30,7 @@ public record XdpOptions(
   /// the default number of receive frames.
   private static final int RECEIVE_ENTRIES = 4096;
 
+  /// The default TX ring size.
   private static final int TRANSMIT_ENTRIES = 2048;
 
   public XdpOptions {

@@ -15,6 +15,9 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 
 /// A UDP port of an [XdpEngine]. A kernel socket reserves the port number and serves as the
 /// fallback path.
+///
+/// An IP address is passed as its upper and lower 64 bits, `high` and `low`. `fromHigh` and
+/// `fromLow` are the source address of an outgoing datagram, and are both 0 if it is unspecified.
 final class XdpPort implements PacketPort {
   private final XdpEngine engine;
   private final PacketPort socket;
@@ -32,6 +35,7 @@ final class XdpPort implements PacketPort {
   /// address.
   private final AskedAddresses replyAddresses;
 
+  /// The version of the state that was last passed to [#updateDevice], or -1 before the first call.
   private long deviceStateVersion = -1;
   private boolean canUseXdp;
 
@@ -256,7 +260,7 @@ final class XdpPort implements PacketPort {
 
   @Override
   public boolean requireShreds(int shredVersion) {
-    engine.requireShreds(this, shredVersion);
+    engine.setShredFilter(this, shredVersion);
     return true;
   }
 

@@ -38,7 +38,8 @@ final class XdpReport {
                 device.asked().label(),
                 state.mode()));
     Map<String, Long> kernelCounters = sumStatistics(queues);
-    if (state.carrying()) {
+    boolean isXdpActive = state.carrying();
+    if (isXdpActive) {
       return new BackendReport(
           Backend.AF_XDP,
           state.mode(),

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 final class FrameLedgerTest {
   private static final int FRAMES = 8;
 
-  /// Checks that no sequence of take, give, retain, release and reclaim duplicates or leaks a
-  /// frame. Each number in `steps` selects one of these operations.
+  /// Checks that no sequence of operations on the pool duplicates or leaks a frame. Each number in
+  /// `steps` selects an operation: take a free frame (0 and 1), retain a taken frame (2), give a
+  /// taken frame back (3), release a retained frame (4), or reclaim the released frames (5).
   @Property(tries = 500)
   void neverDuplicatesOrLeaksFrames(
       @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 5) Integer> steps) {

@@ -57,6 +57,7 @@ final class FrameQueueTest {
     drainedValues.add(segment.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
   }
 
+  /// The third argument of the queue's constructor is its initial index, here just below 0.
   @Test
   void preservesOrderAndContentAcrossIndexWraparound() {
     var queue = new FrameQueue(engine, 8, -5);

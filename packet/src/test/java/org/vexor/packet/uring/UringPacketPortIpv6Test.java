@@ -6,6 +6,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPortContract;
 
+/// Runs the port contract with io_uring engines over IPv6. The contract's two hosts, near and far,
+/// are both this host.
 final class UringPacketPortIpv6Test extends PacketPortContract {
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {

@@ -10,14 +10,22 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// Sends raw Ethernet frames from a virtual host, through an AF_XDP socket on queue 0 of its
 /// interface `v0`. No other AF_XDP socket may be bound to that queue.
 final class RawSender implements AutoCloseable {
+  private static final int FRAMES = 16;
+  private static final int FRAME_BYTES = 2048;
+
+  /// The size of the fill, completion and TX rings. The RX ring has size 0, as nothing is received.
+  private static final int RING_ENTRIES = 8;
+
   private final XdpSocket socket;
 
   RawSender(Host host) {
+    var options =
+        new XdpSocketOptions(FRAMES, FRAME_BYTES, RING_ENTRIES, RING_ENTRIES, 0, RING_ENTRIES);
     socket =
         XdpLab.inNamespace(
             host,
             () -> {
-              XdpSocket opened = XdpSocket.open(new XdpSocketOptions(16, 2048, 8, 8, 0, 8));
+              XdpSocket opened = XdpSocket.open(options);
               opened.bind(host.interfaceIndex(), 0, BindMode.COPY);
               return opened;
             });
@@ -32,7 +40,8 @@ final class RawSender implements AutoCloseable {
     socket.transmit().submit(1);
     int errno = -socket.wakeTransmit();
     if (errno != 0 || socket.transmit().pending() > 0) {
-      throw new AssertionError("not sent: errno " + errno);
+      throw new AssertionError(
+          errno != 0 ? "cannot send: errno " + errno : "the frame is still on the TX ring");
     }
     while (socket.completion().available(1) == 0) {
       Thread.onSpinWait();

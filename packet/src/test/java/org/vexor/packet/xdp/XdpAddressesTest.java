@@ -14,6 +14,9 @@ import org.vexor.testkit.net.RequiresRoot;
 
 /// Tests AF_XDP with destination addresses that belong to an interface other than the receiving
 /// one: a service address on the loopback interface, and the address of a bridge.
+///
+/// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host
+/// (10.77.0.1) runs the AF_XDP engine, and the right host (10.77.0.2) is its peer.
 @RequiresRoot
 final class XdpAddressesTest {
   private static final String SERVICE_ADDRESS = "10.99.0.1";

@@ -28,6 +28,9 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Checks that other traffic still reaches the kernel on an interface with AF_XDP, and that tagged
 /// and malformed frames are handled.
+///
+/// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host runs
+/// the AF_XDP engine, and the right host is its peer.
 @RequiresRoot
 final class XdpCoexistenceTest {
   @ParameterizedTest

@@ -20,6 +20,10 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Tests runtime failures of AF_XDP: ports stay open, traffic falls back to kernel sockets, the
 /// report shows the state, and AF_XDP recovers automatically.
+///
+/// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host runs
+/// the AF_XDP engine, and the right host is its peer. `cut()` deletes the pair, and `join()`
+/// recreates it.
 @RequiresRoot
 final class XdpFaultTest {
   @Test

@@ -24,8 +24,11 @@ import org.vexor.testkit.Allocations;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Checks that UMEM frames never leak, under exhaustion or faults, and that the packet path does
-/// not allocate.
+/// Checks that the frames of the AF_XDP packet memory (UMEM) never leak, under exhaustion or
+/// faults, and that the packet path does not allocate.
+///
+/// The fixture joins two virtual hosts by a veth pair. The left host runs the AF_XDP engine, and
+/// the right host is its peer. `cut()` deletes the pair, and `join()` recreates it.
 @RequiresRoot
 final class XdpFrameTest {
   /// The parameter is the fill ring size: a few entries, half of the 256 receive frames, or all of

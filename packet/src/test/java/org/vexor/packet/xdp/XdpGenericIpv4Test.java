@@ -4,6 +4,6 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 final class XdpGenericIpv4Test extends XdpPacketPortContract {
   XdpGenericIpv4Test() {
-    super(DeviceMode.GENERIC, false);
+    super(DeviceMode.GENERIC, /* ipv6= */ false);
   }
 }

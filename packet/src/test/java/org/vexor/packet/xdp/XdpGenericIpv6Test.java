@@ -4,6 +4,6 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 final class XdpGenericIpv6Test extends XdpPacketPortContract {
   XdpGenericIpv6Test() {
-    super(DeviceMode.GENERIC, true);
+    super(DeviceMode.GENERIC, /* ipv6= */ true);
   }
 }

@@ -21,9 +21,9 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A test fixture of two virtual hosts (network namespaces). The left host runs an AF_XDP engine.
-/// The right host, the peer, runs a kernel socket engine, so its kernel validates the headers that
-/// the AF_XDP engine writes.
+/// A test fixture of two virtual hosts (network namespaces) that are joined by a veth pair, named
+/// `v0` at both ends. The left host runs an AF_XDP engine. The right host, the peer, runs a kernel
+/// socket engine, so its kernel validates the headers that the AF_XDP engine writes.
 ///
 /// The ports that this fixture opens record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {

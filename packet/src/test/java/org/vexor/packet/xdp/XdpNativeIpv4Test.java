@@ -4,6 +4,6 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 final class XdpNativeIpv4Test extends XdpPacketPortContract {
   XdpNativeIpv4Test() {
-    super(DeviceMode.NATIVE, false);
+    super(DeviceMode.NATIVE, /* ipv6= */ false);
   }
 }

@@ -4,6 +4,6 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 final class XdpNativeIpv6Test extends XdpPacketPortContract {
   XdpNativeIpv6Test() {
-    super(DeviceMode.NATIVE, true);
+    super(DeviceMode.NATIVE, /* ipv6= */ true);
   }
 }

@@ -17,6 +17,9 @@ import org.vexor.testkit.net.VirtualHosts;
 final class XdpOverSocketsTest extends SocketEngineContract {
   private final VirtualHosts hosts =
       VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(2));
+
+  /// The number of engines created. They alternate between the two queues, because a test may have
+  /// two engines open, and engines cannot share a queue.
   private int engineCount;
 
   /// Removes the hosts. It is an extension rather than an `@AfterEach` method, because it must run

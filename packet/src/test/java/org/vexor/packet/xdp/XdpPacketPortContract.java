@@ -15,7 +15,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Runs the port contract with AF_XDP at both ends of a veth pair.
+/// Runs the port contract with AF_XDP at both ends of a veth pair (`v0`) between two virtual hosts.
+/// The contract's near engine runs on the left host, and its far engine on the right host.
 @RequiresRoot
 abstract class XdpPacketPortContract extends PacketPortContract {
   private final VirtualHosts hosts = VirtualHosts.create("packet-xdp");

@@ -19,6 +19,9 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests AF_XDP on interfaces with several receive queues or with jumbo frames.
+///
+/// The tests join two virtual hosts by a veth pair, named `v0` at both ends. The left host
+/// (10.77.0.1) runs the AF_XDP engine, and the right host (10.77.0.2) is its peer.
 @RequiresRoot
 final class XdpQueuesTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;
@@ -94,6 +97,7 @@ final class XdpQueuesTest {
             options -> options,
             XdpLab.ENGINE_OPTIONS)) {
       PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
+      // Make the XDP program drop every datagram that is not a Solana shred of version 1.
       assertTrue(xdpPort.requireShreds(1));
       for (int flow = 0; flow < 16; flow++) {
         XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", xdpPort.localEndpoint());

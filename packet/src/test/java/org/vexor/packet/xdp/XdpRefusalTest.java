@@ -23,6 +23,9 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Checks that a failure to open an AF_XDP engine or port reports its cause and a fix, and leaves
 /// nothing open.
+///
+/// The tests join two virtual hosts by a veth pair, named `v0` at both ends, and open the engines
+/// on the left host.
 @RequiresRoot
 final class XdpRefusalTest {
   private static VirtualHosts hosts;
@@ -68,6 +71,8 @@ final class XdpRefusalTest {
 
   @Test
   void reportsMissingInterface() {
+    // The numbers are the RX, fill and TX ring sizes; the zeros disable busy polling and the
+    // confirmation timeout.
     XdpOptions options = new XdpOptions("nic7", DeviceMode.AUTO, List.of(0), 64, 64, 64, 0, 0);
     assertMessageContains(assertOpenFails(options), "nic7", "no such interface", "ip link");
   }

@@ -15,8 +15,11 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Tests which datagrams use AF_XDP and which use kernel sockets. The peer's kernel verifies the
-/// checksums of the frames that are sent through AF_XDP.
+/// Tests which datagrams use AF_XDP and which use kernel sockets.
+///
+/// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host runs
+/// the AF_XDP engine. The right host is its peer, whose kernel verifies the checksums of the frames
+/// that are sent through AF_XDP.
 @RequiresRoot
 final class XdpTrafficTest {
   @ParameterizedTest

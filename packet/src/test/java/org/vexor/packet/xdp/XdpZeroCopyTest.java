@@ -23,6 +23,9 @@ import org.vexor.packet.xdp.device.DeviceMode;
 /// Runs the port contract with AF_XDP in zero-copy mode. It needs a NIC that is cabled to a second
 /// one in another network namespace: `-Dvexor.nic=INTERFACE,ADDRESS,PEER_NAMESPACE,PEER_ADDRESS`.
 /// Attaching the XDP program resets the NIC.
+///
+/// The contract's far engine uses AF_XDP on INTERFACE, and its near engine uses kernel sockets in
+/// PEER_NAMESPACE.
 @EnabledIfSystemProperty(
     named = "vexor.nic",
     matches = ".+",

@@ -20,6 +20,8 @@ final class Attachment implements AutoCloseable {
   private final int interfaceIndex;
   private final ModePlan plan;
   private final XdpFilter filter;
+
+  /// The program's cumulative drop counts by queue ID, as of the last [#reportDrops].
   private final Map<Integer, FilterDrops> reportedDrops = new HashMap<>();
   private final int queuesBeforeAttach;
   private int queueCount;
@@ -97,6 +99,8 @@ final class Attachment implements AutoCloseable {
   /// Adds the packets that the program has dropped since the last call to the drop counts of the
   /// engines' queues. Drops on a queue that no engine uses are added to the lowest-numbered queue
   /// in use.
+  ///
+  /// @param members the engines that use this interface
   void reportDrops(List<Member> members) {
     var queuesByNumber = new TreeMap<Integer, XdpQueue>();
     members.forEach(
@@ -134,6 +138,7 @@ final class Attachment implements AutoCloseable {
         + (zeroCopy ? ", zero-copy" : ", copy");
   }
 
+  /// Returns the XDP program and its BPF maps.
   XdpFilter filter() {
     return filter;
   }

@@ -13,6 +13,8 @@ final class Backoff {
   private static final long RESET_AFTER_NS = 30_000_000_000L;
 
   private long delayNs = INITIAL_DELAY_NS;
+
+  /// The `System.nanoTime()` from which the next attempt may be made.
   private long dueNs = System.nanoTime();
 
   /// Returns whether the next attempt may be made now.

@@ -15,7 +15,7 @@ final class DeviceHealthCheck {
   /// Whether [#confirm] was called, or no confirmation is required.
   private volatile boolean confirmed;
 
-  /// The reason of a stall that [#check] has not returned yet, or an empty string.
+  /// The reason for a stall that [#check] has not returned yet, or an empty string.
   private volatile String stallReason = "";
 
   /// The reason that was passed to [#disable(String)], or an empty string if AF_XDP is not

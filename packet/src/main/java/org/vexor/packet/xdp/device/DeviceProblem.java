@@ -18,8 +18,9 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
     DETACHED,
     /// The XDP program and the sockets must be recreated.
     LOST,
-    /// The XDP program and the sockets are closed. AF_XDP is not retried, unless a missed
-    /// confirmation is given later.
+    /// The XDP program and the sockets are closed, and AF_XDP is not retried. The exception is an
+    /// expired timeout for confirming that the host is still reachable: a late confirmation
+    /// restores AF_XDP.
     ENDED
   }
 

@@ -118,7 +118,8 @@ public record DeviceState(
         || (link.master() != 0 && interfaceIndex == link.master());
   }
 
-  /// Returns whether an address belongs to this interface or to its master.
+  /// Returns whether an IP address, given as its upper and lower 64 bits, belongs to this interface
+  /// or to its master.
   public boolean hasAddress(long high, long low) {
     List<OwnAddress> addresses = network.addresses();
     for (int i = 0; i < addresses.size(); i++) {

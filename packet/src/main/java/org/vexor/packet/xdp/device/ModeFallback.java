@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// The XDP modes to try on a device, in order of preference, and the current one. Guarded by the
-/// lock of the [Supervisor].
+/// The XDP modes to try on a device, in order of preference, and the current one. Not thread-safe:
+/// callers hold the lock of the device's [Supervisor].
 final class ModeFallback {
   private List<ModePlan> plans;
   private String downgradeReason = "";

@@ -87,6 +87,7 @@ final class ModePolicy {
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());
   }
 
+  /// Returns the XDP features that an interface's driver advertises, or empty if they are unknown.
   private static Optional<NetdevFeatures> features(int interfaceIndex) {
     try {
       return NetdevFeatures.of(interfaceIndex);

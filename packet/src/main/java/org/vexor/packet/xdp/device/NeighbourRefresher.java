@@ -14,6 +14,7 @@ final class NeighbourRefresher implements AutoCloseable {
   /// (net.ipv4.neigh.*.base_reachable_time_ms).
   private static final int PERIOD_TICKS = 30;
 
+  /// The IP address of a next hop, as its upper and lower 64 bits.
   private record Hop(long high, long low) {}
 
   /// The next hops that engines have recorded since the last refresh.
@@ -23,7 +24,7 @@ final class NeighbourRefresher implements AutoCloseable {
 
   /// Records next hops for the next refresh. Thread-safe.
   ///
-  /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
+  /// @param hops the IP addresses, each as two consecutive longs: its upper and its lower 64 bits
   /// @param count the number of addresses
   void recordInUse(long[] hops, int count) {
     reports.add(Arrays.copyOf(hops, 2 * count));

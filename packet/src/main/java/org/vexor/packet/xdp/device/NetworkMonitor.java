@@ -28,6 +28,9 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
   private final LongSupplier task;
   private final Thread thread;
   private volatile NetworkSnapshot network;
+
+  /// A bit mask of the [Change] kinds that the kernel has announced and the snapshot does not
+  /// reflect yet.
   private int pendingChanges = Change.NONE;
   private boolean hasSnapshotChanged;
   private volatile boolean closed;

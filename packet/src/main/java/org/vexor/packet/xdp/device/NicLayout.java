@@ -33,14 +33,16 @@ public record NicLayout(int queues, int ringEntries) {
     }
   }
 
-  /// Returns how many of these queues are active once the XDP program is attached, but at least 1.
+  /// Returns how many of the queues in `queueIds` are active once the XDP program is attached, but
+  /// at least 1.
   public int inUse(List<Integer> queueIds) {
     return (int) Math.max(1, queueIds.stream().filter(queueId -> queueId < queues).count());
   }
 
   /// Returns the number of frames per queue that must stay with the driver. In zero-copy mode the
   /// driver receives all packets into the engine's frames, so without this reserve the host's other
-  /// traffic could stop. The other modes need no reserve.
+  /// traffic could stop. The reserve is one hardware ring, plus a margin for redirected packets
+  /// that are not yet visible on the socket's RX ring. The other modes need no reserve.
   public int hostFrames(DeviceMode mode) {
     return mode == DeviceMode.ZERO_COPY ? ringEntries + QueueSession.UNPUBLISHED : 0;
   }

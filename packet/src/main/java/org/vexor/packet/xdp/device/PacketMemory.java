@@ -21,6 +21,8 @@ public final class PacketMemory {
   private final Umem umem;
   private final FrameLedger receivePool;
   private final int receiveFrames;
+
+  /// The base-2 logarithm of the frame size in bytes.
   private final int frameShift;
   private final int[] freeTransmitFrames;
   private int freeTransmitCount;
@@ -31,7 +33,8 @@ public final class PacketMemory {
 
   /// Maps the memory, and touches every page on the calling thread.
   ///
-  /// @param reserve the number of receive frames that cannot be retained
+  /// @param reserve the number of receive frames that datagram handlers cannot retain, so that
+  ///   reception can continue
   /// @param frameBytes the size of a frame, 2048 or 4096
   public PacketMemory(int receiveFrames, int transmitFrames, int reserve, int frameBytes) {
     this.receiveFrames = receiveFrames;
@@ -54,8 +57,8 @@ public final class PacketMemory {
   }
 
   /// Returns the session that registered this UMEM, if it belongs to the XDP program with the
-  /// generation number `attachment` and has been neither given up nor closed. The caller must hold
-  /// the lock of the [Supervisor].
+  /// generation number `attachment`, and has been neither handed back by the engine for closing
+  /// (GIVEN_UP) nor closed. The caller must hold the lock of the device's [Supervisor].
   Optional<QueueSession> registeringSession(int attachment) {
     return registeringSession.filter(
         session ->
@@ -99,7 +102,8 @@ public final class PacketMemory {
   }
 
   /// Reclaims the released receive frames, and returns the number of frames that are neither free
-  /// nor retained: held by the kernel, reserved or queued for sending, or leaked.
+  /// nor retained by a datagram handler. Such frames are held by the kernel, reserved or queued for
+  /// sending, or leaked.
   public int outstanding() {
     int _ = receivePool.reclaim();
     return receiveFrames

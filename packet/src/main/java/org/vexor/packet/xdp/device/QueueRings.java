@@ -34,6 +34,7 @@ public final class QueueRings {
 
   private static final int MAX_BATCH = 64;
 
+  /// The offsets in the packet memory (UMEM) of the packets of the current receive batch.
   private final long[] addresses = new long[MAX_BATCH];
   private final int[] lengths = new int[MAX_BATCH];
   private final PacketMemory memory;
@@ -44,6 +45,8 @@ public final class QueueRings {
   private final CompletionRing completionRing;
   private final boolean[] heldByKernel;
   private final int targetFilledFrames;
+
+  /// The number of receive frames that the kernel holds.
   private int filledCount;
   private int inFlightCount;
   private long completedCount;
@@ -181,7 +184,10 @@ public final class QueueRings {
     return transmitRing.reserve(entryCount);
   }
 
-  /// Writes the reserved TX ring entry `index`.
+  /// Writes the reserved TX ring entry `index`, where 0 is the first reserved entry.
+  ///
+  /// @param frame the number of the packet's frame
+  /// @param address the packet's offset in the packet memory (UMEM)
   public void put(int index, int frame, long address, int length) {
     heldByKernel[frame] = true;
     transmitRing.put(index, address, length);

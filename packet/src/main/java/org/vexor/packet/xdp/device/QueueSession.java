@@ -72,8 +72,10 @@ public final class QueueSession {
     isBusyPollEnabled = sizes.busyPollMicros() > 0;
   }
 
-  /// Opens a socket on the engine's UMEM, in the calling thread's network namespace.
+  /// Opens a socket on the engine's packet memory (UMEM), in the calling thread's network
+  /// namespace.
   ///
+  /// @param attachment the generation number of the XDP program that the session belongs to
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
   ///   RLIMIT_MEMLOCK
   static QueueSession open(PacketMemory memory, RingSizes sizes, int attachment) {

@@ -46,6 +46,9 @@ final class ReceiveWatchdog {
   }
 
   /// Returns a failure if one has been detected. Called once per second while AF_XDP is active.
+  ///
+  /// @param program the attached XDP program
+  /// @param members the engines that use the interface
   Optional<Failure> tick(Attachment program, List<Member> members) {
     if (program.generation() != generation) {
       generation = program.generation();
@@ -60,7 +63,8 @@ final class ReceiveWatchdog {
             .toList();
     workedBefore |= boundQueues.stream().anyMatch(XdpQueue::wasUsed);
     // Only queues with a socket are counted. The other queues are expected to pass everything to
-    // the kernel.
+    // the kernel. In the result, taken() counts the redirected packets, and unfinished() those that
+    // were passed to the kernel because their checksum was incomplete.
     FilterCounts counts =
         boundQueues.stream()
             .map(queue -> program.filter().counts(queue.number()))

@@ -27,14 +27,19 @@ final class RedirectRules {
   /// The length in bits of the IPv4-mapped IPv6 prefix.
   private static final int IPV4_MAPPED_BITS = 96;
 
+  /// Redirects the datagrams to the endpoint `local` that arrive on one receive queue.
   private record Rule(Endpoint local, int queue) {}
 
   /// A reference count per rule, because engines can share a port.
   private final Map<Rule, Integer> refCounts = new HashMap<>();
 
+  /// The rules that are in the filter's maps. Each has a specific address.
   private Set<Rule> installed = new HashSet<>();
 
+  /// The allowed senders by port number. An empty list allows all senders.
   private final Map<Integer, List<Subnet>> allowedSenders = new HashMap<>();
+
+  /// The required Solana shred version by port number, or a negative value for no check.
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
   /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
@@ -135,8 +140,9 @@ final class RedirectRules {
         .toList();
   }
 
-  /// Sets the allowed senders of a port that is about to be added. If ports with the same number
-  /// have different allowlists, the filter allows all senders and each port applies its own list.
+  /// Sets the allowed senders of a port that is about to be added. An empty list allows all
+  /// senders. If ports with the same number have different allowlists, the filter allows all
+  /// senders and each port applies its own list.
   private void setAllowedSenders(int portNumber, List<Subnet> allowed) {
     boolean isFirstUser =
         refCounts.keySet().stream().noneMatch(rule -> rule.local.port() == portNumber);

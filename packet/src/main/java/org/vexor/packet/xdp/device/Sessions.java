@@ -7,8 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The operations with which the [Supervisor] opens, binds and closes the AF_XDP sockets
-/// ([QueueSession]) of a device's queues.
+/// The operations with which the [Supervisor] opens, binds and closes the AF_XDP sockets of a
+/// device's queues.
+///
+/// A *session* ([QueueSession]) is one such socket with its lifecycle state. A [Member] is an
+/// engine that uses the device, and an [Attachment] is a loaded XDP program.
 final class Sessions {
   private Sessions() {}
 
@@ -74,8 +77,8 @@ final class Sessions {
     }
   }
 
-  /// Closes the sessions that engines have handed back (GIVEN_UP), and the unbound ones that were
-  /// prepared for an XDP program that has since been unloaded.
+  /// Closes the sessions that engines have handed back (GIVEN_UP), and the unbound ones (FILLED)
+  /// that were prepared for an XDP program that has since been unloaded.
   ///
   /// @param currentGeneration the generation number of the XDP program whose sessions are kept
   static void closeStale(List<Member> members, int currentGeneration) {

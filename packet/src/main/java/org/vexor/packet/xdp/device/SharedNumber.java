@@ -23,6 +23,7 @@ import org.vexor.packet.PortException;
 public final class SharedNumber {
   private static final Path SOCKET_TABLES = Path.of("/proc/thread-self/net");
   private static final Path OWN_DESCRIPTORS = Path.of("/proc/self/fd");
+  // The indexes of whitespace-separated fields in a line of /proc/net/udp.
   private static final int LOCAL_ADDRESS_FIELD = 1;
   private static final int INODE_FIELD = 9;
 

@@ -39,8 +39,8 @@ final class Supervisor implements AutoCloseable {
   private final ModeFallback modes;
   private final boolean isUpperDevice;
   private final String driver;
-  private final QueueCount queueCount = new QueueCount();
-  private int activeQueues;
+  private final QueueCount queueCounter = new QueueCount();
+  private int activeQueueCount;
   private volatile int bindableQueueCount;
   private volatile List<Note> notes = List.of();
   private final List<Member> members = new ArrayList<>();
@@ -69,7 +69,7 @@ final class Supervisor implements AutoCloseable {
       NetworkSnapshot network = monitor.network();
       Link link = Preconditions.requireLink(name, network.link(name));
       driver = ModePolicy.driver(link.name());
-      activeQueues = queueCount.of(link);
+      activeQueueCount = queueCounter.of(link);
       isUpperDevice = ModePolicy.isUpperDevice(link, driver, network.links());
       modes = new ModeFallback(ModePolicy.plans(mode, driver, link.index(), isUpperDevice));
       state =
@@ -122,12 +122,11 @@ final class Supervisor implements AutoCloseable {
     monitor.wakeup();
   }
 
-  /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
   void reportNoXdpTraffic(String description) {
     watchdog.reportNoXdpTraffic(description);
   }
 
-  /// Reports next hops whose neighbor entries must be refreshed.
+  /// Reports `count` next hops whose neighbor entries must be refreshed; each address is two longs.
   void reportNextHopsInUse(long[] hops, int count) {
     neighbourRefresher.recordInUse(hops, count);
   }
@@ -151,7 +150,7 @@ final class Supervisor implements AutoCloseable {
             "AF_XDP on " + name + " not opened: " + state.outcome(), state.remedy());
       }
       members.add(member);
-      DeviceProblem problem = healthCheck.check(state.network(), activeQueues, attachment);
+      DeviceProblem problem = healthCheck.check(state.network(), activeQueueCount, attachment);
       if (problem.kind() == DeviceProblem.Kind.PAUSED) {
         pause(problem);
       }
@@ -186,15 +185,16 @@ final class Supervisor implements AutoCloseable {
   }
 
   private Attachment load(Link link, Member member) {
-    activeQueues = queueCount.of(link);
+    activeQueueCount = queueCounter.of(link);
     int maxBytes = member.queues().getFirst().maxFrameBytes();
-    return Attachment.load(++lastGeneration, link, activeQueues, maxBytes, modes.current(), driver);
+    return Attachment.load(
+        ++lastGeneration, link, activeQueueCount, maxBytes, modes.current(), driver);
   }
 
   private void activate(Attachment program) {
     if (attachment.isEmpty()) {
-      activeQueues = queueCount.of(state.link());
-      program.growTo(activeQueues);
+      activeQueueCount = queueCounter.of(state.link());
+      program.growTo(activeQueueCount);
     }
     attachment = Optional.of(program);
     updateQueueCoverage();
@@ -222,10 +222,10 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void updateQueueCoverage() {
-    bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(activeQueues);
+    bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(activeQueueCount);
     int coveredQueueCount =
         members.stream().mapToInt(member -> member.activeQueues(bindableQueueCount).size()).sum();
-    publish(state.withAllQueues(coveredQueueCount == activeQueues));
+    publish(state.withAllQueues(coveredQueueCount == activeQueueCount));
   }
 
   private void unloadProgram() {
@@ -246,7 +246,7 @@ final class Supervisor implements AutoCloseable {
       tick();
       applyNetworkChanges();
       Sessions.closeStale(members, state.attachment());
-      DeviceProblem problem = healthCheck.check(state.network(), activeQueues, attachment);
+      DeviceProblem problem = healthCheck.check(state.network(), activeQueueCount, attachment);
       switch (problem.kind()) {
         case NONE -> advanceRecovery();
         case PAUSED -> pause(problem);
@@ -268,13 +268,13 @@ final class Supervisor implements AutoCloseable {
     if (now - lastTickNs >= SECOND_NS) {
       lastTickNs = now;
       long tickCount = ticks.incrementAndGet();
-      members.forEach(member -> member.activeQueues(activeQueues).forEach(XdpQueue::sample));
+      members.forEach(member -> member.activeQueues(activeQueueCount).forEach(XdpQueue::sample));
       attachment.ifPresent(program -> program.reportDrops(members));
       neighbourRefresher.refresh(state.link().index(), tickCount);
       redirectRules.rescanForeignBindings();
-      int newCount = queueCount.of(state.link());
-      if (newCount != activeQueues) {
-        activeQueues = newCount;
+      int newCount = queueCounter.of(state.link());
+      if (newCount != activeQueueCount) {
+        activeQueueCount = newCount;
         updateQueueCoverage();
       }
       if (attachment.isPresent() && state.carrying()) {
@@ -394,6 +394,6 @@ final class Supervisor implements AutoCloseable {
   public void close() {
     monitor.close();
     neighbourRefresher.close();
-    queueCount.close();
+    queueCounter.close();
   }
 }

@@ -17,8 +17,8 @@ import org.vexor.packet.PortOptions;
 ///
 /// There is one instance per interface and network namespace, and the last [#leave] detaches the
 /// XDP program. A control thread monitors the interface and recovers from failures. Thread-safe.
-/// [#state] and [#ticks] are one volatile read each, so an engine can call them in every duty
-/// cycle.
+/// [#state] and [#ticks] are one volatile read each, so an engine can call them in every iteration
+/// of its event loop.
 public final class XdpDevice {
   /// The devices in use. The map is static because an interface can have only one XDP program,
   /// which all engines must share.
@@ -135,8 +135,8 @@ public final class XdpDevice {
     supervisor.redirectRules().remove(local, queues);
   }
 
-  /// Makes the XDP program drop datagrams to a port that are too short to be shreds or have another
-  /// shred version. See [org.vexor.packet.PacketPort#requireShreds].
+  /// Makes the XDP program drop datagrams to a port that are too short to be Solana shreds or have
+  /// another shred version. A negative `shredVersion` disables the check.
   public void requireShreds(int port, int shredVersion) {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }
@@ -175,7 +175,7 @@ public final class XdpDevice {
 
   /// Reports the next hops in use, so that their neighbor entries are refreshed.
   ///
-  /// @param hops the addresses, each as two consecutive longs: its upper and its lower half
+  /// @param hops the IP addresses, each as two consecutive longs: its upper and its lower 64 bits
   /// @param count the number of addresses
   public void inUse(long[] hops, int count) {
     supervisor.reportNextHopsInUse(hops, count);

@@ -8,7 +8,8 @@ import org.vexor.linux.xdp.program.FilterDrops;
 /// cumulative statistics.
 ///
 /// The engine reads [#session] and clears it with [#forget]. The device's control thread opens a
-/// session when there is none.
+/// session when there is none. An [Attachment] is the loaded XDP program that a session is opened
+/// for.
 public final class XdpQueue {
   /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
@@ -20,7 +21,11 @@ public final class XdpQueue {
   private final RingSizes sizes;
   private volatile Optional<QueueSession> session = Optional.empty();
   private volatile XdpStatistics sampledStatistics = ZERO_STATISTICS;
+
+  /// The sum of the final statistics of all closed sessions.
   private XdpStatistics closedSessionsTotal = ZERO_STATISTICS;
+
+  /// The number of frames that must stay with the driver in zero-copy mode.
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
 

@@ -1,7 +1,10 @@
 package org.vexor.packet.xdp.header;
 
-/// A precomputed template of the Ethernet and IP headers for one destination, which [HeaderWriter]
-/// copies into each frame. Reusable. Not thread-safe.
+/// A precomputed template of the Ethernet and IP headers for one destination (the target), which
+/// [HeaderWriter] copies into each frame. Reusable. Not thread-safe.
+///
+/// Each IP address is stored as the upper (high) and lower (low) 64 bits of its IPv6 form, in which
+/// an IPv4 address is IPv4-mapped (`::ffff:a.b.c.d`).
 public final class FrameHeader {
   boolean ipv4;
   long targetHigh;
@@ -22,8 +25,8 @@ public final class FrameHeader {
   /// The partial Internet checksum of the source address.
   long sourceAddressSum;
 
-  /// Sets the addresses. The IP addresses have the same family and are encoded as in
-  /// [org.vexor.packet.Endpoint]; MAC addresses use the low 48 bits.
+  /// Sets the addresses. The IP addresses have the same family, and each is given as its upper and
+  /// lower 64 bits. MAC addresses use the low 48 bits.
   ///
   /// @param newSourceHigh the upper half of the source address, which is used if the port is bound
   ///   to the wildcard address

@@ -7,6 +7,9 @@ import java.lang.foreign.MemorySegment;
 ///
 /// The IPv4 header checksum is always verified. Verifying the UDP checksum is optional, because
 /// frames from a virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
+///
+/// Each IP address is returned as the upper (high) and lower (low) 64 bits of its IPv6 form, in
+/// which an IPv4 address is IPv4-mapped (`::ffff:a.b.c.d`).
 public final class FrameParser {
   /// The MF flag and the fragment offset of an IPv4 header. Any of these bits marks a fragment.
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
@@ -154,7 +157,7 @@ public final class FrameParser {
     return payloadBytes;
   }
 
-  /// Returns the upper half of the source address, encoded as in [org.vexor.packet.Endpoint].
+  /// Returns the upper 64 bits of the source address.
   public long sourceHigh() {
     return sourceHigh;
   }
@@ -167,7 +170,7 @@ public final class FrameParser {
     return sourcePort;
   }
 
-  /// Returns the upper half of the destination address, encoded as in [org.vexor.packet.Endpoint].
+  /// Returns the upper 64 bits of the destination address.
   public long targetHigh() {
     return targetHigh;
   }

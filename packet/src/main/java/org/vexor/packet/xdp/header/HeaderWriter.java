@@ -29,6 +29,8 @@ public final class HeaderWriter {
   private final boolean hasFixedSource;
   private final long sourceHigh;
   private final long sourceLow;
+
+  /// The partial Internet checksum of the fixed source address.
   private final long sourceSum;
   private int trafficClass;
 
@@ -36,6 +38,9 @@ public final class HeaderWriter {
   ///
   /// @param hasFixedSource true to use the source address that is given here, false to use the one
   ///   in each [FrameHeader]
+  /// @param sourceHigh the upper 64 bits of the source address in IPv6 form, in which an IPv4
+  ///   address is IPv4-mapped (`::ffff:a.b.c.d`)
+  /// @param sourceLow the lower 64 bits of that address
   public HeaderWriter(boolean hasFixedSource, long sourceHigh, long sourceLow, int sourcePort) {
     this.hasFixedSource = hasFixedSource;
     this.sourceHigh = sourceHigh;

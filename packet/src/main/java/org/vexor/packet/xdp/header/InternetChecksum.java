@@ -38,8 +38,8 @@ final class InternetChecksum {
     return (lowSum + highSum) << Byte.SIZE;
   }
 
-  /// Returns the partial sum of the wire form of an address that is encoded as in
-  /// [org.vexor.packet.Endpoint].
+  /// Returns the partial sum of an IP address, given as its upper and lower 64 bits. If `ipv4` is
+  /// true, the address is the lowest 32 bits of `low`.
   static long ofAddress(boolean ipv4, long high, long low) {
     long lower = low & Wire.INT_MASK;
     return ipv4 ? lower : lower + (low >>> 32) + (high & Wire.INT_MASK) + (high >>> 32);

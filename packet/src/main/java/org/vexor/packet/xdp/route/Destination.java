@@ -8,6 +8,9 @@ import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
 /// A cached route and header template for one destination. Not thread-safe.
+///
+/// Each IP address is stored and passed as its upper (high) and lower (low) 64 bits. A source
+/// address of 0 selects the route's source address.
 public final class Destination {
   private final FrameHeader header = new FrameHeader();
   private long high;
@@ -72,6 +75,7 @@ public final class Destination {
     nextHopHigh = route.hasGateway() ? route.gatewayHigh() : high;
     nextHopLow = route.hasGateway() ? route.gatewayLow() : low;
     long mac = network.nextHopMac(route, high, low);
+    // The link's MAC address is -1 if it is not an Ethernet link.
     canUseXdp =
         (hasExplicitSource || route.hasSource())
             && mac != NetworkSnapshot.UNKNOWN_MAC

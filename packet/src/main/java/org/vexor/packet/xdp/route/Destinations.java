@@ -13,6 +13,8 @@ public final class Destinations {
   private static final int SLOTS = 4096;
 
   private final Destination[] slots = new Destination[SLOTS];
+
+  /// The generation number of `network`. An entry with another number is stale; a new entry has 0.
   private int generation = 1;
   private NetworkSnapshot network;
   private Link egressLink;
@@ -35,14 +37,16 @@ public final class Destinations {
     generation++;
   }
 
-  /// Returns the entry for an address that is encoded as in [org.vexor.packet.Endpoint]. It is
-  /// valid until the next call.
+  /// Returns the entry for a destination address, which is valid until the next call. `high` and
+  /// `low` are the upper and lower 64 bits of the address in IPv6 form, in which an IPv4 address is
+  /// IPv4-mapped.
   public Destination find(long high, long low) {
     return find(high, low, 0, 0);
   }
 
-  /// Like [#find(long, long)], with a source address, on which policy routing may depend. If both
-  /// `fromHigh` and `fromLow` are 0, the route's source address is used.
+  /// Like [#find(long, long)], with a source address, on which policy routing may depend.
+  /// `fromHigh` and `fromLow` are its upper and lower 64 bits. If both are 0, the route's source
+  /// address is used.
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
     Destination entry = slots[slot];

@@ -26,12 +26,15 @@ final class FrameOwnershipTest {
   /// An action of the engine, the kernel or the application.
   enum Step {
     REFILL,
+    /// The kernel takes frames from the fill ring.
     KERNEL_TAKES,
+    /// The kernel puts received packets on the RX ring.
     PACKETS_COME,
     RECEIVE,
     RECEIVE_AND_RETAIN,
     RECEIVE_AND_THROW,
     USER_RELEASES,
+    /// The engine frees the frames that the application has released.
     OWNER_RECLAIMS,
     RESERVE_AND_COMMIT,
     SEND,

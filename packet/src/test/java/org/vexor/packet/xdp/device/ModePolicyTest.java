@@ -13,6 +13,7 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 
 final class ModePolicyTest {
+  // The first argument is a mask of the kernel's NETDEV_XDP_ACT_* feature bits.
   private static final NetdevFeatures ALL_FEATURES = new NetdevFeatures(0x7f, 0, 0);
   private static final NetdevFeatures NO_REDIRECT = new NetdevFeatures(1, 0, 0);
 

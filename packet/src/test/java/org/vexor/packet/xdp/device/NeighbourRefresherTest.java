@@ -15,7 +15,8 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests [NeighbourRefresher] against a real kernel's neighbor table. The second argument of
-/// `refresh` is the elapsed time in seconds.
+/// `refresh` is the elapsed time in seconds. `recordInUse` takes IP addresses, each as its upper
+/// and lower 64 bits, and their number.
 @RequiresRoot
 final class NeighbourRefresherTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;

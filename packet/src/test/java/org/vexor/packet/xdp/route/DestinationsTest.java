@@ -15,6 +15,9 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests which destinations can use AF_XDP, with routes and neighbors from a real kernel.
+///
+/// The tests run on the left one of two virtual hosts, which are joined by a veth pair (`v0`) in
+/// the subnet 10.77.0.0/24.
 @RequiresRoot
 final class DestinationsTest {
   @Test
