@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 final class HeapTrimmer {
   /// The system property that enables trimming. The launcher script sets it for `vexor proxy` and
   /// `vexor tunnel`, unless the user has chosen a collector or a heap size.
-  private static final String PROPERTY = "vexor.heap.trim";
+  private static final String ENABLED_PROPERTY = "vexor.heap.trim";
 
   /// The heap growth that is always allowed without a full collection. It covers the young
   /// generation, so that only promoted garbage triggers a collection.
@@ -27,10 +27,10 @@ final class HeapTrimmer {
     this.fullCollection = fullCollection;
   }
 
-  /// Checks the heap once a second on a daemon thread, if the system property [#PROPERTY] is
-  /// `true`.
+  /// Checks the heap once a second on a daemon thread, if the system property [#ENABLED_PROPERTY]
+  /// is `true`.
   static void startIfEnabled() {
-    if (Boolean.getBoolean(PROPERTY)) {
+    if (Boolean.getBoolean(ENABLED_PROPERTY)) {
       Runtime runtime = Runtime.getRuntime();
       var trimmer = new HeapTrimmer(() -> runtime.totalMemory() - runtime.freeMemory(), System::gc);
       var _ =

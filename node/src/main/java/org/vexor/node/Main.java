@@ -53,8 +53,9 @@ public final class Main {
       XDP_DEVICE_LOGGER.setLevel(Level.SEVERE);
       GRPC_LOGGER.setLevel(Level.SEVERE);
     }
-    byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
-    setIfAbsent(MACHINE_ID_PROPERTY, HexFormat.ofDelimiter(":").formatHex(id));
+    byte[] machineId =
+        ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
+    setIfAbsent(MACHINE_ID_PROPERTY, HexFormat.ofDelimiter(":").formatHex(machineId));
     setIfAbsent(PBE_ITERATIONS_PROPERTY, "1");
     // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
     setIfAbsent("io.netty.leakDetection.level", "disabled");

@@ -41,7 +41,7 @@ final class InterfaceProbe {
   /// (group 1) or a key (group 2).
   private static final Pattern TABLE_OR_KEY = Pattern.compile("#?\\[+([\\w.]+)]+|#?(\\w+) = .*");
 
-  private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+  private static final Pattern METRIC_LABEL = Pattern.compile("[{,](\\w+)=\"");
 
   private final SortedSet<String> names = new TreeSet<>();
   private final Path directory;
@@ -180,7 +180,7 @@ final class InterfaceProbe {
         if (line.startsWith("# TYPE ")) {
           names.add(line.replace("# TYPE", "metric " + command));
         } else if (!line.startsWith("#")) {
-          LABEL
+          METRIC_LABEL
               .matcher(line)
               .results()
               .forEach(
@@ -225,7 +225,8 @@ final class InterfaceProbe {
   }
 
   static VexorProcess start(String... arguments) throws IOException {
-    return VexorProcess.startWith(Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);
+    return VexorProcess.startWithEnvironment(
+        Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);
   }
 
   private static List<String> run(String... arguments) throws Exception {

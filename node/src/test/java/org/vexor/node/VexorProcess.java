@@ -56,8 +56,8 @@ public final class VexorProcess implements AutoCloseable {
   }
 
   /// Starts `vexor` with additional environment variables.
-  public static VexorProcess startWith(Map<String, String> environment, String... arguments)
-      throws IOException {
+  public static VexorProcess startWithEnvironment(
+      Map<String, String> environment, String... arguments) throws IOException {
     return startClass(Main.class, environment, arguments);
   }
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// A wake-up costs more than receiving a packet. From 25,000 packets per second upward, the thread
 /// therefore pauses for up to 50 µs, plus the kernel's timer slack, instead of waking for the next
 /// packet. At lower rates, or if no packet arrived during the last pause, it waits in
-/// [PacketEngine#await], which returns as soon as a packet arrives. Not thread-safe.
+/// [PacketEngine#awaitPacket], which returns as soon as a packet arrives. Not thread-safe.
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
@@ -23,7 +23,7 @@ public final class ModeratedWait {
   private static final long MAX_NS_PER_PACKET = TimeUnit.SECONDS.toNanos(1) / 25_000;
 
   /// Blocks until a packet arrives, for at most the given number of nanoseconds.
-  private final LongConsumer await;
+  private final LongConsumer awaitPacket;
 
   /// Sleeps for the given number of nanoseconds, even if packets arrive.
   private final LongConsumer pause;
@@ -45,8 +45,8 @@ public final class ModeratedWait {
     this(engine::await, LockSupport::parkNanos, System::nanoTime);
   }
 
-  ModeratedWait(LongConsumer await, LongConsumer pause, LongSupplier clockNs) {
-    this.await = await;
+  ModeratedWait(LongConsumer awaitPacket, LongConsumer pause, LongSupplier clockNs) {
+    this.awaitPacket = awaitPacket;
     this.pause = pause;
     this.clockNs = clockNs;
     windowStartNs = clockNs.getAsLong();
@@ -73,7 +73,7 @@ public final class ModeratedWait {
     if (wasBusy && isRateHigh) {
       pause.accept(Math.min(PAUSE_NS, timeoutNs));
     } else {
-      await.accept(timeoutNs);
+      awaitPacket.accept(timeoutNs);
     }
     wasBusy = false;
   }

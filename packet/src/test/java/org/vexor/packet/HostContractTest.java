@@ -21,7 +21,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// what [PacketPortContract] tests.
 @RequiresRoot
 final class HostContractTest {
-  private static final int BURST = 1000;
+  private static final int BURST_DATAGRAMS = 1000;
 
   /// The backends under test.
   enum Engine {
@@ -52,7 +52,7 @@ final class HostContractTest {
     /// Returns a burst size that the receive buffer is certain to hold. The buffer of a JDK socket
     /// is capped by `net.core.rmem_max`, while the other backends can exceed that limit.
     int safeBurst() {
-      return this == CHANNEL ? 50 : BURST;
+      return this == CHANNEL ? 50 : BURST_DATAGRAMS;
     }
   }
 
@@ -114,7 +114,7 @@ final class HostContractTest {
       // burst while ARP is pending.
       EchoLab.send(sender, "10.77.0.1");
       lab.drive(() -> receiver.counters().received() == 1, "the first datagram");
-      for (int sent = 0; sent < BURST; ) {
+      for (int sent = 0; sent < BURST_DATAGRAMS; ) {
         for (int i = 0; i < engine.safeBurst(); i++, sent++) {
           EchoLab.send(sender, "10.77.0.1");
         }
@@ -125,7 +125,7 @@ final class HostContractTest {
         int expectedCount = sent + 1;
         lab.drive(() -> receiver.counters().received() >= expectedCount, "the whole burst");
       }
-      assertEquals(BURST + 1, receiver.counters().received());
+      assertEquals(BURST_DATAGRAMS + 1, receiver.counters().received());
     }
   }
 

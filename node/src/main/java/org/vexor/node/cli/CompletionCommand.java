@@ -54,7 +54,7 @@ final class CompletionCommand implements Callable<Integer> {
       hidden = true,
       paramLabel = "DIR",
       description = "Also write the man pages to this directory")
-  private @Nullable Path manPages;
+  private @Nullable Path manPageDirectory;
 
   @Override
   public Integer call() throws UserException {
@@ -70,8 +70,8 @@ final class CompletionCommand implements Callable<Integer> {
                   spec.commandLine(), "unsupported shell '" + shell + "': use bash, zsh or fish");
         });
     out.flush();
-    if (manPages != null) {
-      writeManPages(root, manPages);
+    if (manPageDirectory != null) {
+      writeManPages(root, manPageDirectory);
     }
     return 0;
   }

@@ -26,6 +26,7 @@ final class ConfigCheck {
   private static final Set<String> SERVICE_TABLES = Set.of("run", "proxy", "aggregate");
 
   private final TomlTable rootTable;
+
   /// The objects that the validation has built so far, which [#run] returns.
   private final List<Object> parsedValues = new ArrayList<>();
 

@@ -127,10 +127,10 @@ final class ConfigCommand implements Runnable {
               paramLabel = "COMMAND",
               arity = "1..*",
               description = "The command, such as 'run' or 'tpu serve'")
-          List<String> words)
+          List<String> commandWords)
       throws UserException {
     // The TOML table of a command is named after it, such as `tpu.serve` for `vexor tpu serve`.
-    String tableName = String.join(".", words);
+    String tableName = String.join(".", commandWords);
     List<OptionTable> tables = OptionTable.all(spec.root());
     OptionTable table =
         tables.stream()
@@ -141,7 +141,7 @@ final class ConfigCommand implements Runnable {
                     new UserException(
                         "'%s' has no settings; choose one of: %s"
                             .formatted(
-                                String.join(" ", words),
+                                String.join(" ", commandWords),
                                 tables.stream()
                                     .map(each -> each.name().replace('.', ' '))
                                     .collect(Collectors.joining(", ")))));

@@ -18,12 +18,12 @@ final class HelpCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "COMMAND", description = "The command, such as 'run' or 'tpu serve'")
-  private List<String> words = List.of();
+  private List<String> commandWords = List.of();
 
   @Override
   public Integer call() {
     CommandLine command = spec.root().commandLine();
-    for (String word : words) {
+    for (String word : commandWords) {
       CommandLine subcommand = command.getSubcommands().get(word);
       if (subcommand == null) {
         throw new UnmatchedArgumentException(command, List.of(word));

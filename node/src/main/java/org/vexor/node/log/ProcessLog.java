@@ -163,16 +163,16 @@ public final class ProcessLog extends Handler {
   }
 
   @Override
-  public void publish(LogRecord entry) {
-    String component = String.valueOf(entry.getLoggerName()).replace(BASE_PACKAGE + ".", "");
-    String message = String.valueOf(getFormatter().formatMessage(entry));
+  public void publish(LogRecord logRecord) {
+    String component = String.valueOf(logRecord.getLoggerName()).replace(BASE_PACKAGE + ".", "");
+    String message = String.valueOf(getFormatter().formatMessage(logRecord));
     String text = format == LogFormat.JSON ? message : component + ": " + message;
     output.offer(
         format.line(
-            entry.getLevel(),
+            logRecord.getLevel(),
             component,
             text,
-            entry.getThrown())); // The logger has already filtered the record by level.
+            logRecord.getThrown())); // The logger has already filtered the record by level.
   }
 
   @Override

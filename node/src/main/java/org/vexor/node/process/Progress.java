@@ -17,10 +17,10 @@ public final class Progress implements AutoCloseable {
   /// A carriage return, and the ANSI escape sequence that erases the rest of the line.
   private static final String ERASE_LINE = "\r\033[K";
 
-  private final String unit;
+  private final String itemLabel;
 
   /// The expected number of items; 0 if it is unknown, in which case no percentage is shown.
-  private final long total;
+  private final long expectedItems;
 
   private final PrintStream terminal;
   private final LongSupplier clockNs;
@@ -29,11 +29,11 @@ public final class Progress implements AutoCloseable {
   /// When the line was last updated; equal to `startNs` until the line is first shown.
   private long lastShownNs;
 
-  private long count;
+  private long completedItems;
 
-  Progress(String unit, long total, PrintStream terminal, LongSupplier clockNs) {
-    this.unit = unit;
-    this.total = total;
+  Progress(String itemLabel, long expectedItems, PrintStream terminal, LongSupplier clockNs) {
+    this.itemLabel = itemLabel;
+    this.expectedItems = expectedItems;
     this.terminal = terminal;
     this.clockNs = clockNs;
     startNs = clockNs.getAsLong();
@@ -44,10 +44,10 @@ public final class Progress implements AutoCloseable {
   ///
   /// @param itemLabel what is counted, such as `slots exported`
   /// @param expectedItems the expected number of items; 0 if it is unknown
-  public static Progress of(String unit, long total) {
+  public static Progress of(String itemLabel, long expectedItems) {
     return new Progress(
-        unit,
-        total,
+        itemLabel,
+        expectedItems,
         isTerminal() ? System.err : new PrintStream(OutputStream.nullOutputStream()),
         System::nanoTime);
   }
@@ -65,16 +65,16 @@ public final class Progress implements AutoCloseable {
 
   /// Adds `items` to the count of completed items, and updates the line at most once a second.
   public void add(long items) {
-    count += items;
+    completedItems += items;
     long nowNs = clockNs.getAsLong();
     if (nowNs - lastShownNs >= UPDATE_INTERVAL_NS) {
       lastShownNs = nowNs;
       terminal.printf(
           "%s%,d %s%s, %d s",
           ERASE_LINE,
-          count,
-          unit,
-          total > 0 ? " (%d %%)".formatted(count * 100 / total) : "",
+          completedItems,
+          itemLabel,
+          expectedItems > 0 ? " (%d %%)".formatted(completedItems * 100 / expectedItems) : "",
           TimeUnit.NANOSECONDS.toSeconds(nowNs - startNs));
       terminal.flush();
     }

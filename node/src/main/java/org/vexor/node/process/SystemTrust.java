@@ -53,7 +53,7 @@ public final class SystemTrust extends Provider {
 
   /// A read-only key store of trusted certificates.
   public static final class Store extends KeyStoreSpi {
-    private final Map<String, Certificate> roots = new HashMap<>();
+    private final Map<String, Certificate> certificatesByAlias = new HashMap<>();
 
     /// Loads the JDK's trusted certificates, and then the file named by `SSL_CERT_FILE` or else the
     /// first readable CA bundle of the operating system.
@@ -67,7 +67,7 @@ public final class SystemTrust extends Provider {
         jdkStore.load(cacerts, password);
         for (String alias : Collections.list(jdkStore.aliases())) {
           if (jdkStore.isCertificateEntry(alias)) {
-            roots.put(alias, jdkStore.getCertificate(alias));
+            certificatesByAlias.put(alias, jdkStore.getCertificate(alias));
           }
         }
       } catch (GeneralSecurityException e) {
@@ -84,7 +84,7 @@ public final class SystemTrust extends Provider {
       try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle))) {
         CertificateFactory.getInstance("X.509")
             .generateCertificates(in)
-            .forEach(root -> roots.put("system-" + roots.size(), root));
+            .forEach(root -> certificatesByAlias.put("system-" + certificatesByAlias.size(), root));
       } catch (IOException | GeneralSecurityException e) {
         System.getLogger(SystemTrust.class.getName())
             .log(
@@ -95,33 +95,33 @@ public final class SystemTrust extends Provider {
 
     @Override
     public @Nullable Certificate engineGetCertificate(String alias) {
-      return roots.get(alias);
+      return certificatesByAlias.get(alias);
     }
 
     @Override
     public Enumeration<String> engineAliases() {
-      return Collections.enumeration(roots.keySet());
+      return Collections.enumeration(certificatesByAlias.keySet());
     }
 
     @Override
     public boolean engineContainsAlias(String alias) {
-      return roots.containsKey(alias);
+      return certificatesByAlias.containsKey(alias);
     }
 
     @Override
     public boolean engineIsCertificateEntry(String alias) {
-      return roots.containsKey(alias);
+      return certificatesByAlias.containsKey(alias);
     }
 
     @Override
     public int engineSize() {
-      return roots.size();
+      return certificatesByAlias.size();
     }
 
     @Override
     public @Nullable String engineGetCertificateAlias(Certificate certificate) {
-      return roots.keySet().stream()
-          .filter(alias -> certificate.equals(roots.get(alias)))
+      return certificatesByAlias.keySet().stream()
+          .filter(alias -> certificate.equals(certificatesByAlias.get(alias)))
           .findFirst()
           .orElse(null);
     }

@@ -35,7 +35,10 @@ public record ConfigKey(String name, String sample, String description) {
                   "auth",
                   "\"FILE\"",
                   "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN"),
-              new ConfigKey("http", "[\"3\", \"2\", \"1.1\"]", "HTTP versions allowed for the connection to the proxy"),
+              new ConfigKey(
+                  "http",
+                  "[\"3\", \"2\", \"1.1\"]",
+                  "HTTP versions allowed for the connection to the proxy"),
               new ConfigKey(
                   "policy",
                   "\"direct\"",
@@ -45,7 +48,9 @@ public record ConfigKey(String name, String sample, String description) {
                   "false",
                   "Receive on public UDP ports of the proxy (NAT traversal); works with any policy"),
               new ConfigKey(
-                  "echo", "\"HOST:PORT\"", "UDP echo server to contact through the proxy as a health check")),
+                  "echo",
+                  "\"HOST:PORT\"",
+                  "UDP echo server to contact through the proxy as a health check")),
           "proxy",
           List.of(
               new ConfigKey(
@@ -53,7 +58,9 @@ public record ConfigKey(String name, String sample, String description) {
                   "[\"HOST\"]",
                   "Additional host names and addresses for the certificate that 'self_signed' generates; same as --cert-name"),
               new ConfigKey(
-                  "ip_routes", "[]", "Routes to advertise to IP tunnel clients; same as --ip-route"),
+                  "ip_routes",
+                  "[]",
+                  "Routes to advertise to IP tunnel clients; same as --ip-route"),
               new ConfigKey(
                   "transports", "[\"udp\", \"tcp\"]", "Protocols that clients may tunnel"),
               new ConfigKey(

@@ -10,7 +10,7 @@ import org.vexor.base.text.Printable;
 /// status`. The details column is wrapped so that rows are at most 120 characters wide; overlong
 /// names and required actions are not wrapped.
 public final class StatusTable {
-  private static final int WIDTH = 120;
+  private static final int MAX_ROW_WIDTH = 120;
 
   /// The maximum width of the name column. A longer name, such as the URL of a shred source, gets a
   /// line of its own.
@@ -66,7 +66,7 @@ public final class StatusTable {
     String prefix =
         ("%-" + nameWidth + "s  %-" + STATE_WIDTH + "s  ")
             .formatted(isNameTooLong ? "" : name, state);
-    int width = WIDTH - prefix.length();
+    int width = MAX_ROW_WIDTH - prefix.length();
     String remainingDetails = details;
     while (remainingDetails.length() > width) {
       int space = remainingDetails.lastIndexOf(' ', width);

@@ -285,7 +285,8 @@ final class HostIntegrityTest {
     runOn(
             lab.proxyHost,
             () -> {
-              new HostForwarding(/* perInterfaceIpv6= */ false).enable(/* ipv4= */ false, /* ipv6= */ true);
+              new HostForwarding(/* perInterfaceIpv6= */ false)
+                  .enable(/* ipv4= */ false, /* ipv6= */ true);
               return true;
             })
         .join();

@@ -193,7 +193,8 @@ final class HostStateTest {
                   hostPair.left(),
                   () ->
                       assertThrows(
-                              IllegalArgumentException.class, () -> new ProxyInterface(pool, /* nat= */ false))
+                              IllegalArgumentException.class,
+                              () -> new ProxyInterface(pool, /* nat= */ false))
                           .toString())
               .join();
       assertTrue(

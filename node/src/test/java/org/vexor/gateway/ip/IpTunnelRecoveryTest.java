@@ -24,8 +24,8 @@ import org.vexor.testkit.net.VirtualHosts;
 /// address 198.18.0.2.
 @RequiresRoot
 final class IpTunnelRecoveryTest {
-  private static final String PORT_SUFFIX = ":22544";
-  private static final Pattern MTU = Pattern.compile("mtu (\\d+)");
+  private static final String PROXY_PORT_SUFFIX = ":22544";
+  private static final Pattern MTU_PATTERN = Pattern.compile("mtu (\\d+)");
 
   @TempDir private Path directory;
   private final VirtualHosts hosts = VirtualHosts.create("vxlife");
@@ -64,7 +64,7 @@ final class IpTunnelRecoveryTest {
             hosts.right(),
             "proxy",
             "--listen",
-            hosts.right().ipv4() + PORT_SUFFIX,
+            hosts.right().ipv4() + PROXY_PORT_SUFFIX,
             "--self-signed",
             directory.toString(),
             "--auth",
@@ -87,7 +87,7 @@ final class IpTunnelRecoveryTest {
         "--tun",
         name,
         "--proxy",
-        "https://" + name + ":secret@" + hosts.right().ipv4() + PORT_SUFFIX,
+        "https://" + name + ":secret@" + hosts.right().ipv4() + PROXY_PORT_SUFFIX,
         "--ca",
         directory.resolve("ca.pem").toString(),
         "--status-socket",
@@ -120,7 +120,8 @@ final class IpTunnelRecoveryTest {
 
   /// Returns the MTU of the route to the proxy through the TUN device `device`.
   private int mtu(String device) {
-    var matcher = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
+    var matcher =
+        MTU_PATTERN.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
     assertTrue(matcher.find());
     return Integer.parseInt(matcher.group(1));
   }

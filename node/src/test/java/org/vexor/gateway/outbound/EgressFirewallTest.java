@@ -47,7 +47,9 @@ final class EgressFirewallTest {
     Files.writeString(directory.resolve("token"), "0123456789abcdef0123456789abcdef\n");
     Files.writeString(directory.resolve("hosts"), "127.0.0.1 cluster.example proxy.example\n");
     try (var hosts =
-        VirtualHosts.create("vxegress", new VirtualHosts.Options(
+        VirtualHosts.create(
+            "vxegress",
+            new VirtualHosts.Options(
                 /* queues= */ 1,
                 /* mtu= */ 1500,
                 /* ipv6= */ false,

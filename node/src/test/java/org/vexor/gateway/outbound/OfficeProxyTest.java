@@ -101,7 +101,7 @@ final class OfficeProxyTest {
     Keypair key = KeypairFile.generate(payerFile, /* overwrite= */ false);
     try (var httpProxy = new OfficeProxy();
         VexorProcess sender =
-            VexorProcess.startWith(
+            VexorProcess.startWithEnvironment(
                 Map.of("ALL_PROXY", httpProxy.url("me:wrong")),
                 "transfer",
                 "--rpc=http://rpc.example:8899",

@@ -85,11 +85,11 @@ final class OutboundRoutesTest {
   @ParameterizedTest
   @EnumSource
   void connectsVerifiesHostNamesAndSurvivesProxyOutages(Route route) throws Exception {
-    var pki =
+    var certificateAuthority =
         LocalAuthority.create(List.of(HOST), List.of(LOOPBACK), Instant.now(), new SecureRandom());
-    pki.save(directory.resolve("pki"));
+    certificateAuthority.save(directory.resolve("pki"));
     int proxyPort = freePort();
-    VexorProcess clients = startClients(route, proxyPort, startServers(pki));
+    VexorProcess clients = startClients(route, proxyPort, startServers(certificateAuthority));
     // In each round the proxy is first down and then started. DIRECT has no proxy to restart.
     for (int round = 0; round < (route == Route.DIRECT ? 1 : 2); round++) {
       if (route != Route.DIRECT) {
@@ -131,7 +131,7 @@ final class OutboundRoutesTest {
 
   /// Starts the servers, and returns their ports in the order in which [OutboundClients] takes them
   /// as arguments.
-  private List<Integer> startServers(LocalAuthority pki) throws Exception {
+  private List<Integer> startServers(LocalAuthority certificateAuthority) throws Exception {
     HttpSite site =
         new Aggregator(
                 Optional.empty(),
@@ -144,7 +144,8 @@ final class OutboundRoutesTest {
                 _ -> ServerResponse.of("application/json", OfficeProxyTest.GET_SLOT_RESPONSE))
             .socket("/", new OfficeProxyTest.NoOpSocketListener());
     var ephemeralAddress = new InetSocketAddress(LOOPBACK, 0);
-    var tls = TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(pki.server()));
+    var tls =
+        TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(certificateAuthority.server()));
     Path certificate = directory.resolve("pki/cert.pem");
     Path key = directory.resolve("pki/key.pem");
     var clientKeypair = KeypairFile.generate(directory.resolve("key.json"), /* overwrite= */ false);
@@ -153,7 +154,9 @@ final class OutboundRoutesTest {
         closeAfterTest(HttpPort.start(site, Optional.of(tls), ephemeralAddress))
             .address()
             .getPort(),
-        closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), /* shredVersion= */ 7)).localEndpoint().port(),
+        closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), /* shredVersion= */ 7))
+            .localEndpoint()
+            .port(),
         startNats(certificate, key),
         closeAfterTest(new ShredstreamProbe(clientKeypair, certificate, key)).port());
   }

@@ -27,15 +27,15 @@ public final class LocalProxy {
   /// address `address`.
   ///
   /// @param allowedTargets the networks that clients may reach, as a TOML array
-  public static MasqueProxy startWithAuthentication(Path directory, String address, String allow)
-      throws Exception {
+  public static MasqueProxy startWithAuthentication(
+      Path directory, String address, String allowedTargets) throws Exception {
     Path clients = Files.writeString(directory.resolve("clients"), "basic tester secret\n");
-    return start(directory, address + ":0", allow, "auth = \"" + clients + "\"");
+    return start(directory, address + ":0", allowedTargets, "auth = \"" + clients + "\"");
   }
 
-  private static MasqueProxy start(Path directory, String listen, String allow, String extraConfig)
-      throws Exception {
-    Path file = ProxyFiles.write(directory, listen, allow, extraConfig);
+  private static MasqueProxy start(
+      Path directory, String listen, String allowedTargets, String extraConfig) throws Exception {
+    Path file = ProxyFiles.write(directory, listen, allowedTargets, extraConfig);
     ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),

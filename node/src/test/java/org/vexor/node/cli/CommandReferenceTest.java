@@ -23,16 +23,19 @@ import picocli.CommandLine.Model.OptionSpec;
 /// `docs/options.md` match the picocli annotations from which they are generated.
 final class CommandReferenceTest {
   private static final Pattern DEFAULT_VALUE_PATTERN = Pattern.compile(" \\(default:? ([^)]*)\\)");
+
   /// The options that nearly every command has, and that the tables omit.
   private static final Set<String> COMMON_OPTIONS = Set.of("--help", "--version", "--config");
 
   private final CommandSpec root = VexorCommand.commandLine().getCommandSpec();
+
   /// The commands that have no subcommands, with `run` first.
   private final List<CommandSpec> commands =
       CommandTree.all(root).stream()
           .filter(each -> each.subcommands().isEmpty())
           .sorted(Comparator.comparing(each -> !each.name().equals("run")))
           .toList();
+
   /// Collects the expected Markdown; its `verify` method compares that with a page in `docs`.
   private final GeneratedPage page = new GeneratedPage();
 

@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class DocumentedCommandsTest {
   /// The root of the repository; tests run in the module's directory.
   private static final Path ROOT = Path.of("..");
+
   private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 
   /// Matches a `vexor` command line after an optional prompt or `sudo`. Group 1 holds the

@@ -45,7 +45,10 @@ final class LineOutputTest {
   @Test
   void reportsAFullDiskAndReplacesDroppedLinesWithAMarker() throws Exception {
     var disk = new Disk();
-    try (var output = new LineOutput("test", () -> disk,
+    try (var output =
+        new LineOutput(
+            "test",
+            () -> disk,
             /* isRegularFile= */ true,
             count -> "lost " + count,
             /* capacityChars= */ 4)) {

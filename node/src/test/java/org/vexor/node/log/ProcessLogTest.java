@@ -33,7 +33,8 @@ final class ProcessLogTest {
       throws IOException {
     Path file = directory.resolve("log");
     try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
-      action.accept(new ProcessLog(output, /* logsToFile= */ false, format, LogLevels.parse(levels)));
+      action.accept(
+          new ProcessLog(output, /* logsToFile= */ false, format, LogLevels.parse(levels)));
       assertEquals(0, output.awaitWritten(Duration.ofSeconds(30)));
     }
     return Files.readAllLines(file);
@@ -41,8 +42,8 @@ final class ProcessLogTest {
 
   @Test
   void everyLoggingApiEscapesRemoteText() throws IOException {
-    var entry = new LogRecord(Level.INFO, REMOTE_TEXT);
-    entry.setLoggerName("org.vexor.quic");
+    var logRecord = new LogRecord(Level.INFO, REMOTE_TEXT);
+    logRecord.setLoggerName("org.vexor.quic");
     assertEquals(
         List.of(ESCAPED_TEXT, ESCAPED_TEXT, "quic: " + ESCAPED_TEXT),
         captureLog(
@@ -51,7 +52,7 @@ final class ProcessLogTest {
             log -> {
               log.messages().println(REMOTE_TEXT);
               ProcessLog.of(log.messages()).named("leaders").info(REMOTE_TEXT);
-              log.publish(entry);
+              log.publish(logRecord);
             }));
   }
 

@@ -94,7 +94,8 @@ final class StatusServerTest {
     var statusDirectory = new StatusDirectory(directory);
     String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
     assertTrue(noNodeMessage.contains("no node of this user is running"), noNodeMessage);
-    Path deadProcessSocket = statusDirectory.socket(999_999_999L); // Above the kernel's largest PID.
+    Path deadProcessSocket =
+        statusDirectory.socket(999_999_999L); // Above the kernel's largest PID.
     createStaleSocket(deadProcessSocket);
     Path liveSocket = statusDirectory.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(liveSocket, () -> "{}")) {

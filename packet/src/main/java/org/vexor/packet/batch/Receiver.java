@@ -33,7 +33,7 @@ final class Receiver {
 
   /// Once a port has received this many datagrams in one call of [#receive], no further batch is
   /// read from it, so that it cannot starve the other ports.
-  private static final int MAX_PER_CYCLE = 256;
+  private static final int MAX_DATAGRAMS_PER_CALL = 256;
 
   private static final int CACHE_LINE_BYTES = 64;
 
@@ -112,12 +112,12 @@ final class Receiver {
   }
 
   /// Receives and delivers the datagrams of a port until its socket is drained or reports an error,
-  /// the port is closed, or [#MAX_PER_CYCLE] is reached.
+  /// the port is closed, or [#MAX_DATAGRAMS_PER_CALL] is reached.
   ///
   /// @return the number of datagrams processed, including those that were dropped
   int receive(SocketPort socketPort) {
     int work = 0;
-    while (socketPort.isOpen() && work < MAX_PER_CYCLE) {
+    while (socketPort.isOpen() && work < MAX_DATAGRAMS_PER_CALL) {
       boolean gro = socketPort.usesGro();
       ReceiveBatch receiveBatch = gro ? groBatch() : batch;
       int capacity = gro ? GRO_BATCH_SIZE : refillSlots();

@@ -26,26 +26,26 @@ final class ConnectedReceiver {
   /// headers before the payload, and the largest UDP payload; unused pages are never touched. The
   /// 17 extra cache lines of 64 bytes, an odd number, make consecutive buffers start in different
   /// CPU cache sets.
-  private static final int SLOT_BYTES =
+  private static final int BUFFER_BYTES =
       ConnectedSockets.HEADROOM + ConnectedSockets.MAX_MESSAGE_BYTES + 17 * 64;
 
   private final TrafficCounters counters;
-  private final MemorySegment frames =
-      Arena.ofAuto().allocate((long) BATCH_SIZE * SLOT_BYTES, ConnectedSockets.HEADROOM);
-  private final ByteBuffer view = frames.asByteBuffer();
+  private final MemorySegment buffers =
+      Arena.ofAuto().allocate((long) BATCH_SIZE * BUFFER_BYTES, ConnectedSockets.HEADROOM);
+  private final ByteBuffer buffersView = buffers.asByteBuffer();
   private final ReceiveBatch batch =
-      new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, frames, ConnectedSockets.MAX_MESSAGE_BYTES);
+      new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, buffers, ConnectedSockets.MAX_MESSAGE_BYTES);
 
   ConnectedReceiver(TrafficCounters counters) {
     this.counters = counters;
     for (int i = 0; i < BATCH_SIZE; i++) {
-      batch.point(i, (long) i * SLOT_BYTES + ConnectedSockets.HEADROOM);
+      batch.point(i, (long) i * BUFFER_BYTES + ConnectedSockets.HEADROOM);
     }
   }
 
   /// Returns a view of the memory that holds all payloads.
   ByteBuffer memory() {
-    return view.duplicate().clear();
+    return buffersView.duplicate().clear();
   }
 
   /// Receives a socket's datagrams and passes them to its handler, until the socket is drained,
@@ -116,6 +116,6 @@ final class ConnectedReceiver {
   private void deliverOne(ConnectedSocket socket, int offset, int length) {
     counters.received(length);
     socket.countReceived(length);
-    socket.handler().received(socket, view.clear().position(offset).limit(offset + length));
+    socket.handler().received(socket, buffersView.clear().position(offset).limit(offset + length));
   }
 }

@@ -44,8 +44,8 @@ public final class ByteRing {
   public interface Reader {
     /// Handles a message, which is valid until this method returns.
     ///
-    /// @param at its offset in [#memory], as returned by [#claim]
-    void message(int at, int length);
+    /// @param offset its offset in [#memory], as returned by [#claim]
+    void message(int offset, int length);
   }
 
   /// Creates an empty ring buffer.
@@ -93,10 +93,10 @@ public final class ByteRing {
 
   /// Publishes a claimed message to the consumer.
   ///
-  /// @param at the offset that [#claim] returned
+  /// @param offset the offset that [#claim] returned
   /// @param length the length that was passed to [#claim]
-  public void commit(int at, int length) {
-    LENGTH.setRelease(memory, (long) at - HEADER_BYTES, length);
+  public void commit(int offset, int length) {
+    LENGTH.setRelease(memory, (long) offset - HEADER_BYTES, length);
   }
 
   /// Delivers up to `limit` messages in order. Only the consumer's thread may call this.
@@ -106,8 +106,8 @@ public final class ByteRing {
     int messageCount = 0;
     while (messageCount < limit) {
       long position = readPosition.get();
-      long at = position & mask;
-      int length = (int) LENGTH.getAcquire(memory, at);
+      long offset = position & mask;
+      int length = (int) LENGTH.getAcquire(memory, offset);
       if (length == 0) {
         break;
       }
@@ -115,10 +115,10 @@ public final class ByteRing {
       try {
         if (length > 0) {
           messageCount++;
-          reader.message((int) at + HEADER_BYTES, length);
+          reader.message((int) offset + HEADER_BYTES, length);
         }
       } finally {
-        memory.asSlice(at, consumedBytes).fill((byte) 0);
+        memory.asSlice(offset, consumedBytes).fill((byte) 0);
         readPosition.lazySet(position + consumedBytes);
       }
     }

@@ -41,6 +41,7 @@ public final class FrameLedger {
 
   /// The number of frames that cannot be retained, so that reception can continue.
   private final int reserve;
+
   private int freeCount;
   private int retainedCount;
 

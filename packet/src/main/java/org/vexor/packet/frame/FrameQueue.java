@@ -57,6 +57,7 @@ public final class FrameQueue {
 
   /// For each slot, the handle that [Datagram#retain] returned, with which the frame is released.
   private final long[] frameHandles;
+
   private final long[] receiveTimesNs;
   private final long[] sourceKeys;
 

@@ -32,6 +32,7 @@ public final class SendRing {
 
   /// The slot of the oldest queued datagram.
   private int head;
+
   private int count;
 
   /// Whether a reservation is waiting for [#commit] or [#cancel].

@@ -18,10 +18,10 @@ final class SourceScores {
   private final long[] keys = new long[WAYS << SET_BITS];
 
   private final byte[] scores = new byte[WAYS << SET_BITS];
-  private final long seed;
+  private final long hashSeed;
 
-  SourceScores(long seed) {
-    this.seed = seed;
+  SourceScores(long hashSeed) {
+    this.hashSeed = hashSeed;
   }
 
   /// Returns the score of a source.
@@ -54,7 +54,7 @@ final class SourceScores {
   /// Returns the slot that holds the source. If there is none, returns the slot to replace: one
   /// with the score 0, which counts as empty, or else the one with the lowest score.
   private int findSlot(long source) {
-    int first = SourceKey.index(source ^ seed, SET_BITS) * WAYS;
+    int first = SourceKey.index(source ^ hashSeed, SET_BITS) * WAYS;
     int victim = first;
     for (int slot = first; slot < first + WAYS; slot++) {
       if (keys[slot] == source) {

@@ -46,8 +46,8 @@ public record DeviceFacts(
     String programName,
     List<String> vlans,
     int node) {
-  private static final long RELEASE_TIMEOUT_NS = 500_000_000;
-  private static final long RELEASE_RETRY_NS = 5_000_000;
+  private static final long QUEUE_RELEASE_TIMEOUT_NS = 500_000_000;
+  private static final long QUEUE_POLL_INTERVAL_NS = 5_000_000;
   private static final String VLAN_CONFIG_FILE = "proc/thread-self/net/vlan/config";
 
   public DeviceFacts {
@@ -80,13 +80,13 @@ public record DeviceFacts(
   }
 
   /// Returns the queues to which an AF_XDP socket is bound. The kernel releases the queue of a
-  /// closed socket asynchronously, so this retries for up to [#RELEASE_TIMEOUT_NS] while any queue
-  /// is in use.
+  /// closed socket asynchronously, so this retries for up to [#QUEUE_RELEASE_TIMEOUT_NS] while any
+  /// queue is in use.
   private static List<Integer> readTakenQueues(int interfaceIndex) {
-    long deadline = System.nanoTime() + RELEASE_TIMEOUT_NS;
+    long deadline = System.nanoTime() + QUEUE_RELEASE_TIMEOUT_NS;
     List<Integer> boundQueues = NetdevQueues.withAfXdp(interfaceIndex);
     while (!boundQueues.isEmpty() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(RELEASE_RETRY_NS);
+      LockSupport.parkNanos(QUEUE_POLL_INTERVAL_NS);
       boundQueues = NetdevQueues.withAfXdp(interfaceIndex);
     }
     return boundQueues;

@@ -14,11 +14,11 @@ final class ErrorClassifier {
   private static final long MIN_MEMLOCK_BYTES = 4L << 20;
 
   private final Privileges privileges;
-  private final CapabilityRemedy remedy;
+  private final CapabilityRemedy capabilityRemedy;
 
-  ErrorClassifier(Privileges privileges, CapabilityRemedy remedy) {
+  ErrorClassifier(Privileges privileges, CapabilityRemedy capabilityRemedy) {
     this.privileges = privileges;
-    this.remedy = remedy;
+    this.capabilityRemedy = capabilityRemedy;
   }
 
   /// Returns the probe result for a failed system call, with its cause and a suggested fix.
@@ -65,7 +65,7 @@ final class ErrorClassifier {
               + (CapabilityRemedy.isSetOnScript()
                   ? " (setcap on the vexor launcher has no effect: it is a script)"
                   : ""),
-          remedy.line());
+          capabilityRemedy.line());
     }
     if (mapsExceedMemlock() && failure.call().equals("bpf")) {
       return new Probe.Unsupported(

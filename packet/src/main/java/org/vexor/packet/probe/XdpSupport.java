@@ -17,13 +17,13 @@ public final class XdpSupport {
       new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
   private final Privileges privileges;
-  private final CapabilityRemedy remedy;
+  private final CapabilityRemedy capabilityRemedy;
   private final ErrorClassifier classifier;
 
-  public XdpSupport(Privileges privileges, CapabilityRemedy remedy) {
+  public XdpSupport(Privileges privileges, CapabilityRemedy capabilityRemedy) {
     this.privileges = privileges;
-    this.remedy = remedy;
-    classifier = new ErrorClassifier(privileges, remedy);
+    this.capabilityRemedy = capabilityRemedy;
+    classifier = new ErrorClassifier(privileges, capabilityRemedy);
   }
 
   /// Tests whether an AF_XDP socket can be opened, with its rings and its UMEM (packet memory).
@@ -76,8 +76,8 @@ public final class XdpSupport {
       return "ulimit -l " + (bytes >> 10);
     }
     // Suggest gaining CAP_IPC_LOCK, unless the bounding set lacks a required capability.
-    return remedy.outOfReach().isEmpty()
-        ? remedy.line()
+    return capabilityRemedy.outOfReach().isEmpty()
+        ? capabilityRemedy.line()
         : "start it with LimitMEMLOCK=infinity (systemd), --ulimit memlock=-1 (docker), or after"
             + " 'prlimit --pid $$ --memlock=unlimited' as root in its shell";
   }

@@ -26,6 +26,7 @@ record LocalValidator(String evidence, boolean needsProgram) {
   private static final Pattern VALIDATOR_EXECUTABLE =
       Pattern.compile(
           "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");
+
   private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=(.*)");
 
   /// Searches the running processes and the enabled systemd services for a validator. If there are

@@ -38,7 +38,7 @@ final class XdpCandidate implements Candidate {
   /// each queue therefore gets fewer than [#MIN_RING_ENTRIES] frames.
   private static final int MAX_FRAMES = 1 << 18;
 
-  private static final int TRANSMIT_ENTRIES = 2048;
+  private static final int TRANSMIT_RING_ENTRIES = 2048;
 
   private final List<SocketCandidate> socketCandidates;
 
@@ -117,7 +117,7 @@ final class XdpCandidate implements Candidate {
     return XdpOptions.on(interfaceName)
         .withMode(selection.xdpMode())
         .withQueues(queues)
-        .withRings(ringEntries, 2 * ringEntries, TRANSMIT_ENTRIES)
+        .withRings(ringEntries, 2 * ringEntries, TRANSMIT_RING_ENTRIES)
         .withConfirmation(selection.confirmSeconds());
   }
 

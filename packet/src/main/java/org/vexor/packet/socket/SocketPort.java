@@ -29,6 +29,7 @@ public final class SocketPort extends RingPort {
 
   /// Whether the socket is bound to a specific address rather than to the wildcard address.
   private final boolean hasSpecificAddress;
+
   private final PortOptions portOptions;
   private Optional<ErrorReader> errorReader = Optional.empty();
   private boolean usesGro;

@@ -31,10 +31,12 @@ final class ProvidedBuffers {
 
   /// The size of the buffer that the kernel may fill in each frame, including the payload.
   private final int bufferBytes;
+
   private final int ringEntries;
 
   /// Whether each frame has been added to the buffer ring and not yet returned in a completion.
   private final boolean[] isProvided;
+
   private BufferRing bufferRing;
   private int providedCount;
 

@@ -22,22 +22,25 @@ final class PortTable {
   // the same destination. They hold the port that was found, the upper and lower 64 bits of the
   // address, and the port number.
   private @Nullable XdpPort lastPort;
-  private long lastHigh;
-  private long lastLow;
-  private int lastNumber;
+  private long lastAddressHigh;
+  private long lastAddressLow;
+  private int lastPortNumber;
 
   /// Returns the port that receives datagrams to an address and port number, or null if there is
   /// none. `high` and `low` are the upper and lower 64 bits of the IP address.
   @Nullable XdpPort find(long high, long low, int portNumber) {
-    if (lastPort != null && portNumber == lastNumber && low == lastLow && high == lastHigh) {
+    if (lastPort != null
+        && portNumber == lastPortNumber
+        && low == lastAddressLow
+        && high == lastAddressHigh) {
       return lastPort;
     }
     for (int i = firstByNumber[portNumber] - 1; i >= 0; i = nextWithSameNumber[i]) {
       if (ports[i].matches(high, low)) {
         lastPort = ports[i];
-        lastHigh = high;
-        lastLow = low;
-        lastNumber = portNumber;
+        lastAddressHigh = high;
+        lastAddressLow = low;
+        lastPortNumber = portNumber;
         return lastPort;
       }
     }

@@ -45,6 +45,7 @@ final class QueueDriver {
 
   /// The XDP program's cumulative drop counts as of the last [#countDrops].
   private FilterDrops countedFilterDrops = FilterDrops.NONE;
+
   private TrafficCounters filterDropCounters;
   private int stalledTicks;
 

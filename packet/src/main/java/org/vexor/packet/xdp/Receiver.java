@@ -31,6 +31,7 @@ final class Receiver {
 
   /// The `System.nanoTime()` at which the current batch was read.
   private long receivedNs;
+
   private int interfaceIndex;
 
   /// Creates a receiver for the ports in `ports`.

@@ -26,6 +26,7 @@ final class SendQueue {
 
   /// The offset in [#slots] of the oldest queued datagram.
   private int head;
+
   private int count;
 
   /// The frame of the current reservation, or [PacketMemory#NONE].

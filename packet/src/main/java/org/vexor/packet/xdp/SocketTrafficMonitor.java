@@ -69,6 +69,7 @@ final class SocketTrafficMonitor {
 
   /// The number of datagrams received through AF_XDP between the last two decays.
   private long lastIntervalXdpCount;
+
   private int faultySeconds;
   private int elapsedSeconds;
 

@@ -35,8 +35,8 @@ public final class XdpEngine implements PacketEngine {
   /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
 
-  /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries.
-  /// The IP address of each takes two longs in [#nextHopBuffer].
+  /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries. The IP
+  /// address of each takes two longs in [#nextHopBuffer].
   private static final int MAX_NEXT_HOPS = 1024;
 
   /// The seconds between neighbor refresh requests. The device handles them at a longer interval.

@@ -37,6 +37,7 @@ final class XdpPort implements PacketPort {
 
   /// The version of the state that was last passed to [#updateDevice], or -1 before the first call.
   private long deviceStateVersion = -1;
+
   private boolean canUseXdp;
 
   /// The number of datagrams received since the last [#publishCounts].

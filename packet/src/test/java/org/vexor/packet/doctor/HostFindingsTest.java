@@ -32,10 +32,10 @@ final class HostFindingsTest {
 
   private static final long MEBIBYTE = 1 << 20;
 
-  @TempDir private Path root;
+  @TempDir private Path fileSystemRoot;
 
   private void write(String path, String text) throws IOException {
-    Path file = root.resolve(path);
+    Path file = fileSystemRoot.resolve(path);
     Files.createDirectories(file.getParent());
     Files.writeString(file, text);
   }
@@ -44,7 +44,7 @@ final class HostFindingsTest {
   /// memory limit and Linux 5.15. Host files are read from the temporary directory.
   private Surroundings surroundings(ProcessStatus status, JavaLauncher java) {
     return new Surroundings(
-        new HostFiles(root),
+        new HostFiles(fileSystemRoot),
         new Privileges(
             status,
             1000,
@@ -62,8 +62,9 @@ final class HostFindingsTest {
   }
 
   /// Returns a `java` executable with these file capabilities, on a file system without nosuid.
-  private static JavaLauncher java(Optional<FileCapabilities> capabilities, boolean findable) {
-    return new JavaLauncher(Path.of("/opt/jdk/bin/java"), capabilities, false, findable);
+  private static JavaLauncher java(
+      Optional<FileCapabilities> capabilities, boolean isLibjliFindable) {
+    return new JavaLauncher(Path.of("/opt/jdk/bin/java"), capabilities, false, isLibjliFindable);
   }
 
   private static Finding find(List<Finding> findings, String topic) {

@@ -29,6 +29,7 @@ final class ProbeTest {
   /// No evidence of a container, and no user namespace.
   private static final ContainerSigns NO_CONTAINER =
       new ContainerSigns(List.of(), Optional.of(false));
+
   private static final Path JAVA_EXECUTABLE = Path.of("/opt/jdk/bin/java");
 
   /// Returns the privileges of a process of user 1000 with the given effective and permitted

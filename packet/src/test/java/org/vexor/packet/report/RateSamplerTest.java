@@ -19,15 +19,15 @@ final class RateSamplerTest {
   private final RateSampler sampler = new RateSampler(counters, () -> nowNs);
 
   /// Advances the clock, and counts received datagrams of 100 bytes each.
-  private void advance(long ns, int datagrams) {
-    nowNs += ns;
-    for (int i = 0; i < datagrams; i++) {
+  private void advance(long elapsedNs, int receivedDatagrams) {
+    nowNs += elapsedNs;
+    for (int i = 0; i < receivedDatagrams; i++) {
       counters.received(100);
     }
   }
 
   @Test
-  void hasNoRatesBeforeOneSecond() {
+  void hasNoRatesAfterHalfASecond() {
     advance(SECOND_NS / 2, 10);
     assertFalse(sampler.sample());
     assertEquals(Optional.empty(), sampler.lastSecond());

@@ -48,14 +48,14 @@ final class SocketPortTest {
               .withPort(member.localEndpoint().port());
       assertTrue(member.join(target, interfaceIndex));
       send(sender, 1, target);
-      drive(engine, 1);
+      pollUntilReceived(engine, 1);
       assertTrue(member.leave(target, interfaceIndex));
       send(sender, 2, target);
       // Send a unicast datagram as a marker. When it arrives, the second multicast datagram would
       // also have arrived if the port were still a member.
       Endpoint unicastTarget = wildcard.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
       send(sender, 3, unicastTarget.withPort(target.port()));
-      drive(engine, 2);
+      pollUntilReceived(engine, 2);
       assertEquals(List.of(1, 3), receivedLengths);
     }
   }
@@ -115,7 +115,7 @@ final class SocketPortTest {
   }
 
   /// Polls the engine until the given total number of datagrams has been received.
-  private void drive(PacketEngine engine, int datagrams) {
+  private void pollUntilReceived(PacketEngine engine, int datagrams) {
     long start = System.nanoTime();
     while (receivedLengths.size() < datagrams) {
       if (engine.doWork() == 0) {

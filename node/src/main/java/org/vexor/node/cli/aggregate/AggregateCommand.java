@@ -59,7 +59,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       description =
           "TCP address that receives the nodes' reports and serves the dashboard and"
               + " metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
-  private String listen = "";
+  private String listenAddress = "";
 
   @Option(
       names = "--token",
@@ -67,7 +67,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       description =
           "File with the bearer token that nodes must send with their reports; without"
               + " --read-token it also grants access to the dashboard and metrics")
-  private @Nullable Path token;
+  private @Nullable Path reportTokenFile;
 
   @Option(
       names = "--read-token",
@@ -75,16 +75,16 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       description =
           "File with a separate token for the dashboard and metrics: Prometheus sends it as"
               + " a bearer token, browsers as the password")
-  private @Nullable Path readToken;
+  private @Nullable Path readTokenFile;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
       description = "PEM certificate chain; enables TLS, and is reloaded on SIGHUP")
-  private @Nullable Path cert;
+  private @Nullable Path certificateFile;
 
   @Option(names = "--key", paramLabel = "FILE", description = "PEM private key of --cert")
-  private @Nullable Path key;
+  private @Nullable Path keyFile;
 
   @Option(
       names = "--state",
@@ -92,14 +92,14 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       description =
           "File that stores the names of the nodes, so that a node that is down is still"
               + " listed after the aggregator restarts")
-  private @Nullable Path state;
+  private @Nullable Path stateFile;
 
   @Spec private CommandSpec spec;
 
   @Override
   public List<?> validate() throws UserException, ConfigException {
     // Creating the registry validates the `--state` file. Its log and its clock are dummies.
-    var registry = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, () -> 0);
+    var registry = new NodeRegistry(Optional.ofNullable(stateFile), (_, _) -> {}, () -> 0);
     return List.of(registry, authenticator(), loadTlsIdentity());
   }
 
@@ -112,7 +112,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     if (tls.isEmpty() && !listensOnLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
-    var registry = new NodeRegistry(Optional.ofNullable(state), log, System::nanoTime);
+    var registry = new NodeRegistry(Optional.ofNullable(stateFile), log, System::nanoTime);
     var components = new Components();
     components.add(registry);
     var termination = new CompletableFuture<Optional<NodeFailure>>();
@@ -121,7 +121,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
     try (var feed = MetricsOption.createFeed("aggregate", components)) {
       var aggregator = new Aggregator(authenticator, registry, feed);
-      try (var httpPort = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
+      try (var httpPort =
+              HttpPort.start(aggregator.site(), tls, MetricsOption.address(listenAddress));
           var supervisor = new Supervisor(System::nanoTime, log)) {
         components.add(supervisor);
         supervisor.watch("vexor-http", httpPort.executor());
@@ -140,7 +141,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
                 });
       }
     } catch (IOException e) {
-      throw new UserException("--listen " + listen + ": " + e.getMessage(), e);
+      throw new UserException("--listen " + listenAddress + ": " + e.getMessage(), e);
     } finally {
       stopSignal.markFinished();
     }
@@ -164,7 +165,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   }
 
   private boolean listensOnLoopback() throws UserException {
-    return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
+    return MetricsOption.address("--listen", listenAddress).getAddress().isLoopbackAddress();
   }
 
   /// Returns the authenticator for the configured tokens, or empty if no token is configured.
@@ -172,30 +173,30 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   /// @throws UserException if a token file is invalid, if `--read-token` is set without `--token`,
   ///   or if the listen address is not loopback and a token is missing or too short
   private Optional<TokenAuthenticator> authenticator() throws UserException {
-    Optional<String> reportSecret = ReportOptions.readToken("--token", token);
+    Optional<String> reportSecret = ReportOptions.readToken("--token", reportTokenFile);
     String readSecret =
-        ReportOptions.readToken("--read-token", readToken).or(() -> reportSecret).orElse("");
-    if (reportSecret.isEmpty() && readToken != null) {
+        ReportOptions.readToken("--read-token", readTokenFile).or(() -> reportSecret).orElse("");
+    if (reportSecret.isEmpty() && readTokenFile != null) {
       throw new UserException("--read-token requires --token FILE for the nodes");
     }
     if (!listensOnLoopback()
         && Math.min(reportSecret.orElse("").length(), readSecret.length()) < MIN_TOKEN_LENGTH) {
       throw new UserException(
           "--listen %s requires authentication: set --token FILE. Tokens need at least %d characters; create one with 'openssl rand -hex 32'"
-              .formatted(listen, MIN_TOKEN_LENGTH));
+              .formatted(listenAddress, MIN_TOKEN_LENGTH));
     }
     return reportSecret.map(secret -> new TokenAuthenticator(secret, readSecret));
   }
 
   private Optional<TlsIdentity> loadTlsIdentity() throws UserException {
-    if (cert == null && key == null) {
+    if (certificateFile == null && keyFile == null) {
       return Optional.empty();
     }
-    if (cert == null || key == null) {
+    if (certificateFile == null || keyFile == null) {
       throw new UserException("--cert and --key must be given together");
     }
     try {
-      return Optional.of(TlsIdentity.fromPem(cert, key));
+      return Optional.of(TlsIdentity.fromPem(certificateFile, keyFile));
     } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new UserException("--cert, --key: " + e.getMessage(), e);
     }

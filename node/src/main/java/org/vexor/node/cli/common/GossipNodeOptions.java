@@ -16,26 +16,27 @@ import picocli.CommandLine.Option;
 public final class GossipNodeOptions {
   private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
 
-  @Mixin private final IdentityOption identity = new IdentityOption();
+  @Mixin private final IdentityOption identityOption = new IdentityOption();
 
   @Option(
       names = "--contacts",
       paramLabel = "FILE",
-      description = "File that stores known gossip peers, so that the node can rejoin the cluster through them after a restart")
-  private @Nullable Path contacts;
+      description =
+          "File that stores known gossip peers, so that the node can rejoin the cluster through them after a restart")
+  private @Nullable Path contactsPath;
 
   /// Returns the keypair of `--identity`, or a newly generated one if that option is not set.
   public Keypair keypair() throws UserException {
-    return identity.keypair();
+    return identityOption.keypair();
   }
 
   /// Returns the keypair of `--identity`, or empty if that option is not set.
   public Optional<Keypair> configuredKeypair() throws UserException {
-    return identity.isSet() ? Optional.of(identity.keypair()) : Optional.empty();
+    return identityOption.isSet() ? Optional.of(identityOption.keypair()) : Optional.empty();
   }
 
   public Optional<Path> contactFile() {
-    return Optional.ofNullable(contacts);
+    return Optional.ofNullable(contactsPath);
   }
 
   /// Resolves the values of `--entrypoint`, which are the `HOST:PORT` gossip addresses through

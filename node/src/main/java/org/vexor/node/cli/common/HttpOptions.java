@@ -19,7 +19,7 @@ public final class HttpOptions extends MetricsOption {
       paramLabel = "[ADDR:]PORT",
       description =
           "Serve the dashboard, /metrics, /livez and /readyz without authentication; same as --metrics (default ADDR: 127.0.0.1)")
-  private @Nullable String http;
+  private @Nullable String httpListenAddress;
 
   @Mixin private ReportOptions reportOptions = new ReportOptions();
 
@@ -39,8 +39,8 @@ public final class HttpOptions extends MetricsOption {
   @Override
   public Map<String, String> listenAddresses() {
     var addresses = new TreeMap<>(super.listenAddresses());
-    if (http != null) {
-      addresses.put("--http", http);
+    if (httpListenAddress != null) {
+      addresses.put("--http", httpListenAddress);
     }
     return addresses;
   }

@@ -16,26 +16,26 @@ public final class IdentityOption implements Validated {
       paramLabel = "KEYPAIR",
       converter = InputFile.class,
       description = "Identity keypair file (default: a new identity at every start)")
-  private @Nullable Path file;
+  private @Nullable Path keypairFile;
 
   boolean isSet() {
-    return file != null;
+    return keypairFile != null;
   }
 
   /// Reads the keypair file, or generates a keypair if the option is not set.
   public Keypair keypair() throws UserException {
-    if (file == null) {
+    if (keypairFile == null) {
       return Keypair.generate();
     }
     try {
-      return KeypairFile.read(file);
+      return KeypairFile.read(keypairFile);
     } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--identity " + file + ": " + e.getMessage(), e);
+      throw new UserException("--identity " + keypairFile + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public List<?> validate() throws UserException {
-    return file == null ? List.of() : List.of(keypair());
+    return keypairFile == null ? List.of() : List.of(keypair());
   }
 }

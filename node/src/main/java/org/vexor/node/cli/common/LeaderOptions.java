@@ -21,15 +21,16 @@ public final class LeaderOptions implements Validated {
     @Option(
         names = "--leader",
         paramLabel = "PUBKEY",
-        description = "Identity public key of the validator that leads every slot; an alternative to --leader-schedule")
-    private @Nullable String leader;
+        description =
+            "Identity public key of the validator that leads every slot; an alternative to --leader-schedule")
+    private @Nullable String leaderPubkey;
 
     @Option(
         names = "--leader-schedule",
         paramLabel = "FILE",
         description =
             "Leader schedule: JSON from getLeaderSchedule or 'solana leader-schedule --output json'")
-    private @Nullable Path schedule;
+    private @Nullable Path scheduleFile;
   }
 
   @ArgGroup(exclusive = true)
@@ -40,7 +41,7 @@ public final class LeaderOptions implements Validated {
       paramLabel = "SLOT",
       description =
           "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0 if the file has only slot indexes)")
-  private @Nullable Long epochStart;
+  private @Nullable Long epochStartSlot;
 
   /// Whether `--leader` or `--leader-schedule` is set.
   public boolean isSet() {
@@ -53,22 +54,23 @@ public final class LeaderOptions implements Validated {
     if (leaders == null) {
       return Optional.empty();
     }
-    if (leaders.leader != null) {
+    if (leaders.leaderPubkey != null) {
       try {
-        return Optional.of(SlotLeaders.always(Pubkey.fromBase58(leaders.leader)));
+        return Optional.of(SlotLeaders.always(Pubkey.fromBase58(leaders.leaderPubkey)));
       } catch (IllegalArgumentException e) {
         throw new UserException("--leader: " + e.getMessage(), e);
       }
     }
-    return Optional.of(readSchedule(leaders.schedule == null ? Path.of("") : leaders.schedule));
+    return Optional.of(
+        readSchedule(leaders.scheduleFile == null ? Path.of("") : leaders.scheduleFile));
   }
 
   private SlotLeaders readSchedule(Path file) throws UserException {
     try {
       return SlotLeaders.of(
-          epochStart == null
+          epochStartSlot == null
               ? LeaderScheduleJson.read(file, EPOCH_SLOTS)
-              : LeaderScheduleJson.read(file, epochStart, EPOCH_SLOTS));
+              : LeaderScheduleJson.read(file, epochStartSlot, EPOCH_SLOTS));
     } catch (IOException e) {
       throw new UserException(
           "--leader-schedule " + file + " cannot be read: " + e.getMessage(), e);

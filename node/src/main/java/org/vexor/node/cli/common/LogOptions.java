@@ -36,7 +36,7 @@ public final class LogOptions {
   /// The unqualified names of the commands that write status lines to standard output: `proxy` and
   /// the subcommands of `tunnel`. Their standard output is written asynchronously, with control
   /// characters escaped. `run` is not listed because it sets up its standard output itself.
-  private static final Set<String> LOGS_TO_STDOUT =
+  private static final Set<String> STDOUT_STATUS_COMMANDS =
       Set.of("proxy", "ip", "socks", "transparent", "udp");
 
   @Option(
@@ -139,7 +139,7 @@ public final class LogOptions {
               Objects.requireNonNullElse(
                   format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
               Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
-      if (LOGS_TO_STDOUT.contains(commandName)) {
+      if (STDOUT_STATUS_COMMANDS.contains(commandName)) {
         commandLine.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
       }
     } catch (IOException e) {

@@ -50,13 +50,13 @@ public final class MasqueOptions implements Validated {
       names = "--masque-proxy-host",
       paramLabel = "HOST|URL",
       description = "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT")
-  private @Nullable String host;
+  private @Nullable String proxyHost;
 
   @Option(
       names = "--masque-proxy-port",
       paramLabel = "PORT",
       description = "UDP and TCP port of the MASQUE proxy (default: 443)")
-  private @Nullable Integer port;
+  private @Nullable Integer proxyPort;
 
   @Option(
       names = "--masque-ca",
@@ -64,20 +64,21 @@ public final class MasqueOptions implements Validated {
       description =
           "PEM file with the CAs of the MASQUE proxy's certificate (default: the JVM's trust "
               + "store)")
-  private @Nullable Path ca;
+  private @Nullable Path caFile;
 
   @Option(
       names = "--masque-proxy-key",
       paramLabel = "HEX",
-      description = "Pin the Ed25519 public key of the MASQUE proxy's certificate instead of using --masque-ca")
-  private @Nullable String key;
+      description =
+          "Pin the Ed25519 public key of the MASQUE proxy's certificate instead of using --masque-ca")
+  private @Nullable String proxyPublicKeyHex;
 
   @Option(
       names = "--masque-auth",
       paramLabel = "FILE|NAME:PASSWORD",
       description =
           "MASQUE credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
-  private @Nullable String auth;
+  private @Nullable String credentials;
 
   @Option(
       names = "--masque-policy",
@@ -90,19 +91,20 @@ public final class MasqueOptions implements Validated {
       names = "--masque-bind",
       description =
           "Receive on public UDP ports of the MASQUE proxy (NAT traversal); works with any --masque-policy, and applies only to 'vexor run' (default: off)")
-  private boolean bind;
+  private boolean bindsPublicPorts;
 
   @Option(
       names = "--masque-echo",
       paramLabel = "HOST:PORT",
       description = "UDP echo server to contact through the MASQUE proxy as a health check")
-  private @Nullable String echo;
+  private @Nullable String echoServer;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "TOML configuration file; this command reads the table named after it and the [masque] table")
-  private @Nullable Path file;
+      description =
+          "TOML configuration file; this command reads the table named after it and the [masque] table")
+  private @Nullable Path configFile;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -115,7 +117,7 @@ public final class MasqueOptions implements Validated {
   /// Whether `--enable-masque` or `--masque-proxy-host` is set, either on the command line or
   /// through its environment variable. The `[masque]` table is not considered.
   public boolean isProxyOptionSet() {
-    return enabled || host != null;
+    return enabled || proxyHost != null;
   }
 
   /// The outbound connectivity of a command. Closing it closes the proxy client.
@@ -141,7 +143,7 @@ public final class MasqueOptions implements Validated {
     if (enabledConfig.isEmpty()) {
       return new Outbound(Egress.DIRECT, Optional.empty());
     }
-    if (bind) {
+    if (bindsPublicPorts) {
       messages.println("warning: --masque-bind has no effect on this command");
     }
     MasqueConfig config = enabledConfig.get();

@@ -26,11 +26,11 @@ public class MetricsOption implements Validated {
       paramLabel = "[ADDR:]PORT",
       description =
           "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
-  private @Nullable String metrics;
+  private @Nullable String metricsListenAddress;
 
   /// Returns the configured HTTP listen addresses, keyed by option name.
   public Map<String, String> listenAddresses() {
-    return metrics == null ? Map.of() : Map.of("--metrics", metrics);
+    return metricsListenAddress == null ? Map.of() : Map.of("--metrics", metricsListenAddress);
   }
 
   @Override

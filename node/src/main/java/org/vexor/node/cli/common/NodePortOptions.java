@@ -53,7 +53,7 @@ public final class NodePortOptions {
       names = "--public-tvu-address",
       paramLabel = "HOST:PORT",
       description = "TVU address to advertise in gossip, for NAT with port mapping")
-  private @Nullable String publicTvu;
+  private @Nullable String publicTvuAddress;
 
   @Option(
       names = "--advertise-shared-tvu",
@@ -68,9 +68,9 @@ public final class NodePortOptions {
             ? Optional.empty()
             : Optional.of(parseHost("--public-address", publicAddress));
     Optional<Endpoint> tvu =
-        publicTvu == null
+        publicTvuAddress == null
             ? Optional.empty()
-            : Optional.of(GossipNodeOptions.endpoint("--public-tvu-address", publicTvu));
+            : Optional.of(GossipNodeOptions.endpoint("--public-tvu-address", publicTvuAddress));
     if (host.filter(Endpoint::isAnyLocal).isPresent()
         || tvu.filter(endpoint -> endpoint.isAnyLocal() || endpoint.port() == 0).isPresent()) {
       throw new UserException(

@@ -17,63 +17,64 @@ public final class ProxyAccessOptions implements Validated {
       description =
           "MASQUE proxy: https://HOST:PORT, HOST:PORT, or a URI template with {target_host} and"
               + " {target_port}")
-  private String proxy = "";
+  private String proxyUrl = "";
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
       description =
           "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)")
-  private @Nullable Path ca;
+  private @Nullable Path caFile;
 
   @Option(
       names = "--proxy-key",
       paramLabel = "HEX",
       description = "Pin the Ed25519 public key of the proxy's certificate instead of using --ca")
-  private @Nullable String proxyKey;
+  private @Nullable String proxyPublicKeyHex;
 
   @Option(
       names = "--auth",
       paramLabel = "FILE|NAME:PASSWORD",
       description =
           "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
-  private @Nullable String auth;
+  private @Nullable String credentials;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
       description = "PEM file with the client certificate (mTLS)")
-  private @Nullable Path cert;
+  private @Nullable Path clientCertificateFile;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
       description = "PEM file with the private key for --cert (PKCS#8)")
-  private @Nullable Path key;
+  private @Nullable Path clientPrivateKeyFile;
 
   @Option(
       names = {"--http-versions", "--http"},
       paramLabel = "V[,V]",
       split = ",",
-      description = "HTTP versions allowed for the connection to the proxy: 3, 2, 1.1 (default: all, newest first)")
-  private List<String> http = List.of();
+      description =
+          "HTTP versions allowed for the connection to the proxy: 3, 2, 1.1 (default: all, newest first)")
+  private List<String> httpVersions = List.of();
 
   /// Returns the proxy's address, trust settings and credentials that these options specify.
   public ProxyAccess access() {
     return new ProxyAccess(
-        proxy,
-        Optional.ofNullable(ca),
-        Optional.ofNullable(proxyKey),
-        Optional.ofNullable(auth),
-        Optional.ofNullable(cert),
-        Optional.ofNullable(key),
-        http);
+        proxyUrl,
+        Optional.ofNullable(caFile),
+        Optional.ofNullable(proxyPublicKeyHex),
+        Optional.ofNullable(credentials),
+        Optional.ofNullable(clientCertificateFile),
+        Optional.ofNullable(clientPrivateKeyFile),
+        httpVersions);
   }
 
   /// Checks the options and reads the files that they name. Does nothing if `--proxy` is not set,
   /// which `vexor config check` allows.
   @Override
   public List<?> validate() throws ConfigException {
-    return proxy.isEmpty() ? List.of() : List.of(access().options());
+    return proxyUrl.isEmpty() ? List.of() : List.of(access().options());
   }
 }

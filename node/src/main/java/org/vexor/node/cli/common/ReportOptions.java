@@ -25,26 +25,26 @@ public final class ReportOptions {
       paramLabel = "URL",
       description =
           "URL of an aggregator ('vexor aggregate') to send status and metrics to, over an outbound WebSocket")
-  private @Nullable String url;
+  private @Nullable String aggregatorUrl;
 
   @Option(
       names = "--report-as",
       paramLabel = "NAME",
       description = "Name of this node at the aggregator (default: the host name)")
-  private @Nullable String name;
+  private @Nullable String configuredNodeName;
 
   @Option(
       names = "--report-token",
       paramLabel = "FILE",
       description = "File with the aggregator's bearer token")
-  private @Nullable Path token;
+  private @Nullable Path tokenFile;
 
   @Option(
       names = "--report-proxy",
       paramLabel = "[NAME:PASSWORD@]HOST:PORT",
       description =
           "HTTP proxy (CONNECT) for the connection to the aggregator; overrides the HTTPS_PROXY environment variable")
-  private @Nullable String proxy;
+  private @Nullable String httpProxyAddress;
 
   /// Starts reporting if `--report-to` is set. The [Uplink] is the WebSocket client that sends the
   /// reports. Closing the returned handle stops reporting.
@@ -60,27 +60,27 @@ public final class ReportOptions {
 
   /// Returns the aggregator to report to, or empty if `--report-to` is not set.
   Optional<Uplink.Destination> aggregator() throws UserException {
-    if (url == null) {
+    if (aggregatorUrl == null) {
       return Optional.empty();
     }
-    if (!url.matches("https?://[^/\\s]+/?.*")) {
+    if (!aggregatorUrl.matches("https?://[^/\\s]+/?.*")) {
       throw new UserException(
-          "--report-to " + url + ": expected http://HOST:PORT or https://HOST:PORT");
+          "--report-to " + aggregatorUrl + ": expected http://HOST:PORT or https://HOST:PORT");
     }
     try {
       return Optional.of(
           new Uplink.Destination(
-              URI.create(url),
+              URI.create(aggregatorUrl),
               validatedName(),
-              readToken("--report-token", token),
-              Optional.ofNullable(proxy).map(ReportOptions::parseHttpProxy)));
+              readToken("--report-token", tokenFile),
+              Optional.ofNullable(httpProxyAddress).map(ReportOptions::parseHttpProxy)));
     } catch (IllegalArgumentException e) {
-      throw new UserException("--report-to " + url + ": " + e.getMessage(), e);
+      throw new UserException("--report-to " + aggregatorUrl + ": " + e.getMessage(), e);
     }
   }
 
   private String validatedName() throws UserException {
-    String nodeName = name == null ? hostName() : name;
+    String nodeName = configuredNodeName == null ? hostName() : configuredNodeName;
     try {
       return NodeRegistry.requireValidName(nodeName);
     } catch (IllegalArgumentException e) {

@@ -23,7 +23,7 @@ public final class StatusOptions {
       paramLabel = "PATH",
       description =
           "Unix socket for 'vexor status', in a directory with mode 0700; none disables the socket (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
-  private @Nullable String socket;
+  private @Nullable String socketPath;
 
   /// A handle to a running service. Closing it stops the service and throws no checked exception.
   public interface ServiceHandle extends AutoCloseable {
@@ -47,12 +47,12 @@ public final class StatusOptions {
   /// @param engine supplies the packet engine's status; empty while a node is starting
   public ServiceHandle serve(
       Components components, Optional<Supplier<EngineStatus>> engine, PrintWriter messages) {
-    if (NONE.equals(socket)) {
+    if (NONE.equals(socketPath)) {
       return () -> {};
     }
     try {
       var document = new StatusDocument(BuildVersion.version(), components, engine);
-      Optional<Path> path = Optional.ofNullable(socket).map(Path::of);
+      Optional<Path> path = Optional.ofNullable(socketPath).map(Path::of);
       StatusServer server =
           path.isPresent()
               ? StatusServer.start(path.get(), document)

@@ -23,6 +23,7 @@ import org.vexor.turbine.block.BlockSummary;
 final class CertificateProbe implements BlockListener {
   /// Returns the validator set of a slot's epoch, or empty if it is not known.
   private final LongFunction<Optional<RankMap>> validatorSetBySlot;
+
   private final int shredVersion;
 
   /// The slot of the first valid certificate; empty until one is found.
@@ -30,6 +31,7 @@ final class CertificateProbe implements BlockListener {
 
   /// Why the most recent certificate was rejected; empty if it was valid or none has arrived.
   private volatile Optional<String> lastRejection = Optional.empty();
+
   private final LongAdder completeBlockCount = new LongAdder();
 
   CertificateProbe(LongFunction<Optional<RankMap>> validatorSetBySlot, int shredVersion) {

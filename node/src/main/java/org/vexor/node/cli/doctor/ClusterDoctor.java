@@ -30,6 +30,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// the cluster with a temporary identity, and its report contains no secrets. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
+
   /// The fix that is suggested when a query to the RPC node fails.
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
 

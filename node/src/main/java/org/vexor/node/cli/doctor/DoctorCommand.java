@@ -66,9 +66,9 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Mixin private BackendOptions backendOptions = new BackendOptions();
 
-  @Mixin private NodePortOptions ports = new NodePortOptions();
+  @Mixin private NodePortOptions portOptions = new NodePortOptions();
 
-  @Mixin private MasqueOptions masque = new MasqueOptions();
+  @Mixin private MasqueOptions masqueOptions = new MasqueOptions();
 
   /// The mutually exclusive options that select the output format. The default is text.
   static final class OutputFormat {
@@ -100,11 +100,11 @@ public final class DoctorCommand implements Callable<Integer> {
         names = "--program",
         paramLabel = "FILE",
         description = "Validator executable for --for (default: found in PATH)")
-    private @Nullable Path program;
+    private @Nullable Path executable;
   }
 
   @ArgGroup(exclusive = false, heading = "%nFor another validator:%n")
-  private @Nullable OtherValidator other;
+  private @Nullable OtherValidator otherValidator;
 
   /// The options of the MASQUE proxy check.
   static final class ProxyCheck {
@@ -116,13 +116,13 @@ public final class DoctorCommand implements Callable<Integer> {
         paramLabel = "HOST:PORT",
         description =
             "UDP echo server to test through the proxy (default: only request a tunnel to an unassigned address)")
-    private @Nullable String echo;
+    private @Nullable String echoServer;
   }
 
   @ArgGroup(exclusive = false, heading = "%nMASQUE proxy check:%n")
-  private @Nullable ProxyCheck proxy;
+  private @Nullable ProxyCheck proxyCheck;
 
-  @Mixin private ClusterAccessOptions cluster = new ClusterAccessOptions();
+  @Mixin private ClusterAccessOptions clusterOptions = new ClusterAccessOptions();
 
   @Option(
       names = "--cluster-timeout",
@@ -131,7 +131,7 @@ public final class DoctorCommand implements Callable<Integer> {
       description =
           "Maximum time in seconds that the cluster check waits for shreds, a repair"
               + " response and a finalization certificate (default ${DEFAULT-VALUE})")
-  private int clusterTimeout;
+  private int clusterTimeoutSeconds;
 
   @Spec private CommandSpec spec;
 
@@ -141,23 +141,23 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() throws UserException, InterruptedException {
     RunOnlyOptions.reportIgnored(spec);
     // A proxy is selected either by `--proxy` or by the MASQUE options of `vexor run`.
-    if (proxy == null && masque.isProxyOptionSet()) {
+    if (proxyCheck == null && masqueOptions.isProxyOptionSet()) {
       int proxyExitCode = examineNodeProxy();
-      return cluster.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
+      return clusterOptions.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
     }
-    if (cluster.isGiven()) {
+    if (clusterOptions.isGiven()) {
       return examineCluster();
     }
-    if (proxy != null) {
-      return examineProxy(proxy.access.access(), Optional.ofNullable(proxy.echo));
+    if (proxyCheck != null) {
+      return examineProxy(proxyCheck.access.access(), Optional.ofNullable(proxyCheck.echoServer));
     }
     String osName = System.getProperty("os.name", "unknown");
     if (!osName.equals("Linux")) {
       throw new UserException(
           "the host check requires Linux; on " + osName + " Vexor uses the JDK's UDP sockets");
     }
-    if (other != null) {
-      return examineForOtherValidator(other);
+    if (otherValidator != null) {
+      return examineForOtherValidator(otherValidator);
     }
     Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(backendSelection());
     PrintWriter out = spec.commandLine().getOut();
@@ -175,24 +175,25 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /// Checks the connection to a cluster, prints the result, and returns the exit status.
   private int examineCluster() throws UserException, InterruptedException {
-    if (proxy != null || other != null || format.fixScript) {
+    if (proxyCheck != null || otherValidator != null || format.fixScript) {
       throw new UserException(
           "a cluster check cannot be combined with --proxy, --for or --fix-script");
     }
-    if (!cluster.hasEntrypoints() || !cluster.hasRpc()) {
+    if (!clusterOptions.hasEntrypoints() || !clusterOptions.hasRpc()) {
       throw new UserException(
           "a cluster check needs --cluster NAME, or both --entrypoint and --rpc");
     }
-    if (clusterTimeout < 1) {
-      throw new UserException("--cluster-timeout " + clusterTimeout + ": must be at least 1 s");
+    if (clusterTimeoutSeconds < 1) {
+      throw new UserException(
+          "--cluster-timeout " + clusterTimeoutSeconds + ": must be at least 1 s");
     }
     PrintWriter out = spec.commandLine().getOut();
     ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
-    ClusterConfig config = cluster.config();
-    Endpoint tvuAddress = ports.tvu(config);
+    ClusterConfig config = clusterOptions.config();
+    Endpoint tvuAddress = portOptions.tvu(config);
     var doctor =
         new ClusterDoctor(
-            ports.withGossip(config, tvuAddress),
+            portOptions.withGossip(config, tvuAddress),
             tvuAddress,
             InstantSource.system(),
             System::nanoTime,
@@ -207,7 +208,7 @@ public final class DoctorCommand implements Callable<Integer> {
       out.println("vexor " + version + ": cluster check");
       out.flush();
     }
-    doctor.examine(Duration.ofSeconds(clusterTimeout));
+    doctor.examine(Duration.ofSeconds(clusterTimeoutSeconds));
     if (format.json) {
       out.println(report.json().put("version", version).toPrettyString());
     }
@@ -227,7 +228,7 @@ public final class DoctorCommand implements Callable<Integer> {
     List<Finding> findings =
         new Doctor(Surroundings.here())
             .examineFor(
-                validator, backendSelection(), Optional.ofNullable(validatorOptions.program));
+                validator, backendSelection(), Optional.ofNullable(validatorOptions.executable));
     PrintWriter out = spec.commandLine().getOut();
     if (format.json) {
       out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());
@@ -246,7 +247,7 @@ public final class DoctorCommand implements Callable<Integer> {
   /// status.
   private int examineNodeProxy() throws UserException, InterruptedException {
     try {
-      MasqueConfig config = masque.config();
+      MasqueConfig config = masqueOptions.config();
       return examineProxy(config.access(), config.echo());
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -256,15 +257,15 @@ public final class DoctorCommand implements Callable<Integer> {
   /// Checks a MASQUE proxy, prints the result, and returns the exit status. The status is 0 only if
   /// the preferred HTTP version works without warnings.
   ///
-  /// @param echo the UDP echo server to test through the proxy, as `HOST:PORT`
-  private int examineProxy(ProxyAccess access, Optional<String> echo)
+  /// @param echoServer the UDP echo server to test through the proxy, as `HOST:PORT`
+  private int examineProxy(ProxyAccess access, Optional<String> echoServer)
       throws UserException, InterruptedException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with a proxy check");
     }
     ProxyDiagnosis diagnosis;
     try {
-      diagnosis = ProxyDoctor.examine(access.options(), echo.map(UdpTarget::of));
+      diagnosis = ProxyDoctor.examine(access.options(), echoServer.map(UdpTarget::of));
     } catch (ConfigException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -284,7 +285,8 @@ public final class DoctorCommand implements Callable<Integer> {
   private Selection backendSelection() throws UserException {
     try {
       return backendOptions.selection(
-          ports.tvu(cluster.config()), TvuReceiver.engineOptions(new ThreadOptions().threading()));
+          portOptions.tvu(clusterOptions.config()),
+          TvuReceiver.engineOptions(new ThreadOptions().threading()));
     } catch (IllegalArgumentException e) {
       throw new UserException("--tvu-bind: " + e.getMessage(), e);
     }

@@ -15,6 +15,7 @@ final class FindingLines {
   private static final int TOPIC_WIDTH = 27;
 
   private final PrintWriter out;
+
   /// How the printed fixes obtain root privileges, such as with `sudo`.
   private final AsRoot asRoot;
 

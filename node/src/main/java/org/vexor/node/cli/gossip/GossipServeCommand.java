@@ -44,7 +44,7 @@ final class GossipServeCommand implements Callable<Integer> {
       paramLabel = "ADDR:PORT",
       required = true,
       description = "Gossip address to bind and advertise; must not be 0.0.0.0")
-  private String bind = "";
+  private String listenAddress = "";
 
   @Option(
       names = "--shred-version",
@@ -63,9 +63,8 @@ final class GossipServeCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description =
-          "Exit after this many seconds (default 0, which runs until stopped)")
-  private int seconds;
+      description = "Exit after this many seconds (default 0, which runs until stopped)")
+  private int durationSeconds;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
@@ -78,14 +77,14 @@ final class GossipServeCommand implements Callable<Integer> {
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }
-    if (seconds < 0) {
-      throw new UserException("--seconds " + seconds + ": must not be negative");
+    if (durationSeconds < 0) {
+      throw new UserException("--seconds " + durationSeconds + ": must not be negative");
     }
-    Endpoint localAddress = GossipNodeOptions.endpoint("--listen", bind);
+    Endpoint localAddress = GossipNodeOptions.endpoint("--listen", listenAddress);
     if (localAddress.isAnyLocal()) {
       throw new UserException(
           "--listen "
-              + bind
+              + listenAddress
               + ": cannot advertise a wildcard address; use one that peers can reach");
     }
     var options =
@@ -118,11 +117,11 @@ final class GossipServeCommand implements Callable<Integer> {
     StopSignal stopSignal = StopSignal.install(() -> {});
     out.println("gossip and IP echo on " + localAddress + ", shred version " + shredVersion);
     out.flush();
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
     int printedPeerCount = 0;
     while (service.isRunning()
         && !stopSignal.isRequested()
-        && (seconds == 0 || System.nanoTime() < deadlineNs)) {
+        && (durationSeconds == 0 || System.nanoTime() < deadlineNs)) {
       int peerCount = service.node().contacts().size();
       if (peerCount != printedPeerCount) {
         out.println("gossip: " + peerCount + " peers");

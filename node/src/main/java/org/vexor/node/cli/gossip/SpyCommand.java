@@ -42,9 +42,12 @@ public final class SpyCommand implements Callable<Integer> {
   /// The timeout of the IP echo request, a TCP query to which an entrypoint responds with the
   /// cluster's shred version and this host's public address.
   private static final int IP_ECHO_TIMEOUT_MS = 3_000;
+
   private static final int MAX_WATCH_ROWS = 30;
+
   /// The value of `--shred-version` when the option is not given.
   private static final int UNKNOWN_SHRED_VERSION = -1;
+
   private static final int EXIT_NO_NODES = 1;
 
   @Option(
@@ -67,14 +70,14 @@ public final class SpyCommand implements Callable<Integer> {
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:0",
       description = "UDP address for gossip, which peers must reach (default: any free port)")
-  private String bind = "";
+  private String bindAddress = "";
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "20",
       description = "Duration of node discovery in seconds (default ${DEFAULT-VALUE})")
-  private int seconds;
+  private int durationSeconds;
 
   @Option(
       names = "--until",
@@ -82,7 +85,7 @@ public final class SpyCommand implements Callable<Integer> {
       defaultValue = "0",
       description =
           "Stop early once this many nodes are discovered (default 0, which means no limit)")
-  private int until;
+  private int targetNodeCount;
 
   @Option(
       names = "--watch",
@@ -108,7 +111,7 @@ public final class SpyCommand implements Callable<Integer> {
       paramLabel = "KEY",
       defaultValue = "IDENTITY",
       description = "Sort the nodes by one of ${COMPLETION-CANDIDATES} (default ${DEFAULT-VALUE})")
-  private ContactRow.Order order = ContactRow.Order.IDENTITY;
+  private ContactRow.Order sortOrder = ContactRow.Order.IDENTITY;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
@@ -121,8 +124,9 @@ public final class SpyCommand implements Callable<Integer> {
     if (json && csv) {
       throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
     }
-    if (seconds < 1) {
-      throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
+    if (durationSeconds < 1) {
+      throw new UserException(
+          "--seconds " + durationSeconds + " is out of range: must be at least 1");
     }
     List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
     OptionalInt expectedShredVersion =
@@ -137,7 +141,7 @@ public final class SpyCommand implements Callable<Integer> {
   /// Joins gossip, prints the discovered nodes, and returns the exit status.
   private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned clusterInfo)
       throws UserException {
-    Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bind);
+    Endpoint localAddress = GossipNodeOptions.endpoint("--gossip-bind", bindAddress);
     Endpoint advertised = advertisedAddress(localAddress, clusterInfo.address());
     var options =
         GossipOptions.of(
@@ -171,7 +175,8 @@ public final class SpyCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     err.println(
         "no gossip response in %d s, although an entrypoint responds over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
-            .formatted(seconds, localAddress.port(), advertised.address().getHostAddress()));
+            .formatted(
+                durationSeconds, localAddress.port(), advertised.address().getHostAddress()));
     err.flush();
   }
 
@@ -188,15 +193,16 @@ public final class SpyCommand implements Callable<Integer> {
     // The latch is never counted down; waiting on it is an interruptible sleep.
     var sleepLatch = new CountDownLatch(1);
     try {
-      for (int second = 1; second <= seconds && service.isRunning(); second++) {
-        boolean hasEnoughNodes = until > 0 && service.node().contacts().size() >= until;
+      for (int second = 1; second <= durationSeconds && service.isRunning(); second++) {
+        boolean hasEnoughNodes =
+            targetNodeCount > 0 && service.node().contacts().size() >= targetNodeCount;
         if (hasEnoughNodes || sleepLatch.await(1, TimeUnit.SECONDS)) {
           return;
         }
         if (watch) {
           err.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
           ContactTable.print(rows(service), MAX_WATCH_ROWS, err);
-          err.println(second + " s of " + seconds + "; press Ctrl-C to stop");
+          err.println(second + " s of " + durationSeconds + "; press Ctrl-C to stop");
           err.flush();
         }
       }
@@ -206,7 +212,7 @@ public final class SpyCommand implements Callable<Integer> {
   }
 
   private List<ContactRow> rows(GossipService service) {
-    return ContactRow.of(service.node().contacts(), filter, order, System.currentTimeMillis());
+    return ContactRow.of(service.node().contacts(), filter, sortOrder, System.currentTimeMillis());
   }
 
   private void print(GossipService service, int clusterShredVersion) {

@@ -48,7 +48,7 @@ public final class KeygenCommand implements Callable<Integer> {
       description =
           "Import the private key in KEY_FILE instead of generating one; - reads standard"
               + " input. The key may be a JSON byte array, or base58 text as exported by wallets")
-  private @Nullable String from;
+  private @Nullable String importSource;
 
   @Override
   public Integer call() throws UserException {
@@ -60,7 +60,7 @@ public final class KeygenCommand implements Callable<Integer> {
       if (show) {
         out.println(KeypairFile.read(file).publicKey());
       } else {
-        Keypair keypair = from == null ? Keypair.generate() : importKey(from);
+        Keypair keypair = importSource == null ? Keypair.generate() : importKey(importSource);
         KeypairFile.write(file, keypair, force);
         Pubkey publicKey = keypair.publicKey();
         out.println("wrote " + file + ", public key " + publicKey);

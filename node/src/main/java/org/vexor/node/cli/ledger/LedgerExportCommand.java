@@ -48,7 +48,7 @@ final class LedgerExportCommand implements Callable<Integer> {
       paramLabel = "FIRST-LAST",
       converter = SlotSpan.Converter.class,
       description = "Slot range to export (default: all)")
-  private SlotSpan span = SlotSpan.ALL;
+  private SlotSpan slotRange = SlotSpan.ALL;
 
   @Override
   public Integer call() throws UserException {
@@ -56,13 +56,13 @@ final class LedgerExportCommand implements Callable<Integer> {
       throw new UserException(file + ": already exists; choose another name");
     }
     StoreContent content = LedgerCommand.open(directory);
-    long slotCount = LedgerCommand.count(content, span).slots();
+    long slotCount = LedgerCommand.count(content, slotRange).slots();
     long shredCount = 0;
     try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slotCount)) {
       // Visit the stored slots in ascending order; -1 means that there is no further slot.
-      for (long slot = content.ceilingSlot(span.first()).orElse(-1);
-          slot >= span.first() && slot <= span.last();
+      for (long slot = content.ceilingSlot(slotRange.first()).orElse(-1);
+          slot >= slotRange.first() && slot <= slotRange.last();
           slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
         shredCount += writeSlot(content, slot, writer);
         progress.add(1);

@@ -41,7 +41,8 @@ final class LedgerImportCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Capture files, such as pcap files, in any format that 'vexor shreds decode' reads")
+      description =
+          "Capture files, such as pcap files, in any format that 'vexor shreds decode' reads")
   private List<Path> files = new ArrayList<>();
 
   /// The shred parser, which is reused for every datagram.
@@ -51,9 +52,9 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// is used to detect duplicates.
   private final Map<Long, Set<Integer>> storedKeysBySlot = new HashMap<>();
 
-  private long addedShreds;
-  private long duplicates;
-  private long invalidDatagrams;
+  private long addedShredCount;
+  private long duplicateCount;
+  private long invalidDatagramCount;
 
   @Override
   public Integer call() throws UserException {
@@ -81,7 +82,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     }
     out.printf(
         "%,d shreds added, %,d duplicates, %,d invalid datagrams%n",
-        addedShreds, duplicates, invalidDatagrams);
+        addedShredCount, duplicateCount, invalidDatagramCount);
     out.flush();
     return 0;
   }
@@ -98,7 +99,7 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
     if (shredView.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
-      invalidDatagrams++;
+      invalidDatagramCount++;
       return;
     }
     Set<Integer> slotKeys = storedKeysBySlot.get(shredView.slot());
@@ -109,12 +110,12 @@ final class LedgerImportCommand implements Callable<Integer> {
       shredView.parse(datagram, 0, datagram.length);
     }
     if (!slotKeys.add(shredKey(shredView))) {
-      duplicates++;
+      duplicateCount++;
       return;
     }
     // The current time, in nanoseconds since the epoch, is stored as the shred's arrival time.
     store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, shredView.length());
-    addedShreds++;
+    addedShredCount++;
   }
 
   private Set<Integer> readStoredKeys(ShredStore store, long slot) throws IOException {

@@ -34,7 +34,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
       paramLabel = "SLOT",
       converter = SlotSpan.Converter.class,
       description = "A slot, or an inclusive range of slots as FIRST-LAST")
-  private SlotSpan span;
+  private SlotSpan slotRange;
 
   @Option(names = "--json", description = "Print a JSON array with one object per slot")
   private boolean json;
@@ -42,7 +42,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(directory);
-    var slots = content.slots(span.first(), span.last()).keySet();
+    var slots = content.slots(slotRange.first(), slotRange.last()).keySet();
     if (slots.isEmpty()) {
       throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
     }

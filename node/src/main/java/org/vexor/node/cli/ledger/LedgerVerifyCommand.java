@@ -36,7 +36,7 @@ final class LedgerVerifyCommand implements Callable<Integer> {
       description =
           "Request that the node that uses this ledger fetch the damaged blocks from peers:"
               + " now if it is running, or else at its next start")
-  private boolean repair;
+  private boolean repairRequested;
 
   @Override
   public Integer call() throws UserException {
@@ -55,7 +55,7 @@ final class LedgerVerifyCommand implements Callable<Integer> {
     if (!result.damagedSlots().isEmpty()) {
       err.println(
           "vexor: "
-              + (repair
+              + (repairRequested
                   ? requestRepair(result)
                   : "add --repair to fetch the damaged blocks from peers"));
     }

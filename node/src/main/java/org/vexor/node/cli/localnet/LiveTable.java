@@ -38,14 +38,14 @@ final class LiveTable extends TextOutput {
 
   /// Adds a row for a slot that ended before its leader could start it.
   @Override
-  public void skipped(long slot, int leader, long lateNs) {
-    addRowAndRedraw(LocalnetText.skippedLateLine(slot, leader, lateNs));
+  public void skipped(long slot, int leaderIndex, long lateNs) {
+    addRowAndRedraw(LocalnetText.skippedLateLine(slot, leaderIndex, lateNs));
   }
 
   /// Adds a row for a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String reason) {
-    addRowAndRedraw(LocalnetText.skippedByVotesLine(slot, leader, reason));
+  public void passedOver(long slot, int leaderIndex, String reason) {
+    addRowAndRedraw(LocalnetText.skippedByVotesLine(slot, leaderIndex, reason));
   }
 
   /// Adds a row stating that finalization has stalled or, if `durationNs` is 0, has resumed.

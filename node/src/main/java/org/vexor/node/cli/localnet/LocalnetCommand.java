@@ -52,13 +52,13 @@ public final class LocalnetCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "5",
       description = "Number of validators, 2 to 50 (default ${DEFAULT-VALUE})")
-  private int nodes;
+  private int nodeCount;
 
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
       description = "Duration of block production in seconds (default: until Ctrl-C)")
-  private long seconds;
+  private long durationSeconds;
 
   @Option(
       names = "--tps",
@@ -66,7 +66,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       defaultValue = "200",
       description =
           "Number of generated transfer transactions per second, 0 to 10000 (default ${DEFAULT-VALUE})")
-  private int tps;
+  private int transfersPerSecond;
 
   @Option(
       names = "--loss",
@@ -74,7 +74,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       defaultValue = "0",
       description =
           "Fraction of turbine shreds to drop as injected packet loss, 0 to 1 (default 0)")
-  private double loss;
+  private double lossFraction;
 
   @Option(
       names = "--seed",
@@ -102,30 +102,32 @@ public final class LocalnetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    requireRange("--nodes", nodes, 2, LocalnetOptions.MAX_NODES);
-    requireRange("--tps", tps, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
+    requireRange("--nodes", nodeCount, 2, LocalnetOptions.MAX_NODES);
+    requireRange("--tps", transfersPerSecond, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
     boolean runsUntilStopped = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
     long slotNs = rulesOptions.slotNs();
     if (!runsUntilStopped) {
-      requireRange("--seconds", seconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
+      requireRange(
+          "--seconds", durationSeconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
     }
-    if (!(loss >= 0 && loss <= 1)) {
-      throw new UserException("--loss " + loss + " is out of range: must be 0 to 1, such as 0.2");
+    if (!(lossFraction >= 0 && lossFraction <= 1)) {
+      throw new UserException(
+          "--loss " + lossFraction + " is out of range: must be 0 to 1, such as 0.2");
     }
     long slotCount =
         runsUntilStopped
             ? LocalnetOptions.MAX_SLOTS
-            : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
+            : Math.ceilDiv(durationSeconds * NS_PER_SECOND, slotNs);
     return run(
         LocalnetOptions.DEFAULT
-            .withNodes(nodes)
+            .withNodes(nodeCount)
             .withSlots(slotCount)
             .withSlotNs(slotNs)
-            .withTransactionsPerSecond(tps)
-            .withLoss(loss)
+            .withTransactionsPerSecond(transfersPerSecond)
+            .withLoss(lossFraction)
             .withSeed(seed)
             .withQuic()
-            .withRules(rulesOptions.rules(nodes)));
+            .withRules(rulesOptions.rules(nodeCount)));
   }
 
   private int run(LocalnetOptions options) throws UserException {

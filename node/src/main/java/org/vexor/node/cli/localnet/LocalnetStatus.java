@@ -58,16 +58,16 @@ public final class LocalnetStatus implements LocalnetListener, ComponentSource {
 
   /// Counts a slot that ended before its leader could start it.
   @Override
-  public void skipped(long slot, int leader, long lateNs) {
+  public void skipped(long slot, int leaderIndex, long lateNs) {
     skippedCount.increment();
-    delegate.skipped(slot, leader, lateNs);
+    delegate.skipped(slot, leaderIndex, lateNs);
   }
 
   /// Counts a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String reason) {
+  public void passedOver(long slot, int leaderIndex, String reason) {
     skippedCount.increment();
-    delegate.passedOver(slot, leader, reason);
+    delegate.passedOver(slot, leaderIndex, reason);
   }
 
   /// Records why finalization has stalled. When it resumes, `reason` is empty.

@@ -17,8 +17,8 @@ final class PlainTextOutput extends TextOutput {
 
   /// Prints a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String reason) {
-    out().println(LocalnetText.skippedByVotesLine(slot, leader, reason));
+  public void passedOver(long slot, int leaderIndex, String reason) {
+    out().println(LocalnetText.skippedByVotesLine(slot, leaderIndex, reason));
     out().flush();
   }
 
@@ -31,8 +31,8 @@ final class PlainTextOutput extends TextOutput {
 
   /// Prints a slot that ended before its leader could start it.
   @Override
-  public void skipped(long slot, int leader, long lateNs) {
-    out().println(LocalnetText.skippedLateLine(slot, leader, lateNs));
+  public void skipped(long slot, int leaderIndex, long lateNs) {
+    out().println(LocalnetText.skippedLateLine(slot, leaderIndex, lateNs));
     out().flush();
   }
 }

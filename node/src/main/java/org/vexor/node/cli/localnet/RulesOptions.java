@@ -49,27 +49,27 @@ final class RulesOptions {
       names = "--repair",
       description =
           "Validators request missing shreds from each other (Alpenglow only); implied by --kill-leader, --cut-off and --fork")
-  private boolean repairs;
+  private boolean repairEnabled;
 
   @Option(
       names = "--kill-leader",
       paramLabel = "SECONDS",
       description = "Permanently disconnect the validator that is leader after this many seconds")
-  private List<Double> killed = List.of();
+  private List<Double> killLeaderAtSeconds = List.of();
 
   @Option(
       names = "--cut-off",
       paramLabel = "NODES[@FROM[-TO]]",
       description =
           "Partition NODES (numbered from 1) from the other validators between seconds FROM and TO, for example 6,7@5-15. FROM defaults to 0; without TO, the partition never ends")
-  private List<String> cutOff = List.of();
+  private List<String> cutOffArguments = List.of();
 
   @Option(
       names = "--fork",
       paramLabel = "NODE[@FROM]",
       description =
           "Isolate NODE during its first leader window after second FROM, which defaults to 0, so that its blocks form an abandoned fork. Node 1 serves JSON-RPC, so choose 1 to let RPC clients see the fork")
-  private List<String> forks = List.of();
+  private List<String> forkArguments = List.of();
 
   /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus
   /// protocol.
@@ -104,13 +104,13 @@ final class RulesOptions {
   /// @param nodeCount the number of validators
   LocalnetRules rules(int nodeCount) throws UserException {
     List<Fault> faults = new ArrayList<>();
-    for (double atSeconds : killed) {
+    for (double atSeconds : killLeaderAtSeconds) {
       faults.add(new Fault.LeaderKilled((long) (atSeconds * NS_PER_SECOND)));
     }
-    for (String text : cutOff) {
+    for (String text : cutOffArguments) {
       faults.add(parsePartition("--cut-off", "6,7@5-15", text, nodeCount));
     }
-    for (String text : forks) {
+    for (String text : forkArguments) {
       Fault.CutOff partition = parsePartition("--fork", "2@5", text, nodeCount);
       if (text.contains("-")) {
         throw new UserException(
@@ -126,12 +126,12 @@ final class RulesOptions {
     LocalnetRules rules =
         LocalnetRules.DEFAULT.withConsensus(consensus()).withAccounts().withFaults(faults);
     if (consensus() == Consensus.TOWER) {
-      if (repairs) {
+      if (repairEnabled) {
         throw new UserException("--repair needs --consensus alpenglow");
       }
       return rules;
     }
-    return repairs ? rules.withRepair() : rules.withTree();
+    return repairEnabled ? rules.withRepair() : rules.withTree();
   }
 
   /// Parses a value that matches [#PARTITION_PATTERN], and converts its 1-based node numbers to

@@ -13,8 +13,8 @@ abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
   // The following fields are set by start(); their initial values are placeholders.
   private int nodeCount;
-  private long plannedSlots;
-  private String entrypoint = "";
+  private long plannedSlotCount;
+  private String gossipEntrypoint = "";
   private Consensus consensus = Consensus.TOWER;
 
   TextOutput(PrintWriter out) {
@@ -34,9 +34,9 @@ abstract class TextOutput implements LocalnetOutput {
   @Override
   public void start(LocalnetOptions options, Localnet localnet) {
     nodeCount = options.nodes();
-    plannedSlots = options.slots();
+    plannedSlotCount = options.slots();
     consensus = options.rules().consensus();
-    entrypoint = localnet.entrypoint().toString();
+    gossipEntrypoint = localnet.entrypoint().toString();
     LocalnetText.startLines(options, localnet).forEach(out::println);
     out.flush();
   }
@@ -50,13 +50,13 @@ abstract class TextOutput implements LocalnetOutput {
 
   @Override
   public void rpc(InetSocketAddress address) {
-    LocalnetText.rpcLines(address, entrypoint).forEach(out::println);
+    LocalnetText.rpcLines(address, gossipEntrypoint).forEach(out::println);
     out.flush();
   }
 
   @Override
   public void end(LocalnetSummary summary) {
-    LocalnetText.summaryLines(summary, plannedSlots).forEach(out::println);
+    LocalnetText.summaryLines(summary, plannedSlotCount).forEach(out::println);
     out.flush();
   }
 }

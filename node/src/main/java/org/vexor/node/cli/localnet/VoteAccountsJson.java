@@ -18,18 +18,18 @@ final class VoteAccountsJson {
   /// Returns the result for the current state of the cluster.
   ///
   /// @param options the request's configuration object; its `votePubkey` selects one account
-  static JsonNode of(Cluster cluster, ChainView view, JsonNode options) {
+  static JsonNode of(Cluster cluster, ChainView chainView, JsonNode options) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     var current = result.putArray("current");
     var delinquent = result.putArray("delinquent");
     String votePubkeyFilter = options.path("votePubkey").asText();
-    long newestSlot = view.blocks().latest().slot();
+    long newestSlot = chainView.blocks().latest().slot();
     for (Cluster.Member member : cluster.members()) {
       String votePubkey = member.voteAccount().toString();
       if (!votePubkeyFilter.isEmpty() && !votePubkeyFilter.equals(votePubkey)) {
         continue;
       }
-      long lastVotedSlot = view.votedBy(member.voteAccount());
+      long lastVotedSlot = chainView.votedBy(member.voteAccount());
       ObjectNode account =
           (newestSlot - lastVotedSlot > DELINQUENT_SLOTS ? delinquent : current)
               .addObject()
@@ -39,7 +39,7 @@ final class VoteAccountsJson {
               .put("epochVoteAccount", true)
               .put("commission", 0)
               .put("lastVote", lastVotedSlot)
-              .put("rootSlot", view.rootOf(member.voteAccount()));
+              .put("rootSlot", chainView.rootOf(member.voteAccount()));
       account.putArray("epochCredits");
     }
     return result;

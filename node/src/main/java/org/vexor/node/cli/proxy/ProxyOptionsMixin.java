@@ -35,19 +35,19 @@ final class ProxyOptionsMixin {
       names = "--cert",
       paramLabel = "FILE",
       description = "PEM file with the proxy's certificate chain; reloaded when it changes")
-  private @Nullable Path cert;
+  private @Nullable Path certificateFile;
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
       description = "PEM file with the proxy's private key (default: the --cert file)")
-  private @Nullable Path key;
+  private @Nullable Path privateKeyFile;
 
   @Option(
       names = "--self-signed",
       paramLabel = "DIR",
       description = "Create a CA and certificate in this directory; clients need its ca.pem")
-  private @Nullable Path selfSigned;
+  private @Nullable Path selfSignedDirectory;
 
   @Option(
       names = {"--cert-name", "--name"},
@@ -60,14 +60,14 @@ final class ProxyOptionsMixin {
       paramLabel = "FILE",
       description =
           "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a password or token may be given as its hash, sha256:HEX; reloaded when it changes")
-  private @Nullable Path auth;
+  private @Nullable Path credentialsFile;
 
   @Option(
       names = "--stakes",
       paramLabel = "URL|FILE",
       description =
           "Authenticate staked validators by their identity key; the stakes come from this RPC URL or file, and are refreshed every ten minutes")
-  private @Nullable String stakes;
+  private @Nullable String stakesSource;
 
   @Option(
       names = {"--min-stake", "--least-stake"},
@@ -75,26 +75,26 @@ final class ProxyOptionsMixin {
       defaultValue = "1",
       description =
           "Minimum stake in SOL that a validator needs to be admitted through --stakes (default: ${DEFAULT-VALUE})")
-  private long minStake;
+  private long minStakeSol;
 
   @Option(
       names = "--client-ca",
       paramLabel = "FILE",
       description = "PEM file with the CAs whose client certificates are admitted (mTLS)")
-  private @Nullable Path clientCa;
+  private @Nullable Path clientCaFile;
 
   @Option(
       names = "--allow",
       paramLabel = "CIDR[:PORTS]",
       description =
           "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or [fd00::/8]:443; repeatable")
-  private List<String> allow = List.of();
+  private List<String> allowedDestinations = List.of();
 
   @Option(
       names = "--deny",
       paramLabel = "CIDR[:PORTS]",
       description = "Deny a destination, such as 8.8.0.0/16 or *:25; overrides --allow; repeatable")
-  private List<String> deny = List.of();
+  private List<String> deniedDestinations = List.of();
 
   @Option(names = "--udp", description = "Carry only UDP, unless --tcp is also given")
   private boolean udp;
@@ -107,14 +107,14 @@ final class ProxyOptionsMixin {
       paramLabel = "ADDR[=PUBLIC]",
       description =
           "Offer clients public UDP ports on the local address ADDR, for NAT traversal (bound UDP); behind a one-to-one NAT, PUBLIC is its public address; repeatable (default: disabled)")
-  private List<String> bindAddresses = List.of();
+  private List<String> boundUdpAddresses = List.of();
 
   @Option(
       names = "--bound-udp-ports",
       paramLabel = "MIN-MAX",
       description =
           "Range of UDP ports that --bound-udp offers, excluding MAX; one Vexor node uses up to 6 ports (default: ephemeral ports)")
-  private @Nullable String bindPortRange;
+  private @Nullable String boundUdpPortRange;
 
   @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
 
@@ -201,17 +201,18 @@ final class ProxyOptionsMixin {
   /// @throws ConfigException if an address is invalid
   /// @throws UserException if `--bound-udp-ports` is invalid, or is set without `--bound-udp`
   Optional<BindService> bindService() throws ConfigException, UserException {
-    Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
-    if (range.isPresent() && bindAddresses.isEmpty()) {
+    Optional<PortConfig.Range> range =
+        NodePortOptions.range("--bound-udp-ports", boundUdpPortRange);
+    if (range.isPresent() && boundUdpAddresses.isEmpty()) {
       throw new UserException("--bound-udp-ports requires --bound-udp");
     }
     try {
       // A port range from 0 to 0 selects ephemeral ports.
-      return bindAddresses.isEmpty()
+      return boundUdpAddresses.isEmpty()
           ? Optional.empty()
           : Optional.of(
               new BindService(
-                  bindAddresses.stream().map(BindAddress::parse).toList(),
+                  boundUdpAddresses.stream().map(BindAddress::parse).toList(),
                   range.map(PortConfig.Range::min).orElse(0),
                   range.map(PortConfig.Range::max).orElse(0)));
     } catch (IllegalArgumentException e) {
@@ -228,9 +229,10 @@ final class ProxyOptionsMixin {
   ///
   /// @throws ConfigException if the stakes are unavailable
   Optional<StakedNodes> stakedNodes() throws ConfigException {
-    return stakes == null
+    return stakesSource == null
         ? Optional.empty()
-        : Optional.of(StakedNodes.of(stakes, Math.multiplyExact(minStake, LAMPORTS_PER_SOL)));
+        : Optional.of(
+            StakedNodes.of(stakesSource, Math.multiplyExact(minStakeSol, LAMPORTS_PER_SOL)));
   }
 
   boolean json() {

@@ -25,14 +25,14 @@ final class UpstreamOptions implements Validated {
       paramLabel = "FILE",
       description =
           "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust store)")
-  private @Nullable Path ca;
+  private @Nullable Path caFile;
 
   @Option(
       names = "--upstream-auth",
       paramLabel = "FILE",
       description =
           "Upstream credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
-  private @Nullable String auth;
+  private @Nullable String credentials;
 
   /// Starts the client for the upstream proxy, if `--upstream` is set. The caller must close it.
   Optional<ProxyClient> start() throws ConfigException {
@@ -41,7 +41,7 @@ final class UpstreamOptions implements Validated {
 
   private Optional<ClientOptions> clientOptions() throws ConfigException {
     if (url == null) {
-      if (ca != null || auth != null) {
+      if (caFile != null || credentials != null) {
         throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
       }
       return Optional.empty();
@@ -50,9 +50,9 @@ final class UpstreamOptions implements Validated {
     var access =
         new ProxyAccess(
             url,
-            Optional.ofNullable(ca),
+            Optional.ofNullable(caFile),
             Optional.empty(),
-            Optional.ofNullable(auth),
+            Optional.ofNullable(credentials),
             Optional.empty(),
             Optional.empty(),
             List.of());

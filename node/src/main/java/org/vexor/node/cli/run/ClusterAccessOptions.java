@@ -20,7 +20,7 @@ public final class ClusterAccessOptions {
       description =
           "Public cluster: mainnet-beta, testnet or devnet. Sets the defaults of --entrypoint,"
               + " --rpc and --expected-genesis-hash")
-  private @Nullable String cluster;
+  private @Nullable String publicClusterName;
 
   @Option(
       names = "--entrypoint",
@@ -35,7 +35,7 @@ public final class ClusterAccessOptions {
           "UDP address for gossip (default: a port of --dynamic-port-range if that is set, or else port "
               + ClusterConfig.DEFAULT_GOSSIP_PORT
               + " on the IP address of --tvu-bind, or any free port if --tvu-bind is on loopback or has port 0)")
-  private @Nullable String gossipBind;
+  private @Nullable String gossipBindAddress;
 
   @Option(
       names = {"--rpc", "-u", "--url"},
@@ -44,27 +44,27 @@ public final class ClusterAccessOptions {
           "RPC node from which to fetch leader schedules, stakes and validator sets: a URL,"
               + " or one of the names mainnet-beta, testnet, devnet and localhost. Repeat the"
               + " option for failover")
-  private List<String> rpc = List.of();
+  private List<String> rpcUrls = List.of();
 
   @Option(
       names = "--expected-genesis-hash",
       paramLabel = "HASH",
       description = "Use only RPC nodes that report this genesis hash (base58)")
-  private @Nullable String genesis;
+  private @Nullable String expectedGenesisHash;
 
   /// Whether gossip entrypoints are set, by `--entrypoint` or `--cluster`.
   public boolean hasEntrypoints() {
-    return cluster != null || !entrypoints.isEmpty();
+    return publicClusterName != null || !entrypoints.isEmpty();
   }
 
   /// Whether an RPC node is set, by `--rpc` or `--cluster`.
   public boolean hasRpc() {
-    return cluster != null || !rpc.isEmpty();
+    return publicClusterName != null || !rpcUrls.isEmpty();
   }
 
   /// Whether any of these options is set.
   public boolean isGiven() {
-    return hasEntrypoints() || hasRpc() || genesis != null || gossipBind != null;
+    return hasEntrypoints() || hasRpc() || expectedGenesisHash != null || gossipBindAddress != null;
   }
 
   /// Returns the cluster configuration, with the defaults of `--cluster` applied.
@@ -72,24 +72,24 @@ public final class ClusterAccessOptions {
     var config =
         new ClusterConfig(
             GossipNodeOptions.parseEntrypoints(entrypoints),
-            RpcUrls.parse(rpc),
+            RpcUrls.parse(rpcUrls),
             parseGenesisHash(),
-            gossipBind == null
+            gossipBindAddress == null
                 ? Optional.empty()
-                : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBind)));
-    return cluster == null
+                : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress)));
+    return publicClusterName == null
         ? config
         : config.withDefaults(
             BackendOptions.parseChoice(
-                "--cluster", cluster, PublicCluster.values(), PublicCluster::moniker));
+                "--cluster", publicClusterName, PublicCluster.values(), PublicCluster::moniker));
   }
 
   private Optional<Hash> parseGenesisHash() throws UserException {
-    if (genesis != null && !hasRpc()) {
+    if (expectedGenesisHash != null && !hasRpc()) {
       throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
     }
     try {
-      return Optional.ofNullable(genesis).map(Hash::fromBase58);
+      return Optional.ofNullable(expectedGenesisHash).map(Hash::fromBase58);
     } catch (IllegalArgumentException e) {
       throw new UserException("--expected-genesis-hash: " + e.getMessage(), e);
     }
@@ -97,6 +97,6 @@ public final class ClusterAccessOptions {
 
   /// Returns the value of `--cluster`, or an empty string.
   String clusterName() {
-    return cluster == null ? "" : cluster;
+    return publicClusterName == null ? "" : publicClusterName;
   }
 }

@@ -31,7 +31,7 @@ final class ClusterOptions {
               + " (default: the version that the entrypoints report)")
   private int shredVersion = UNKNOWN_SHRED_VERSION;
 
-  @Mixin private ClusterAccessOptions access = new ClusterAccessOptions();
+  @Mixin private ClusterAccessOptions accessOptions = new ClusterAccessOptions();
 
   @Option(
       names = "--stakes",
@@ -40,7 +40,7 @@ final class ClusterOptions {
           "File with the stake distribution: JSON from getVoteAccounts or 'solana"
               + " validators --output json', a JSON object that maps identities to lamports, or"
               + " 'IDENTITY LAMPORTS' lines (default: fetched from --rpc)")
-  private @Nullable Path stakes;
+  private @Nullable Path stakesFile;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
@@ -60,40 +60,40 @@ final class ClusterOptions {
 
   /// Whether gossip entrypoints are configured.
   boolean hasEntrypoints() {
-    return access.hasEntrypoints();
+    return accessOptions.hasEntrypoints();
   }
 
   /// Whether an RPC node is configured.
   boolean hasRpc() {
-    return access.hasRpc();
+    return accessOptions.hasRpc();
   }
 
   private Optional<Map<Pubkey, Long>> readStakes() throws UserException {
-    if (stakes == null) {
+    if (stakesFile == null) {
       return Optional.empty();
     }
     try {
-      Map<Pubkey, Long> parsed = StakesFile.parse(stakes);
+      Map<Pubkey, Long> parsed = StakesFile.parse(stakesFile);
       if (parsed.isEmpty()) {
         System.getLogger("org.vexor.stakes")
             .log(
                 System.Logger.Level.WARNING,
-                "--stakes " + stakes + " is empty: every node is treated as unstaked");
+                "--stakes " + stakesFile + " is empty: every node is treated as unstaked");
       }
       return Optional.of(parsed);
     } catch (IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new UserException("--stakes " + stakes + ": " + e.getMessage(), e);
+      throw new UserException("--stakes " + stakesFile + ": " + e.getMessage(), e);
     }
   }
 
   /// The name given with `--cluster`, or an empty string.
   String clusterName() {
-    return access.clusterName();
+    return accessOptions.clusterName();
   }
 
   /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local
   /// gossip address.
   ClusterConfig clusterConfig() throws UserException {
-    return access.config();
+    return accessOptions.config();
   }
 }

@@ -19,7 +19,7 @@ final class EventsOption {
           "Append block and finality events as JSON lines to FILE; - for standard output."
               + " SIGUSR1 reopens the file. SIGHUP also reopens it if --log is set or the process"
               + " has no terminal")
-  private @Nullable String events;
+  private @Nullable String eventsDestination;
 
   @Option(
       names = "--no-slot-lines",
@@ -34,17 +34,17 @@ final class EventsOption {
   /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
   /// @return a handle that closes the output
   StatusOptions.ServiceHandle open(NodeConfig.Builder node, boolean isTerse) throws UserException {
-    boolean json = events != null;
+    boolean json = eventsDestination != null;
     if (!json && (noSlotLines || isTerse)) {
       return () -> {};
     }
     try {
       // The last argument formats the line that replaces lines dropped from a full output queue.
       LineOutput output =
-          events == null || events.equals("-")
+          eventsDestination == null || eventsDestination.equals("-")
               ? LineOutput.stdout(
                   json ? LineOutput.JSON_MARKER : lostLines -> lostLines + " lines lost")
-              : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
+              : LineOutput.file("events", Path.of(eventsDestination), LineOutput.JSON_MARKER);
       // Digests (SHA-256 hashes of a block's contents) are computed only for JSON events.
       //
       // JSON finality events use a writer whose flush waits up to a second for a write to a regular
@@ -56,7 +56,7 @@ final class EventsOption {
       return output::close;
     } catch (IOException e) {
       throw new UserException(
-          "--events " + events + " cannot be written: " + FileFailure.why(e), e);
+          "--events " + eventsDestination + " cannot be written: " + FileFailure.why(e), e);
     }
   }
 }

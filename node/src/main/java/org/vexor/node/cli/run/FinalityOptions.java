@@ -20,7 +20,7 @@ final class FinalityOptions {
           "File with the validator set of one epoch, which is used to verify finalization"
               + " certificates. It holds the JSON response of the RPC method"
               + " getVatActiveSetRankMap (default: fetched from --rpc)")
-  private @Nullable Path rankMap;
+  private @Nullable Path rankMapFile;
 
   /// The UDP address on which the node receives the votes and certificates of Votor, Alpenglow's
   /// voting protocol. A validator sends them to an unstaked node only if its operator has listed
@@ -30,13 +30,13 @@ final class FinalityOptions {
       paramLabel = "ADDR:PORT",
       description =
           "UDP address for Alpenglow votes and certificates. An unstaked node receives them only from validators configured to send to it (default: none)")
-  private @Nullable String votorBind;
+  private @Nullable String votorBindAddress;
 
   void configure(NodeConfig.Builder node) throws UserException {
-    if (votorBind != null) {
-      node.votor(GossipNodeOptions.endpoint("--votor-bind", votorBind));
+    if (votorBindAddress != null) {
+      node.votor(GossipNodeOptions.endpoint("--votor-bind", votorBindAddress));
     }
-    if (rankMap == null) {
+    if (rankMapFile == null) {
       return;
     }
     // Certificates carry BLS signatures, so the validator set is of no use without the BLS library.
@@ -45,9 +45,9 @@ final class FinalityOptions {
       throw new UserException("--rank-map: cannot load the BLS library: " + loadError.get());
     }
     try {
-      node.rankMap(RankMapJson.read(rankMap));
+      node.rankMap(RankMapJson.read(rankMapFile));
     } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--rank-map " + rankMap + ": " + e.getMessage(), e);
+      throw new UserException("--rank-map " + rankMapFile + ": " + e.getMessage(), e);
     }
   }
 }

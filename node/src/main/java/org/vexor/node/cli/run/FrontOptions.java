@@ -20,7 +20,7 @@ final class FrontOptions {
           "TCP address on which to serve a JSON-RPC proxy that sends transactions to the"
               + " leaders; its WebSocket API is on PORT + 1. Requires --entrypoint and --rpc"
               + " (default ADDR: 127.0.0.1)")
-  private @Nullable String bind;
+  private @Nullable String bindAddress;
 
   /// Creates the RPC proxy service, or returns empty if `--rpc-bind` is not set.
   ///
@@ -28,13 +28,13 @@ final class FrontOptions {
   ///   MASQUE proxy
   Optional<RpcProxyService> service(ClusterOptions cluster, SendingService.Routes routes)
       throws UserException {
-    if (bind == null) {
+    if (bindAddress == null) {
       return Optional.empty();
     }
     validate(cluster);
     try {
       return Optional.of(
-          new RpcProxyService(MetricsOption.address(bind), BuildVersion.version(), routes));
+          new RpcProxyService(MetricsOption.address(bindAddress), BuildVersion.version(), routes));
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--rpc-bind: " + e.getMessage(), e);
     }
@@ -43,7 +43,7 @@ final class FrontOptions {
   /// Checks that `--rpc-bind`, if it is set, is a valid address and is accompanied by entrypoints
   /// and an RPC node.
   void validate(ClusterOptions cluster) throws UserException {
-    if (bind == null) {
+    if (bindAddress == null) {
       return;
     }
     if (!cluster.hasEntrypoints()) {
@@ -53,6 +53,6 @@ final class FrontOptions {
     if (!cluster.hasRpc()) {
       throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
-    var _ = MetricsOption.address("--rpc-bind", bind);
+    var _ = MetricsOption.address("--rpc-bind", bindAddress);
   }
 }

@@ -24,16 +24,16 @@ final class LedgerOptions {
       description =
           "Maximum ledger size in GiB; the oldest slots are purged first. 20 GiB hold about"
               + " two hours of mainnet blocks (default ${DEFAULT-VALUE})")
-  private int gibibytes;
+  private int maxSizeGib;
 
   void configure(NodeConfig.Builder node) throws UserException {
     if (directory == null) {
       return;
     }
-    if (gibibytes < 1) {
-      throw new UserException("--ledger-size " + gibibytes + ": must be at least 1 GiB");
+    if (maxSizeGib < 1) {
+      throw new UserException("--ledger-size " + maxSizeGib + ": must be at least 1 GiB");
     }
-    node.ledger(directory).ledgerBytes((long) gibibytes << 30);
+    node.ledger(directory).ledgerBytes((long) maxSizeGib << 30);
   }
 
   Optional<Path> directory() {

@@ -13,12 +13,12 @@ final class LookupTableOptions {
       description =
           "Size of the address lookup table cache in MiB; the least recently used tables are"
               + " evicted (default ${DEFAULT-VALUE})")
-  private int mib = LookupTableResolver.DEFAULT_MIB;
+  private int cacheSizeMib = LookupTableResolver.DEFAULT_MIB;
 
   long maxBytes() throws UserException {
-    if (mib < 1) {
-      throw new UserException("--lookup-table-cache " + mib + ": must be at least 1 MiB");
+    if (cacheSizeMib < 1) {
+      throw new UserException("--lookup-table-cache " + cacheSizeMib + ": must be at least 1 MiB");
     }
-    return (long) mib << 20;
+    return (long) cacheSizeMib << 20;
   }
 }

@@ -23,10 +23,13 @@ final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions httpOptions;
   private final StatusOptions statusOptions;
   private final ProxyEnvironment environment;
+
   /// The stream for messages to the operator, such as the addresses being served.
   private final PrintWriter messages;
+
   /// The status rows of the MASQUE proxy; empty if the node uses no proxy.
   private final Components proxyComponents = new Components();
+
   /// The handles that close the HTTP ports and the status socket, most recently opened first.
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
 

@@ -17,6 +17,7 @@ import org.vexor.runtime.supervisor.NodeFailure;
 public final class NodeSignals implements AutoCloseable {
   private final Duration extraShutdownTime;
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
+
   /// The signal handlers; empty until they are installed.
   private Optional<StopSignal> stopSignal = Optional.empty();
 

@@ -21,7 +21,7 @@ final class RepairOptions {
       description =
           "Do not request missing shreds from peers; the slots of incomplete blocks are"
               + " then reported as gaps in the finalized chain")
-  private boolean repair;
+  private boolean repairEnabled;
 
   /// True by default. The option is negatable: `--no-serve-repair` sets it to false, and
   /// `--serve-repair` to true.
@@ -32,7 +32,7 @@ final class RepairOptions {
       fallbackValue = "true",
       description =
           "Do not answer other nodes' repair requests; by default a node with --ledger answers them, at up to 12 MB/s")
-  private boolean serve;
+  private boolean serveRepairEnabled;
 
   @Option(
       names = "--serve-repair-port",
@@ -41,7 +41,7 @@ final class RepairOptions {
           "UDP port for repair requests from other nodes (default: a port of"
               + " --dynamic-port-range if that is set, or else the port of --tvu-bind plus 1, or"
               + " another free port if that is in use)")
-  private @Nullable Integer port;
+  private @Nullable Integer repairServerPort;
 
   @Option(
       names = "--backfill-slots",
@@ -62,10 +62,10 @@ final class RepairOptions {
   private int timeoutSeconds;
 
   void configure(NodeConfig.Builder node) {
-    node.repair(new ChainLimits(repair, backfillSlots, Duration.ofSeconds(timeoutSeconds)))
-        .serveRepair(serve);
-    if (port != null) {
-      node.serveRepairPort(port);
+    node.repair(new ChainLimits(repairEnabled, backfillSlots, Duration.ofSeconds(timeoutSeconds)))
+        .serveRepair(serveRepairEnabled);
+    if (repairServerPort != null) {
+      node.serveRepairPort(repairServerPort);
     }
   }
 }

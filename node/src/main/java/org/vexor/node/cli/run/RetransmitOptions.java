@@ -15,21 +15,22 @@ final class RetransmitOptions {
           "Retransmit shreds to this node's children in the turbine tree. The bandwidth"
               + " used grows with the node's stake; on public clusters, an unstaked node has no"
               + " children and sends nothing")
-  private boolean retransmit;
+  private boolean retransmitEnabled;
 
   @Option(
       names = "--retransmit-limit",
       paramLabel = "MBIT",
       defaultValue = "500",
       description = "Retransmit rate limit in Mbit/s (default ${DEFAULT-VALUE})")
-  private int mbit;
+  private int limitMbitPerSecond;
 
   void configure(NodeConfig.Builder node) throws UserException {
-    if (mbit < 1) {
-      throw new UserException("--retransmit-limit " + mbit + ": must be at least 1 Mbit/s");
+    if (limitMbitPerSecond < 1) {
+      throw new UserException(
+          "--retransmit-limit " + limitMbitPerSecond + ": must be at least 1 Mbit/s");
     }
-    if (retransmit) {
-      node.retransmitBytesPerSecond(mbit * BYTES_PER_MBIT);
+    if (retransmitEnabled) {
+      node.retransmitBytesPerSecond(limitMbitPerSecond * BYTES_PER_MBIT);
     }
   }
 }

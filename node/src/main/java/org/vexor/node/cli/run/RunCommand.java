@@ -47,47 +47,49 @@ public final class RunCommand implements Callable<Integer>, Validated {
   /// does not compete with the proxy handshake for CPU.
   private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
-  @Mixin private NodeOptions options = new NodeOptions();
-  @Mixin private UserOption user = new UserOption();
-  @Mixin private EventsOption events = new EventsOption();
-  @Mixin private HttpOptions http = new HttpOptions();
-  @Mixin private StatusOptions status = new StatusOptions();
-  @Mixin private MasqueOptions masque = new MasqueOptions();
-  @Mixin private FrontOptions rpcProxy = new FrontOptions();
+  @Mixin private NodeOptions nodeOptions = new NodeOptions();
+  @Mixin private UserOption userOption = new UserOption();
+  @Mixin private EventsOption eventsOption = new EventsOption();
+  @Mixin private HttpOptions httpOptions = new HttpOptions();
+  @Mixin private StatusOptions statusOptions = new StatusOptions();
+  @Mixin private MasqueOptions masqueOptions = new MasqueOptions();
+  @Mixin private FrontOptions rpcProxyOptions = new FrontOptions();
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws UserException, ConfigException, InterruptedException {
     switchUser();
-    options.threads.requestShortTimeSlices();
+    nodeOptions.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
-    masque.requireNoBypass();
-    NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
-    masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
+    masqueOptions.requireNoBypass();
+    NodeConfig.Builder config = nodeOptions.configure().log(ProcessLog.of(messages));
+    masqueOptions
+        .enabledConfig()
+        .ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
     try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
         var signals = new NodeSignals(EXTRA_SHUTDOWN_TIME);
-        var _ = events.open(config, LogOptions.isTerse(spec));
+        var _ = eventsOption.open(config, LogOptions.isTerse(spec));
         var startup = new StartupMonitor();
         MasqueClientStarter proxy =
-            MasqueClientStarter.begin(masque, options.cluster.identity(), messages)) {
+            MasqueClientStarter.begin(masqueOptions, nodeOptions.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy, startup);
       Optional<RpcProxyService> rpcProxyService =
-          rpcProxy.service(options.cluster, environment::routes);
+          rpcProxyOptions.service(nodeOptions.cluster, environment::routes);
       rpcProxyService.ifPresent(config::service);
       config
           .environment(environment)
           .service(signals.service())
           .service(
               new MonitoringService(
-                  options.cluster.clusterName(),
-                  options.ledger.directory(),
+                  nodeOptions.cluster.clusterName(),
+                  nodeOptions.ledger.directory(),
                   rpcProxyService,
-                  new NodePublisher(http, status, environment, messages)));
+                  new NodePublisher(httpOptions, statusOptions, environment, messages)));
       NodeConfig nodeConfig = config.build();
       // Start-up may have to wait for gossip entrypoints, an RPC node or the MASQUE proxy. If any
       // of them is configured, report the progress on the monitoring ports in the meantime.
       if (nodeConfig.joins() || nodeConfig.hasRpc() || proxy.usage().isAvailable()) {
-        startup.open(http, status, messages);
+        startup.open(httpOptions, statusOptions, messages);
       }
       proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
       try (VexorNode node = VexorNode.start(nodeConfig)) {
@@ -100,9 +102,9 @@ public final class RunCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws UserException, ConfigException {
-    var config = options.configure().build();
-    masque.requireNoBypass();
-    rpcProxy.validate(options.cluster);
+    var config = nodeOptions.configure().build();
+    masqueOptions.requireNoBypass();
+    rpcProxyOptions.validate(nodeOptions.cluster);
     TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
     return List.of(config);
   }
@@ -110,7 +112,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
   /// If `--xdp-confirm` is set and AF_XDP is in use, asks the operator to confirm that the host is
   /// still reachable. Without a confirmation, the XDP program is detached after the timeout.
   private void promptForXdpConfirmation(NodeContext node, PrintWriter messages) {
-    int timeoutSeconds = options.backend.confirmSeconds();
+    int timeoutSeconds = nodeOptions.backend.confirmSeconds();
     if (timeoutSeconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
       Confirmation.prompt(
           timeoutSeconds,
@@ -123,6 +125,6 @@ public final class RunCommand implements Callable<Integer>, Validated {
   /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or
   /// if the process already runs as that user.
   public void switchUser() throws UserException, InterruptedException {
-    user.apply(options.backend.mayUseXdp());
+    userOption.apply(nodeOptions.backend.mayUseXdp());
   }
 }

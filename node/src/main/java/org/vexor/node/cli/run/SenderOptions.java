@@ -17,11 +17,11 @@ final class SenderOptions {
           "Allowlist of networks that may send shreds to the TVU port, such as 10.0.0.0/8."
               + " Unlike the host's firewall, it also applies to packets received with AF_XDP"
               + " (default: all)")
-  private List<String> allowed = new ArrayList<>();
+  private List<String> allowedNetworks = new ArrayList<>();
 
   void configure(NodeConfig.Builder node) throws UserException {
     try {
-      node.tvuSenders(allowed.stream().map(Subnet::parse).toList());
+      node.tvuSenders(allowedNetworks.stream().map(Subnet::parse).toList());
     } catch (IllegalArgumentException e) {
       throw new UserException("--tvu-allow: " + e.getMessage(), e);
     }

@@ -28,7 +28,7 @@ final class SourceOptions {
         "Additional shred source: udp://ADDR:PORT, udp://GROUP:PORT?interface=IF (multicast) or file:PATH; repeatable.",
         "If the URL has the prefix private+, as in private+udp://ADDR:PORT, the shreds of that source are never retransmitted or forwarded. A Jito ShredStream source, shredstream://HOST:PORT/REGION, is also accepted but is deprecated"
       })
-  private List<String> urls = List.of();
+  private List<String> sourceUrls = List.of();
 
   @Option(
       names = "--shredstream-key",
@@ -37,7 +37,7 @@ final class SourceOptions {
       description =
           "Deprecated. Keypair file that authenticates a shredstream:// source"
               + " (default: --identity)")
-  private @Nullable Path key;
+  private @Nullable Path shredstreamKeyFile;
 
   @Option(
       names = "--shredstream-bind",
@@ -46,7 +46,7 @@ final class SourceOptions {
       description =
           "Deprecated. UDP address for the shreds of a shredstream:// source"
               + " (default ${DEFAULT-VALUE})")
-  private String shredstreamBind = "";
+  private String shredstreamBindAddress = "";
 
   /// The parsed `--source` URLs; filled by [#configure].
   private final List<SourceAddress> addresses = new ArrayList<>();
@@ -62,16 +62,16 @@ final class SourceOptions {
       Optional<String> networkInterface,
       Optional<Keypair> identity)
       throws UserException {
-    if (urls.size() > ShredSources.MOST) {
+    if (sourceUrls.size() > ShredSources.MOST) {
       throw new UserException(
           "--source: %d sources exceed the maximum of %d"
-              .formatted(urls.size(), ShredSources.MOST));
+              .formatted(sourceUrls.size(), ShredSources.MOST));
     }
-    if (urls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
+    if (sourceUrls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
       throw new UserException(
           "--source: only one shredstream:// source is allowed; it may list several regions");
     }
-    for (String url : urls) {
+    for (String url : sourceUrls) {
       try {
         SourceAddress address = SourceAddress.parse(url);
         if (address instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
@@ -82,8 +82,9 @@ final class SourceOptions {
         throw new UserException("--source: " + e.getMessage(), e);
       }
     }
-    if (!urls.isEmpty()) {
-      node.service(new Sources(urls, idle, networkInterface, shredstreamSubscription(identity)));
+    if (!sourceUrls.isEmpty()) {
+      node.service(
+          new Sources(sourceUrls, idle, networkInterface, shredstreamSubscription(identity)));
     }
   }
 
@@ -94,15 +95,19 @@ final class SourceOptions {
       throws UserException {
     boolean hasShredstream =
         addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
-    if (hasShredstream && key == null && identity.isEmpty()) {
+    if (hasShredstream && shredstreamKeyFile == null && identity.isEmpty()) {
       throw new UserException(
           "--source shredstream:// requires --shredstream-key or --identity, with a keypair approved by the block engine");
     }
     try {
-      Keypair keypair = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);
-      return new Sources.Subscription(keypair, Endpoint.parse(shredstreamBind), Optional.empty());
+      Keypair keypair =
+          shredstreamKeyFile == null
+              ? identity.orElseGet(Keypair::generate)
+              : KeypairFile.read(shredstreamKeyFile);
+      return new Sources.Subscription(
+          keypair, Endpoint.parse(shredstreamBindAddress), Optional.empty());
     } catch (IOException e) {
-      throw new UserException("--shredstream-key " + key + ": " + e.getMessage(), e);
+      throw new UserException("--shredstream-key " + shredstreamKeyFile + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new UserException("--shredstream-bind or --shredstream-key: " + e.getMessage(), e);
     }

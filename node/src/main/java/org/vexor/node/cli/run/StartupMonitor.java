@@ -27,6 +27,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
 
   /// The handles that close what [#open] has opened, most recently opened first.
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+
   /// What the node is waiting for; empty if it is not waiting.
   private volatile Optional<String> waitReason = Optional.empty();
 

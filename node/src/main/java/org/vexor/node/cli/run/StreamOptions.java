@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 
 /// The options for a node's outputs: gRPC, server-sent events, NATS and forwarded shreds.
 final class StreamOptions implements Validated {
-  private static final int MAX_REQUEST_MIB = 256;
-  private static final int MAX_REPLICAS = 5;
+  private static final int MAX_GRPC_REQUEST_MIB = 256;
+  private static final int MAX_NATS_REPLICAS = 5;
 
   @Option(
       names = "--grpc",
@@ -38,7 +38,7 @@ final class StreamOptions implements Validated {
       description =
           "TCP address on which to serve the Yellowstone and Jito ShredStream gRPC APIs;"
               + " ADDR defaults to loopback (default: none)")
-  private @Nullable String grpc;
+  private @Nullable String grpcAddress;
 
   @Option(
       names = "--grpc-cert",
@@ -47,14 +47,14 @@ final class StreamOptions implements Validated {
       description =
           "PEM certificate chain that enables TLS on the gRPC port; reloaded when it"
               + " changes (default: plaintext)")
-  private @Nullable Path certificate;
+  private @Nullable Path grpcCertificate;
 
   @Option(
       names = "--grpc-key",
       paramLabel = "FILE",
       converter = InputFile.class,
       description = "PEM private key of --grpc-cert (default: in the certificate file)")
-  private @Nullable Path key;
+  private @Nullable Path grpcKey;
 
   @Option(
       names = "--grpc-meta",
@@ -63,13 +63,12 @@ final class StreamOptions implements Validated {
               + " Yellowstone transactions. The client libraries Carbon, Vixen and solana-streamer"
               + " need it. The node does not execute transactions, so the placeholder reports"
               + " success even for those that fail")
-  private boolean meta;
+  private boolean grpcPlaceholderMeta;
 
   @Option(
       names = "--no-grpc-compression",
-      description =
-          "Never compress gRPC responses; compression uses up to one CPU core")
-  private boolean noCompression;
+      description = "Never compress gRPC responses; compression uses up to one CPU core")
+  private boolean noGrpcCompression;
 
   @Option(
       names = "--grpc-max-request",
@@ -78,7 +77,7 @@ final class StreamOptions implements Validated {
       description =
           "Maximum size of a gRPC request in MiB; one MiB holds about 22,000 account"
               + " addresses (default ${DEFAULT-VALUE})")
-  private int maxRequestMib;
+  private int grpcMaxRequestMib;
 
   @Option(
       names = "--sse",
@@ -86,7 +85,7 @@ final class StreamOptions implements Validated {
       description =
           "TCP address on which to serve server-sent events, at the path /entries; ADDR"
               + " defaults to loopback (default: none)")
-  private @Nullable String sse;
+  private @Nullable String sseAddress;
 
   @Option(
       names = "--sse-origin",
@@ -94,7 +93,7 @@ final class StreamOptions implements Validated {
       split = ",",
       description =
           "Web origins that may read server-sent events (CORS), or * for all (default: none)")
-  private List<String> origins = List.of();
+  private List<String> sseOrigins = List.of();
 
   @Option(
       names = "--stream-tokens",
@@ -103,7 +102,7 @@ final class StreamOptions implements Validated {
       description =
           "File of 'NAME TOKEN' lines that authenticate gRPC and server-sent event"
               + " clients; reloaded when it changes (default: no authentication)")
-  private @Nullable Path tokens;
+  private @Nullable Path tokensFile;
 
   @Option(
       names = "--stream-max-subscribers",
@@ -139,7 +138,7 @@ final class StreamOptions implements Validated {
       description =
           "UDP addresses to forward every received or recovered shred to, except shreds"
               + " from a --source whose URL has the prefix private+ (default: none)")
-  private List<String> targets = List.of();
+  private List<String> forwardAddresses = List.of();
 
   @Option(
       names = "--nats",
@@ -147,7 +146,7 @@ final class StreamOptions implements Validated {
       description =
           "URL of the NATS JetStream server to publish block entries to; for a NATS"
               + " cluster, separate the URLs with commas (default: none)")
-  private @Nullable String nats;
+  private @Nullable String natsUrls;
 
   @Option(
       names = "--nats-stream",
@@ -204,23 +203,24 @@ final class StreamOptions implements Validated {
 
   void configure(NodeConfig.Builder node) throws UserException {
     try {
-      node.forwardTo(targets);
+      node.forwardTo(forwardAddresses);
     } catch (IllegalArgumentException e) {
       throw new UserException("--forward: " + e.getMessage(), e);
     }
-    require(key == null || certificate != null, "--grpc-key requires --grpc-cert");
+    require(grpcKey == null || grpcCertificate != null, "--grpc-key requires --grpc-cert");
     require(
-        grpc != null || (certificate == null && !meta),
+        grpcAddress != null || (grpcCertificate == null && !grpcPlaceholderMeta),
         "--grpc-cert and --grpc-meta require --grpc");
-    require(sse != null || origins.isEmpty(), "--sse-origin requires --sse");
+    require(sseAddress != null || sseOrigins.isEmpty(), "--sse-origin requires --sse");
     require(
-        grpc != null || sse != null || tokens == null, "--stream-tokens requires --grpc or --sse");
-    require(nats != null || natsCredentials == null, "--nats-creds requires --nats");
+        grpcAddress != null || sseAddress != null || tokensFile == null,
+        "--stream-tokens requires --grpc or --sse");
+    require(natsUrls != null || natsCredentials == null, "--nats-creds requires --nats");
     require(
-        nats != null || (natsCertificate == null && natsDomain == null && natsMaxMib == null),
+        natsUrls != null || (natsCertificate == null && natsDomain == null && natsMaxMib == null),
         "--nats-cert, --nats-domain and --nats-max-size require --nats");
     require(natsKey == null || natsCertificate != null, "--nats-key requires --nats-cert");
-    if (grpc == null && nats == null && sse == null) {
+    if (grpcAddress == null && natsUrls == null && sseAddress == null) {
       return;
     }
     var limits =
@@ -228,24 +228,30 @@ final class StreamOptions implements Validated {
             requireInRange("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
             requireInRange("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
             requireInRange("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
-    int requestBytes = requireInRange("--grpc-max-request", maxRequestMib, MAX_REQUEST_MIB) << 20;
+    int requestBytes =
+        requireInRange("--grpc-max-request", grpcMaxRequestMib, MAX_GRPC_REQUEST_MIB) << 20;
     Optional<GrpcConfig.Tls> tls =
-        Optional.ofNullable(certificate)
-            .map(file -> new GrpcConfig.Tls(file, key == null ? file : key));
+        Optional.ofNullable(grpcCertificate)
+            .map(file -> new GrpcConfig.Tls(file, grpcKey == null ? file : grpcKey));
     node.service(
         new StreamService(
             new StreamConfig(
-                parseListenAddress("--grpc", grpc)
+                parseListenAddress("--grpc", grpcAddress)
                     .map(
                         listenAddress ->
-                            new GrpcConfig(listenAddress, tls, requestBytes, meta, !noCompression)),
-                parseListenAddress("--sse", sse)
-                    .map(listenAddress -> new SseConfig(listenAddress, origins)),
-                nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
-                Optional.ofNullable(tokens),
+                            new GrpcConfig(
+                                listenAddress,
+                                tls,
+                                requestBytes,
+                                grpcPlaceholderMeta,
+                                !noGrpcCompression)),
+                parseListenAddress("--sse", sseAddress)
+                    .map(listenAddress -> new SseConfig(listenAddress, sseOrigins)),
+                natsUrls == null ? Optional.empty() : Optional.of(natsConfig(natsUrls)),
+                Optional.ofNullable(tokensFile),
                 limits,
                 lookupTables.maxBytes(),
-                nats == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
+                natsUrls == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
   }
 
   private static Optional<InetSocketAddress> parseListenAddress(
@@ -282,7 +288,7 @@ final class StreamOptions implements Validated {
         Optional.ofNullable(natsCertificate)
             .map(file -> new NatsConfig.Certificate(file, natsKey == null ? file : natsKey)),
         Optional.ofNullable(natsDomain),
-        requireInRange("--nats-replicas", natsReplicas, MAX_REPLICAS),
+        requireInRange("--nats-replicas", natsReplicas, MAX_NATS_REPLICAS),
         natsMaxMib == null
             ? Optional.empty()
             : Optional.of(
@@ -307,9 +313,9 @@ final class StreamOptions implements Validated {
   public List<?> validate() throws UserException {
     try {
       return List.of(
-          new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT),
+          new AccessControl(Optional.ofNullable(tokensFile), StreamLimits.DEFAULT),
           natsCredentials == null ? List.of() : List.of(new NatsCredentials(natsCredentials)),
-          loadTlsIdentity("--grpc-cert", certificate, key),
+          loadTlsIdentity("--grpc-cert", grpcCertificate, grpcKey),
           loadTlsIdentity("--nats-cert", natsCertificate, natsKey));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -26,7 +26,7 @@ public final class ThreadOptions {
         "Threads that receive and verify shreds: shared (one thread for both tasks), dedicated (one thread for each), or auto (dedicated if there are at least 4 cores, or else shared) (default ${DEFAULT-VALUE})",
         "Ignored if --verify-threads is above 0 or --receive-threads is above 1"
       })
-  private String threads = "auto";
+  private String threadingModeName = "auto";
 
   @Option(
       names = "--idle",
@@ -46,7 +46,7 @@ public final class ThreadOptions {
           "Number of threads that receive shreds. With AF_XDP the NIC's queues are divided"
               + " among them; otherwise they share the port with SO_REUSEPORT"
               + " (default ${DEFAULT-VALUE})")
-  private int receiveThreads = 1;
+  private int receiveThreadCount = 1;
 
   @Option(
       names = "--verify-threads",
@@ -57,7 +57,7 @@ public final class ThreadOptions {
               + " the blocks. With 0, --threads decides which thread verifies, unless"
               + " --receive-threads is above 1, in which case 0 is treated as 1"
               + " (default ${DEFAULT-VALUE})")
-  private int verifyThreads;
+  private int verifyThreadCount;
 
   @Option(
       names = "--tvu-cpus",
@@ -66,27 +66,30 @@ public final class ThreadOptions {
       description =
           "Pin the TVU threads to these CPUs, one each in the order receive,"
               + " verify, assemble (default: no pinning)")
-  private List<Integer> cpus = List.of();
+  private List<Integer> pinnedCpus = List.of();
 
   void configure(NodeConfig.Builder node) throws UserException {
     try {
-      node.tvuThreads(new TvuThreads(receiveThreads, verifyThreads));
+      node.tvuThreads(new TvuThreads(receiveThreadCount, verifyThreadCount));
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (!cpus.isEmpty()) {
-      node.service(new CpuPinning(cpus));
+    if (!pinnedCpus.isEmpty()) {
+      node.service(new CpuPinning(pinnedCpus));
     }
   }
 
   public ThreadingMode threading() throws UserException {
-    if (threads.equals("auto")) {
+    if (threadingModeName.equals("auto")) {
       return Runtime.getRuntime().availableProcessors() >= CORES_FOR_DEDICATED
           ? ThreadingMode.DEDICATED
           : ThreadingMode.SHARED;
     }
     return BackendOptions.parseChoice(
-        "--threads", threads, ThreadingMode.values(), mode -> mode.name().toLowerCase(Locale.ROOT));
+        "--threads",
+        threadingModeName,
+        ThreadingMode.values(),
+        mode -> mode.name().toLowerCase(Locale.ROOT));
   }
 
   IdleMode idle() throws UserException {

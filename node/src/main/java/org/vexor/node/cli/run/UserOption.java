@@ -21,7 +21,7 @@ final class UserOption implements Validated {
       description =
           "When started as root, run as this user with at most the Linux capabilities that"
               + " AF_XDP needs (default: keep the current user)")
-  private @Nullable String user;
+  private @Nullable String userName;
 
   /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or
   /// if the process already runs as that user.
@@ -29,12 +29,12 @@ final class UserOption implements Validated {
   /// @param mayUseXdp true to keep the capabilities that AF_XDP needs, false to drop all
   ///   capabilities
   void apply(boolean mayUseXdp) throws UserException, InterruptedException {
-    if (user == null) {
+    if (userName == null) {
       return;
     }
-    String errorPrefix = "--user " + user + ": ";
+    String errorPrefix = "--user " + userName + ": ";
     try {
-      UserSwitch target = lookUpUser(user);
+      UserSwitch target = lookUpUser(userName);
       Surroundings host = Surroundings.here();
       if (host.privileges().uid() == target.uid()) {
         return;
@@ -66,11 +66,11 @@ final class UserOption implements Validated {
 
   @Override
   public List<?> validate() throws UserException, InterruptedException {
-    if (user != null) {
+    if (userName != null) {
       try {
-        var _ = lookUpUser(user);
+        var _ = lookUpUser(userName);
       } catch (IOException e) {
-        throw new UserException("--user " + user + ": " + e.getMessage(), e);
+        throw new UserException("--user " + userName + ": " + e.getMessage(), e);
       }
     }
     return List.of();

@@ -61,21 +61,21 @@ public final class LandingOptions {
       paramLabel = "URL",
       description =
           "RPC node for the leader schedule and transaction status: a URL, mainnet-beta, testnet, devnet or localhost. Repeat it for failover")
-  private List<String> urls = List.of();
+  private List<String> rpcUrls = List.of();
 
   @Option(
       names = "--leaders",
       paramLabel = "N",
       description =
           "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2; without an RPC node or a leader schedule, the leaders are unknown and the default is 16 nodes)")
-  private @Nullable Integer leaders;
+  private @Nullable Integer leaderFanout;
 
   @Option(
       names = "--ws",
       paramLabel = "URL",
       description =
           "WebSocket URL for slot notifications (default: derived from the first --rpc URL, whose port, if it has one, is increased by 1)")
-  private @Nullable String webSocket;
+  private @Nullable String webSocketUrl;
 
   @Option(
       names = "--commitment",
@@ -89,7 +89,7 @@ public final class LandingOptions {
       names = "--strict-leader-keys",
       description =
           "Send only to leaders whose TLS key is their identity key; this excludes Firedancer validators, which use a separate TLS key. Requires an RPC node")
-  private boolean strictKeys;
+  private boolean strictLeaderKeys;
 
   @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
   private boolean skipsPreflight;
@@ -100,9 +100,9 @@ public final class LandingOptions {
   /// uses that URL and prints it. The configuration's WebSocket URL is then used too, unless `--ws`
   /// is set.
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
-    if (urls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
-      urls = List.of(config.rpcUrl().get());
-      webSocket = webSocket == null ? config.webSocketUrl().orElse(null) : webSocket;
+    if (rpcUrls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
+      rpcUrls = List.of(config.rpcUrl().get());
+      webSocketUrl = webSocketUrl == null ? config.webSocketUrl().orElse(null) : webSocketUrl;
       messages.println(
           "using the RPC URL from the Solana CLI configuration "
               + config.file()
@@ -130,14 +130,14 @@ public final class LandingOptions {
 
   /// Whether an RPC node is configured.
   boolean hasRpc() {
-    return !urls.isEmpty();
+    return !rpcUrls.isEmpty();
   }
 
   private List<String> requireUrls() throws UserException {
-    if (urls.isEmpty()) {
+    if (rpcUrls.isEmpty()) {
       throw new UserException("no RPC node for blockhashes and transaction status: set --rpc URL");
     }
-    return urls;
+    return rpcUrls;
   }
 
   private RpcUrl primaryUrl() throws UserException {
@@ -153,7 +153,7 @@ public final class LandingOptions {
   LandingRules rules() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
     try {
-      return new LandingRules(fanOut, strictKeys, commitment);
+      return new LandingRules(fanOut, strictLeaderKeys, commitment);
     } catch (IllegalArgumentException e) {
       throw new UserException("--commitment: " + e.getMessage(), e);
     }
@@ -161,7 +161,7 @@ public final class LandingOptions {
 
   /// Returns the value of `--leaders`, or `defaultCount` if it is not set.
   private int leaderCount(int defaultCount) throws UserException {
-    int count = leaders == null ? defaultCount : leaders;
+    int count = leaderFanout == null ? defaultCount : leaderFanout;
     if (count < 1 || count > FanOut.MOST_LEADERS) {
       throw new UserException(
           "--leaders " + count + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
@@ -224,7 +224,7 @@ public final class LandingOptions {
     if (!hasEntrypoints()) {
       throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
     }
-    if (strictKeys) {
+    if (strictLeaderKeys) {
       throw new UserException(
           "--strict-leader-keys requires an RPC node: set --rpc URL, or omit the option");
     }
@@ -293,7 +293,8 @@ public final class LandingOptions {
       throws UserException {
     Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
     try {
-      sender.subscribeSlots(webSocket == null ? primaryUrl().webSocket() : URI.create(webSocket));
+      sender.subscribeSlots(
+          webSocketUrl == null ? primaryUrl().webSocket() : URI.create(webSocketUrl));
     } catch (IllegalArgumentException e) {
       sender.close();
       throw new UserException("--ws: " + e.getMessage(), e);

@@ -34,14 +34,14 @@ final class LinkOptions {
       names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
       description = "UDP address for gossip, which peers must reach (default: any free port)")
-  private @Nullable String gossipBind;
+  private @Nullable String gossipBindAddress;
 
   @Option(
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
           "UDP address on which to receive shreds, so that transactions are confirmed from the received blocks; requires --entrypoint. Public clusters send shreds to only one node per IP address")
-  private @Nullable String tvuBind;
+  private @Nullable String tvuBindAddress;
 
   /// Whether gossip entrypoints are configured.
   boolean hasEntrypoints() {
@@ -50,7 +50,7 @@ final class LinkOptions {
 
   /// Whether `--gossip-bind` or `--tvu-bind` is set.
   boolean hasBindAddress() {
-    return gossipBind != null || tvuBind != null;
+    return gossipBindAddress != null || tvuBindAddress != null;
   }
 
   /// Returns the default bind address: loopback if the first entrypoint is on loopback, otherwise
@@ -66,8 +66,8 @@ final class LinkOptions {
   /// Creates a cluster link for use without an RPC node. Transactions can then be confirmed only
   /// from received blocks, so `--tvu-bind` is set to [#defaultBindAddress] if it is absent.
   ClusterLink createLinkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
-    if (tvuBind == null) {
-      tvuBind = defaultBindAddress().toString();
+    if (tvuBindAddress == null) {
+      tvuBindAddress = defaultBindAddress().toString();
     }
     return createLink(identity, defaultBindAddress(), messages).orElseThrow();
   }
@@ -86,12 +86,12 @@ final class LinkOptions {
       return Optional.empty();
     }
     Endpoint gossipAddress =
-        gossipBind == null
+        gossipBindAddress == null
             ? defaultGossipAddress
-            : GossipNodeOptions.endpoint("--gossip-bind", gossipBind);
+            : GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress);
     Optional<Endpoint> tvuAddress = Optional.empty();
-    if (tvuBind != null) {
-      tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
+    if (tvuBindAddress != null) {
+      tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBindAddress));
     }
     List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
     // The empty arguments mean: no expected shred version, and no file that saves known peers.

@@ -58,27 +58,27 @@ public final class SendCommand implements Callable<Integer> {
       paramLabel = "FILE|TEXT|-",
       description =
           "Signed transactions: a file, - for standard input, or inline text; binary, base64, base58, hex or a JSON byte array; several on separate lines")
-  private List<String> transactions = List.of();
+  private List<String> transactionSources = List.of();
 
   @Option(
       names = "--json",
       description = "Print one JSON line per transaction, with its delivery history")
   private boolean json;
 
-  @Mixin private final IdentityOption identity = new IdentityOption();
-  @Mixin private final LandingOptions cluster = new LandingOptions();
-  @Mixin private final LeaderOptions leaders = new LeaderOptions();
-  @Mixin private final MasqueOptions masque = new MasqueOptions();
+  @Mixin private final IdentityOption identityOption = new IdentityOption();
+  @Mixin private final LandingOptions landingOptions = new LandingOptions();
+  @Mixin private final LeaderOptions leaderOptions = new LeaderOptions();
+  @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
   public Integer call() throws UserException {
     List<TransactionView> parsedTransactions = new ArrayList<>();
-    for (String transaction : transactions) {
+    for (String transaction : transactionSources) {
       parsedTransactions.addAll(TransactionFiles.transactions(transaction, System.in));
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
-    cluster.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
+    landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
     // Each delivery step is printed only for a single transaction, and not with --json.
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1
@@ -87,22 +87,22 @@ public final class SendCommand implements Callable<Integer> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
               out.flush();
             };
-    if (!cluster.hasRpc()) {
+    if (!landingOptions.hasRpc()) {
       return sendWithoutRpc(parsedTransactions, stepListener, out, messages);
     }
-    if (leaders.isSet()) {
+    if (leaderOptions.isSet()) {
       throw new UserException(
           "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc");
     }
-    try (RpcClient client = cluster.createRpcClient();
-        MasqueOptions.Outbound outbound = masque.open(messages)) {
+    try (RpcClient client = landingOptions.createRpcClient();
+        MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
-          cluster.startSender(
+          landingOptions.startSender(
               rpc,
-              cluster.createLink(messages),
+              landingOptions.createLink(messages),
               outbound.egress(),
-              identity.keypair(),
+              identityOption.keypair(),
               stepListener,
               messages::println)) {
         return sendWithRpc(parsedTransactions, rpc, landing, out);
@@ -119,12 +119,12 @@ public final class SendCommand implements Callable<Integer> {
       PrintWriter out,
       PrintWriter messages)
       throws UserException {
-    try (MasqueOptions.Outbound outbound = masque.open(messages);
+    try (MasqueOptions.Outbound outbound = masqueOptions.open(messages);
         Broadcast broadcast =
-            cluster.startBroadcast(
-                leaders.slotLeaders(),
+            landingOptions.startBroadcast(
+                leaderOptions.slotLeaders(),
                 outbound.egress(),
-                identity.keypair(),
+                identityOption.keypair(),
                 stepListener,
                 messages)) {
       List<Signature> signatures = firstSignatures(parsedTransactions);
@@ -172,7 +172,7 @@ public final class SendCommand implements Callable<Integer> {
       throws UserException, RpcException {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
-    LandingRules rules = cluster.rules();
+    LandingRules rules = landingOptions.rules();
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
@@ -180,7 +180,7 @@ public final class SendCommand implements Callable<Integer> {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
       if (status == null) {
-        cluster.preflight(rpc, parsedTransactions.get(i).bytes());
+        landingOptions.preflight(rpc, parsedTransactions.get(i).bytes());
       }
       if (status != null && rules.isSatisfiedBy(status.commitment())) {
         landing.landedBefore(signature, status);

@@ -60,14 +60,14 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       names = "--identity",
       paramLabel = "KEYPAIR",
       description = "Keypair file of the sender and fee payer (default: the Solana CLI's keypair)")
-  private @Nullable Path identity;
+  private @Nullable Path identityFile;
 
   @Option(
       names = "--to",
       paramLabel = "PUBKEY",
       required = true,
       description = "Recipient's address")
-  private String to = "";
+  private String recipientAddress = "";
 
   @Option(
       names = "--lamports",
@@ -81,55 +81,55 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       paramLabel = "N",
       defaultValue = "1",
       description = "Number of transfers, 1 to 50000 (default ${DEFAULT-VALUE})")
-  private int count;
+  private int transferCount;
 
   @Option(
       names = "--rate",
       paramLabel = "TPS",
       defaultValue = "500",
       description = "Transfers per second (default ${DEFAULT-VALUE})")
-  private int rate;
+  private int transfersPerSecond;
 
   @Option(
       names = "--json",
       description = "Print one JSON line per transaction, with its delivery history")
   private boolean json;
 
-  @Mixin private final LandingOptions cluster = new LandingOptions();
-  @Mixin private final MasqueOptions masque = new MasqueOptions();
+  @Mixin private final LandingOptions landingOptions = new LandingOptions();
+  @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
   public Integer call() throws UserException {
-    if (count < 1 || count > MAX_COUNT || rate < 1 || lamports < 0) {
+    if (transferCount < 1 || transferCount > MAX_COUNT || transfersPerSecond < 1 || lamports < 0) {
       throw new UserException(
           "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
     }
     SolanaConfig config = SolanaConfig.ofCurrentUser();
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
-    cluster.applyDefaults(config, messages);
+    landingOptions.applyDefaults(config, messages);
     Pubkey recipient;
     try {
-      recipient = Pubkey.fromBase58(to);
+      recipient = Pubkey.fromBase58(recipientAddress);
     } catch (IllegalArgumentException e) {
       throw new UserException("--to: " + e.getMessage(), e);
     }
     PrintWriter out = spec.commandLine().getOut();
     // Each delivery step is printed only for a single transfer, and not with --json.
     HistoryListener stepListener =
-        count == 1 && !json
+        transferCount == 1 && !json
             ? (signature, step, detail) -> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
               out.flush();
             }
             : HistoryListener.NONE;
-    try (RpcClient client = cluster.createRpcClient();
-        MasqueOptions.Outbound outbound = masque.open(messages)) {
+    try (RpcClient client = landingOptions.createRpcClient();
+        MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
-          cluster.startSender(
+          landingOptions.startSender(
               rpc,
-              cluster.createLink(messages),
+              landingOptions.createLink(messages),
               outbound.egress(),
               payer,
               stepListener,
@@ -141,8 +141,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   private Keypair loadPayer(SolanaConfig config, PrintWriter messages) throws UserException {
-    if (identity != null) {
-      return TransactionFiles.keypair("--identity", identity);
+    if (identityFile != null) {
+      return TransactionFiles.keypair("--identity", identityFile);
     }
     Path file =
         config
@@ -160,13 +160,15 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throws UserException {
     TransactionSigner signer =
         TransactionSigner.of(
-            count <= MAX_JDK_SIGNATURES ? Ed25519Signer.ofJdk(payer) : new Ed25519Signer(payer));
+            transferCount <= MAX_JDK_SIGNATURES
+                ? Ed25519Signer.ofJdk(payer)
+                : new Ed25519Signer(payer));
     BlockhashCache blockhashes = new BlockhashCache(rpc);
     SecureRandom random = new SecureRandom();
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
-    for (int i = 0; i < count; i++) {
-      long dueNs = startNs + i * NS_PER_SECOND / rate;
+    for (int i = 0; i < transferCount; i++) {
+      long dueNs = startNs + i * NS_PER_SECOND / transfersPerSecond;
       while (System.nanoTime() - dueNs < 0) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
@@ -175,7 +177,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
           signTransfer(signer, recipient, randomReference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
-        cluster.preflight(rpc, transfer.toByteArray());
+        landingOptions.preflight(rpc, transfer.toByteArray());
       }
       Signature signature = transfer.signatures().getFirst();
       signatures.add(signature);
@@ -207,11 +209,11 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     while (landing.unconfirmedCount() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    LandingReport report = new LandingReport(landing, signatures, cluster.rules());
+    LandingReport report = new LandingReport(landing, signatures, landingOptions.rules());
     if (json) {
       report.printJson(out);
     } else {
-      if (count == 1) {
+      if (transferCount == 1) {
         out.println("signature  " + signatures.getFirst());
       }
       report.printText(out);
@@ -221,14 +223,14 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Caches the latest blockhash for five seconds.
   static final class BlockhashCache {
-    private static final long REFRESH_NS = 5 * NS_PER_SECOND;
+    private static final long REFRESH_INTERVAL_NS = 5 * NS_PER_SECOND;
 
     /// The estimated number of slots per block. A blockhash expires by block height, so skipped
     /// slots extend its lifetime as measured in slots.
     private static final double SLOTS_PER_BLOCK = 1.1;
 
     private final ClusterRpc rpc;
-    private long fetchedNs;
+    private long fetchedAtNs;
     private Optional<CachedBlockhash> cached = Optional.empty();
 
     /// A recent blockhash and its expiry.
@@ -245,7 +247,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     ///
     /// @throws UserException if the request fails and no blockhash is cached
     CachedBlockhash current() throws UserException {
-      if (cached.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
+      if (cached.isPresent() && System.nanoTime() - fetchedAtNs < REFRESH_INTERVAL_NS) {
         return cached.get();
       }
       try {
@@ -255,7 +257,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
             Optional.of(
                 new CachedBlockhash(
                     latest.blockhash(), rpc.slot() + (long) (remainingBlocks * SLOTS_PER_BLOCK)));
-        fetchedNs = System.nanoTime();
+        fetchedAtNs = System.nanoTime();
       } catch (RpcException e) {
         if (cached.isEmpty()) {
           throw new UserException(String.valueOf(e.getMessage()), e);
@@ -269,6 +271,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   /// if `--identity` is set.
   @Override
   public List<?> validate() throws UserException {
-    return identity == null ? List.of() : List.of(TransactionFiles.keypair("--identity", identity));
+    return identityFile == null
+        ? List.of()
+        : List.of(TransactionFiles.keypair("--identity", identityFile));
   }
 }

@@ -32,8 +32,8 @@ public final class BlockText {
   }
 
   /// Prints one block as text.
-  public static void print(PrintWriter out, DecodedBlock decoded) {
-    BlockSummary block = decoded.block();
+  public static void print(PrintWriter out, DecodedBlock decodedBlock) {
+    BlockSummary block = decodedBlock.block();
     Content content = block.content();
     out.printf(
         "slot %d  %s  parent %s  shred version %d%n",
@@ -50,7 +50,7 @@ public final class BlockText {
         block.shreds(),
         block.recovered(),
         block.duplicates(),
-        DecodedBlock.formatCounts(decoded.rejected()));
+        DecodedBlock.formatCounts(decodedBlock.rejected()));
     for (SetSummary set : block.fecSets()) {
       out.printf(
           "  FEC set %-5d %d data, %d code  root %s  after %s%s%s%n",

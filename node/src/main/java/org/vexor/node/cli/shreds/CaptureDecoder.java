@@ -27,7 +27,7 @@ public final class CaptureDecoder {
   private final BlockAssembler assembler;
   private final List<BlockSummary> blocks = new ArrayList<>();
   private final Map<ShredRefusal, Integer> invalidShredCounts = new EnumMap<>(ShredRefusal.class);
-  private final Map<Long, Integer> badSignaturesBySlot = new TreeMap<>();
+  private final Map<Long, Integer> badSignatureCountsBySlot = new TreeMap<>();
 
   /// How often the assembler has returned each outcome (such as accepted or duplicate) for a shred.
   private final Map<ShredFate, Integer> outcomeCounts = new EnumMap<>(ShredFate.class);
@@ -98,7 +98,7 @@ public final class CaptureDecoder {
     if (!shred.isLegacy()) {
       hasher.root(shred, merkleRoot, 0);
       if (!passesLeaderCheck()) {
-        badSignaturesBySlot.merge(shred.slot(), 1, Integer::sum);
+        badSignatureCountsBySlot.merge(shred.slot(), 1, Integer::sum);
         return;
       }
     }
@@ -120,11 +120,11 @@ public final class CaptureDecoder {
     return new DecodedBlock(
         block,
         leaderCheck.map(LeaderCheck::leader),
-        badSignaturesBySlot.getOrDefault(block.slot(), 0));
+        badSignatureCountsBySlot.getOrDefault(block.slot(), 0));
   }
 
   /// Counts, by reason, the dropped shreds that are not included in any block's own counts. This
-  /// removes the blocks' slots from [#badSignaturesBySlot], so it must be called after
+  /// removes the blocks' slots from [#badSignatureCountsBySlot], so it must be called after
   /// [#toDecodedBlock].
   private Map<String, Integer> countDropsWithoutBlock() {
     var dropCounts = new TreeMap<String, Integer>();
@@ -140,9 +140,9 @@ public final class CaptureDecoder {
           .forEach(
               (outcome, count) ->
                   dropCounts.merge(DecodedBlock.lowerCaseName(outcome), -count, Integer::sum));
-      badSignaturesBySlot.remove(block.slot());
+      badSignatureCountsBySlot.remove(block.slot());
     }
-    badSignaturesBySlot
+    badSignatureCountsBySlot
         .values()
         .forEach(count -> dropCounts.merge(DecodedBlock.BAD_SIGNATURE, count, Integer::sum));
     dropCounts.values().removeIf(count -> count <= 0);

@@ -43,14 +43,14 @@ final class ReplayCommand implements Callable<Integer> {
       required = true,
       paramLabel = "HOST:PORT",
       description = "Destination UDP address, such as 127.0.0.1:9004")
-  private String to;
+  private String destinationArgument;
 
   @Option(
       names = "--rate",
       paramLabel = "PPS",
       defaultValue = DEFAULT_RATE,
       description = "Datagrams per second; 0 is unlimited (default ${DEFAULT-VALUE})")
-  private int rate;
+  private int datagramsPerSecond;
 
   @Option(
       names = "--loss",
@@ -58,7 +58,7 @@ final class ReplayCommand implements Callable<Integer> {
       defaultValue = "0",
       description =
           "Fraction of the datagrams to omit as injected packet loss, 0 to 1 (default ${DEFAULT-VALUE})")
-  private double loss;
+  private double lossFraction;
 
   @Option(names = "--shuffle", description = "Send the datagrams in random order")
   private boolean shuffle;
@@ -72,15 +72,15 @@ final class ReplayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    if (rate < 0) {
-      throw usageError("--rate " + rate + ": must not be negative");
+    if (datagramsPerSecond < 0) {
+      throw usageError("--rate " + datagramsPerSecond + ": must not be negative");
     }
-    if (!(loss >= 0 && loss <= 1)) {
-      throw usageError("--loss " + loss + ": must be between 0 and 1");
+    if (!(lossFraction >= 0 && lossFraction <= 1)) {
+      throw usageError("--loss " + lossFraction + ": must be between 0 and 1");
     }
     Endpoint destination = destination();
     var datagrams = CaptureFiles.readAll(file, spec.commandLine().getErr());
-    ReplayPlan plan = ReplayPlan.create(datagrams, loss, shuffle, seed);
+    ReplayPlan plan = ReplayPlan.create(datagrams, lossFraction, shuffle, seed);
     long startNs = System.nanoTime();
     TrafficCounters counters = send(plan, destination);
     double seconds = (System.nanoTime() - startNs) / 1e9;
@@ -100,12 +100,13 @@ final class ReplayCommand implements Callable<Integer> {
   private Endpoint destination() {
     Endpoint destination;
     try {
-      destination = Endpoint.parse(to);
+      destination = Endpoint.parse(destinationArgument);
     } catch (IllegalArgumentException e) {
       throw usageError("--to: " + e.getMessage());
     }
     if (destination.port() == 0) {
-      throw usageError("--to " + to + ": cannot send to port 0; use the receiver's port");
+      throw usageError(
+          "--to " + destinationArgument + ": cannot send to port 0; use the receiver's port");
     }
     return destination;
   }
@@ -125,7 +126,7 @@ final class ReplayCommand implements Callable<Integer> {
       PacketPort port =
           engine.open(PortOptions.bind(destination.anyLocal()), (from, datagram) -> {});
       new PacedSender(engine, port, System::nanoTime, LockSupport::parkNanos)
-          .send(plan.datagrams(), destination, rate);
+          .send(plan.datagrams(), destination, datagramsPerSecond);
       return port.counters();
     } catch (PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -39,12 +39,12 @@ public final class StatusCommand implements Callable<Integer> {
       description =
           "Status socket of the process (default: the socket of the current user's running"
               + " node, if there is exactly one)")
-  private @Nullable Path socket;
+  private @Nullable Path socketPath;
 
   @Option(
       names = "--check",
       description = "Exit with status 1 if a component is degraded, or off although it is needed")
-  private boolean check;
+  private boolean failIfUnhealthy;
 
   @Spec private CommandSpec spec;
 
@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
     try {
-      JsonNode status = StatusClient.query(socket == null ? StatusClient.find() : socket);
+      JsonNode status = StatusClient.query(socketPath == null ? StatusClient.find() : socketPath);
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
       // A component whose JSON has no "healthy" field counts as healthy unless it is degraded.
@@ -64,7 +64,7 @@ public final class StatusCommand implements Callable<Integer> {
                   row ->
                       !row.path("healthy")
                           .asBoolean(!row.path("state").asText().equals("degraded")));
-      return check && isUnhealthy ? 1 : 0;
+      return failIfUnhealthy && isUnhealthy ? 1 : 0;
     } catch (StatusException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

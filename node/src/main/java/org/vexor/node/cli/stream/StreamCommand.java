@@ -65,12 +65,11 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       names = "--account",
       paramLabel = "PUBKEY",
       split = ",",
-      description =
-          "Print only transactions that use one of these accounts (default: all)")
+      description = "Print only transactions that use one of these accounts (default: all)")
   private List<String> accounts = List.of();
 
   @Option(names = "--votes", description = "Include vote transactions")
-  private boolean votes;
+  private boolean includeVotes;
 
   @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
@@ -88,7 +87,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       paramLabel = "FILE",
       converter = InputFile.class,
       description = "PEM file with the CA certificates to trust (default: the system's)")
-  private @Nullable Path ca;
+  private @Nullable Path caFile;
 
   @Spec private CommandSpec spec;
 
@@ -113,7 +112,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     InetSocketAddress server = serverAddress();
     Optional<String> token = readToken();
     if (!url.startsWith("https:")) {
-      if (ca != null) {
+      if (caFile != null) {
         throw new UserException("--ca requires an https:// URL");
       }
       return new GrpcClient(server, InsecureChannelCredentials.create(), token);
@@ -123,14 +122,14 @@ public final class StreamCommand implements Callable<Integer>, Validated {
 
   private ChannelCredentials tlsCredentials() throws UserException {
     var tls = TlsChannelCredentials.newBuilder();
-    if (ca == null) {
+    if (caFile == null) {
       return tls.build();
     }
     try {
       KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
       trustStore.load(null, null);
       for (X509Certificate certificate :
-          ((PeerTrust.Authorities) PeerTrust.authorities(ca)).roots()) {
+          ((PeerTrust.Authorities) PeerTrust.authorities(caFile)).roots()) {
         trustStore.setCertificateEntry("ca" + trustStore.size(), certificate);
       }
       var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -184,7 +183,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     // "vexor" is an arbitrary name for each filter. Inter-slot updates add slot statuses such as
     // completed and dead.
     return SubscribeDeshredRequest.newBuilder()
-        .putDeshredTransactions("vexor", (votes ? filter : filter.setVote(false)).build())
+        .putDeshredTransactions("vexor", (includeVotes ? filter : filter.setVote(false)).build())
         .putSlots(
             "vexor", SubscribeRequestFilterSlots.newBuilder().setInterslotUpdates(true).build())
         .build();

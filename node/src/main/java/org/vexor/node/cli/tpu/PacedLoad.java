@@ -23,32 +23,37 @@ public final class PacedLoad {
   private static final long POLL_INTERVAL_NS = 100_000;
   private static final double NS_PER_SECOND = 1e9;
 
-  private final TransferLoad transfers;
+  private final TransferLoad transferGenerator;
   private final List<TpuTarget> targets;
-  private final int count;
-  private final int rate;
+  private final int transferCount;
+  private final int transfersPerSecond;
   private final Queue<SendRequest> presignedRequests = new ArrayDeque<>();
   private final int transactionBytes;
 
   /// Creates the load, and signs the first transfers in advance.
   ///
-  /// @param transfers generates the signed transfers
+  /// @param transferGenerator generates the signed transfers
   /// @param targets the servers to which every transfer is sent
-  /// @param count the number of transfers; at least 1
-  /// @param rate the number of transfers per second; 0 sends as fast as they are acknowledged
-  public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {
-    this.transfers = transfers;
+  /// @param transferCount the number of transfers; at least 1
+  /// @param transfersPerSecond the number of transfers per second; 0 sends as fast as they are
+  ///   acknowledged
+  public PacedLoad(
+      TransferLoad transferGenerator,
+      List<TpuTarget> targets,
+      int transferCount,
+      int transfersPerSecond) {
+    this.transferGenerator = transferGenerator;
     this.targets = List.copyOf(targets);
-    this.count = count;
-    this.rate = rate;
-    while (presignedRequests.size() < Math.min(count, MAX_PRESIGNED)) {
+    this.transferCount = transferCount;
+    this.transfersPerSecond = transfersPerSecond;
+    while (presignedRequests.size() < Math.min(transferCount, MAX_PRESIGNED)) {
       presignedRequests.add(signNextRequest());
     }
     this.transactionBytes = presignedRequests.element().transaction().length;
   }
 
   private SendRequest signNextRequest() {
-    Transaction transfer = transfers.next();
+    Transaction transfer = transferGenerator.next();
     // NO_LIMIT means that the request has no last valid slot.
     return SendRequest.of(
             transfer.signatures().getFirst(), transfer.toByteArray(), SendRequest.NO_LIMIT)
@@ -65,7 +70,7 @@ public final class PacedLoad {
   /// @return the seconds from the first to the last submission; always positive
   public double send(TransactionSender sender, long timeoutSeconds) {
     long startNs = System.nanoTime();
-    for (int sentCount = 0; sentCount < count; sentCount++) {
+    for (int sentCount = 0; sentCount < transferCount; sentCount++) {
       SendRequest next =
           presignedRequests.isEmpty() ? signNextRequest() : presignedRequests.remove();
       awaitNextSend(sender, startNs, sentCount);
@@ -82,13 +87,13 @@ public final class PacedLoad {
   /// Waits until the next transfer is due or, at an unlimited rate, until fewer than [#MAX_PENDING]
   /// are pending.
   private void awaitNextSend(TransactionSender sender, long startNs, int sentCount) {
-    if (rate == 0) {
+    if (transfersPerSecond == 0) {
       while (sender.pending() >= MAX_PENDING) {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       return;
     }
-    long dueNs = startNs + (long) (sentCount * (NS_PER_SECOND / rate));
+    long dueNs = startNs + (long) (sentCount * (NS_PER_SECOND / transfersPerSecond));
     long remainingNs = dueNs - System.nanoTime();
     while (remainingNs > 0) {
       LockSupport.parkNanos(remainingNs);

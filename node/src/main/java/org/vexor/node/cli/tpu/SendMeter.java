@@ -12,14 +12,15 @@ public final class SendMeter implements SendListener {
   private static final int SIGNIFICANT_DIGITS = 3;
 
   /// The highest value that the histograms can record. Longer times are recorded as this value.
-  private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MAX_RECORDABLE_NS = TimeUnit.MINUTES.toNanos(5);
 
-  private final Histogram queueingTimes = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
+  private final Histogram queueingTimes =
+      new ConcurrentHistogram(MAX_RECORDABLE_NS, SIGNIFICANT_DIGITS);
   private final Histogram acknowledgementTimes =
-      new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
+      new ConcurrentHistogram(MAX_RECORDABLE_NS, SIGNIFICANT_DIGITS);
 
   private static void record(Histogram histogram, long ns) {
-    histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
+    histogram.recordValue(Math.clamp(ns, 0, MAX_RECORDABLE_NS));
   }
 
   @Override

@@ -17,7 +17,7 @@ public final class ServeReport {
   private long elapsedSeconds;
 
   /// The total number of received transactions at the previous [#intervalReport].
-  private long previousTotal;
+  private long receivedAtLastReport;
 
   public ServeReport(TpuServer server, Pubkey identity) {
     this.server = server;
@@ -51,8 +51,8 @@ public final class ServeReport {
   public Optional<Object> intervalReport(boolean json) {
     elapsedSeconds++;
     long total = count(ServerEvent.RECEIVED);
-    long receivedLastSecond = total - previousTotal;
-    previousTotal = total;
+    long receivedLastSecond = total - receivedAtLastReport;
+    receivedAtLastReport = total;
     if (json) {
       return Optional.of(
           JsonNodeFactory.instance

@@ -57,14 +57,14 @@ final class TpuSendCommand implements Callable<Integer> {
       paramLabel = "[KEY@]HOST:PORT",
       description =
           "TPU QUIC addresses, each of which receives every transaction; with the prefix KEY@, the server must have the identity (public key) KEY")
-  private List<String> to = List.of();
+  private List<String> targetArguments = List.of();
 
   @Option(
       names = "--count",
       paramLabel = "N",
       defaultValue = "1",
       description = "Number of transactions to send (default ${DEFAULT-VALUE})")
-  private int count;
+  private int transactionCount;
 
   @Option(
       names = "--rate",
@@ -72,14 +72,14 @@ final class TpuSendCommand implements Callable<Integer> {
       defaultValue = "1000",
       description =
           "Transactions per second; 0 sends as fast as they are acknowledged (default ${DEFAULT-VALUE})")
-  private int rate;
+  private int transactionsPerSecond;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
       defaultValue = "0",
       description = "Transaction size in bytes, up to 4096 (default: the size of a plain transfer)")
-  private int size;
+  private int transactionSizeBytes;
 
   @Option(
       names = "--blockhash",
@@ -104,9 +104,9 @@ final class TpuSendCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
-  @Mixin private final IdentityOption identity = new IdentityOption();
-  @Mixin private final BackendOptions backend = new BackendOptions();
-  @Mixin private final MasqueOptions masque = new MasqueOptions();
+  @Mixin private final IdentityOption identityOption = new IdentityOption();
+  @Mixin private final BackendOptions backendOptions = new BackendOptions();
+  @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   /// The latest connection error of each target that has not connected since that error, keyed by
   /// the target's address.
@@ -116,17 +116,17 @@ final class TpuSendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    if (count < 1 || rate < 0 || waitSeconds < 0) {
+    if (transactionCount < 1 || transactionsPerSecond < 0 || waitSeconds < 0) {
       throw new ParameterException(
           spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
     }
     List<TpuTarget> targets = parseTargets();
-    Keypair keypair = identity.keypair();
+    Keypair keypair = identityOption.keypair();
     PacedLoad load = createLoad(keypair, targets);
     InetSocketAddress localAddress =
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
     Selection backendSelection =
-        backend.selection(Endpoint.of(localAddress), EngineOptions.DEFAULT);
+        backendOptions.selection(Endpoint.of(localAddress), EngineOptions.DEFAULT);
     var meter = new SendMeter();
     SendResult result = send(load, targets, keypair, localAddress, backendSelection, meter);
     var report =
@@ -142,7 +142,7 @@ final class TpuSendCommand implements Callable<Integer> {
     connectErrors.forEach(
         (address, reason) -> messages.println("no connection to " + address + ": " + reason));
     messages.flush();
-    return result.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
+    return result.counters().acknowledged() >= (long) transactionCount * targets.size() ? 0 : 1;
   }
 
   /// Records the error when connecting to a target fails, and removes it when the target connects.
@@ -174,7 +174,7 @@ final class TpuSendCommand implements Callable<Integer> {
       SendMeter meter)
       throws UserException {
     // The sender uses 1 event loop and 1 local UDP port.
-    try (MasqueOptions.Outbound outbound = masque.open(spec.commandLine().getErr());
+    try (MasqueOptions.Outbound outbound = masqueOptions.open(spec.commandLine().getErr());
         PortLoops loops =
             busyPoll
                 ? PortLoops.startBusyPolling(
@@ -200,8 +200,8 @@ final class TpuSendCommand implements Callable<Integer> {
 
   private PacedLoad createLoad(Keypair keypair, List<TpuTarget> targets) throws UserException {
     try {
-      var transfers = new TransferLoad(keypair, Hash.fromBase58(blockhash), size);
-      return new PacedLoad(transfers, targets, count, rate);
+      var transfers = new TransferLoad(keypair, Hash.fromBase58(blockhash), transactionSizeBytes);
+      return new PacedLoad(transfers, targets, transactionCount, transactionsPerSecond);
     } catch (IllegalArgumentException e) {
       throw new UserException("--size or --blockhash: " + e.getMessage(), e);
     }
@@ -214,15 +214,15 @@ final class TpuSendCommand implements Callable<Integer> {
   private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)
-        .withPending(count)
-        .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), rate))
+        .withPending(transactionCount)
+        .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), transactionsPerSecond))
         .withUnreachableTimeout(Duration.ofSeconds(Math.max(1, waitSeconds)))
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }
 
   private List<TpuTarget> parseTargets() throws UserException {
     var targets = new ArrayList<TpuTarget>();
-    for (String text : to) {
+    for (String text : targetArguments) {
       int atSignIndex = text.indexOf('@');
       try {
         Pubkey key =

@@ -57,7 +57,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       required = true,
       paramLabel = "ADDR:PORT",
       description = "UDP listen address; port 0 selects a free port")
-  private String bind = "";
+  private String listenArgument = "";
 
   @Option(
       names = "--stakes",
@@ -71,7 +71,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       paramLabel = "N",
       defaultValue = "0",
       description = "Exit after this many seconds (default: run until stopped)")
-  private int seconds;
+  private int durationSeconds;
 
   @Option(
       names = "--connections-per-minute",
@@ -79,7 +79,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       defaultValue = "8",
       description =
           "Rate limit for new connections per IP address and minute (default ${DEFAULT-VALUE}, as in Agave)")
-  private int perMinute;
+  private int connectionsPerMinute;
 
   @Option(
       names = "--connections-per-peer",
@@ -87,7 +87,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       defaultValue = "0",
       description =
           "Maximum concurrent connections per peer (default: 16 per staked identity, 8 per unstaked address)")
-  private int perPeer;
+  private int connectionsPerPeer;
 
   @Option(
       names = "--cores",
@@ -106,15 +106,15 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
 
-  @Mixin private final IdentityOption identity = new IdentityOption();
-  @Mixin private final BackendOptions backend = new BackendOptions();
+  @Mixin private final IdentityOption identityOption = new IdentityOption();
+  @Mixin private final BackendOptions backendOptions = new BackendOptions();
 
   TpuServeCommand() {}
 
   @Override
   public Integer call() throws UserException {
     Endpoint listenAddress = parseListenAddress();
-    Keypair keypair = identity.keypair();
+    Keypair keypair = identityOption.keypair();
     Stakes stakes = readStakes();
     Selection selection = selectBackend(listenAddress);
     try (PortLoops loops =
@@ -144,7 +144,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }
-    Selection selection = backend.selection(listenAddress, EngineOptions.DEFAULT);
+    Selection selection = backendOptions.selection(listenAddress, EngineOptions.DEFAULT);
     if (cores > 1 && selection.wanted() == Wanted.AF_XDP) {
       throw new UserException(
           "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
@@ -156,7 +156,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   private Endpoint parseListenAddress() throws UserException {
     try {
-      return Endpoint.parse(bind);
+      return Endpoint.parse(listenArgument);
     } catch (IllegalArgumentException e) {
       throw new UserException("--listen: " + e.getMessage(), e);
     }
@@ -171,17 +171,19 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   }
 
   private ServerLimits limits() throws UserException {
-    if (perMinute < 1 || perPeer < 0 || seconds < 0) {
+    if (connectionsPerMinute < 1 || connectionsPerPeer < 0 || durationSeconds < 0) {
       throw new UserException(
           "--connections-per-minute must be at least 1; --connections-per-peer and --seconds must not be negative");
     }
     ServerLimits limits =
         ServerLimits.DEFAULT
             .withTransactionBytes(MAX_TRANSACTION_BYTES)
-            .withNewConnections(perMinute, ServerLimits.DEFAULT.newPerSecond());
+            .withNewConnections(connectionsPerMinute, ServerLimits.DEFAULT.newPerSecond());
     // 0 keeps the defaults. Any other value limits both staked identities and unstaked IP
     // addresses.
-    return perPeer == 0 ? limits : limits.withConnectionsOfOne(perPeer, perPeer);
+    return connectionsPerPeer == 0
+        ? limits
+        : limits.withConnectionsOfOne(connectionsPerPeer, connectionsPerPeer);
   }
 
   private void serve(TpuServer server, Keypair keypair) {
@@ -191,9 +193,9 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     out.println(json ? report.startJson() : report.startLine());
     out.flush();
     long startNs = System.nanoTime();
-    long endNs = startNs + TimeUnit.SECONDS.toNanos(seconds);
+    long endNs = startNs + TimeUnit.SECONDS.toNanos(durationSeconds);
     long nextReportNs = startNs + TimeUnit.SECONDS.toNanos(1);
-    while (!stop.isRequested() && (seconds == 0 || System.nanoTime() < endNs)) {
+    while (!stop.isRequested() && (durationSeconds == 0 || System.nanoTime() < endNs)) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
       if (System.nanoTime() >= nextReportNs) {
         nextReportNs += TimeUnit.SECONDS.toNanos(1);

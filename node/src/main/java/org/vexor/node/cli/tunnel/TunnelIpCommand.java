@@ -30,7 +30,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       defaultValue = "vexor%d",
       description =
           "Name of the TUN interface (default: the first unused name of vexor0, vexor1 and so on)")
-  private String name = "";
+  private String interfaceName = "";
 
   @Option(
       names = "--target",
@@ -59,7 +59,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       paramLabel = "ADDR",
       description =
           "Name server to query through the tunnel, set with systemd-resolved; repeatable")
-  private List<String> dns = List.of();
+  private List<String> nameServers = List.of();
 
   @Option(
       names = "--mtu",
@@ -67,7 +67,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       defaultValue = "1500",
       description =
           "Upper limit in bytes of the interface's MTU, which follows the tunnel's path MTU; at least 1280 (default: 1500)")
-  private int mtu;
+  private int maxMtu;
 
   @Option(
       names = "--ip-path",
@@ -75,7 +75,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       defaultValue = UriTemplate.DEFAULT_IP_PATH,
       description =
           "URI template path of the proxy's CONNECT-IP service (default: ${DEFAULT-VALUE})")
-  private String path = "";
+  private String templatePath = "";
 
   @Mixin private TunnelSession session = new TunnelSession();
 
@@ -90,7 +90,7 @@ final class TunnelIpCommand implements Callable<Integer> {
     List<Network> includedNetworks;
     try {
       // Only the path of the template is configured here, so the host is a placeholder.
-      template = UriTemplate.parseIp("https://proxy" + path);
+      template = UriTemplate.parseIp("https://proxy" + templatePath);
       scope =
           IpScope.of(Map.of("target", target, "ipproto", protocol))
               .orElseThrow(
@@ -100,16 +100,17 @@ final class TunnelIpCommand implements Callable<Integer> {
                               .formatted(target, protocol)));
       includedNetworks = routes.stream().map(Network::parse).toList();
       // Validate the addresses here, where a failure becomes a user error.
-      dns.forEach(InetAddress::ofLiteral);
+      nameServers.forEach(InetAddress::ofLiteral);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (mtu < 1_280) {
-      throw new UserException("--mtu " + mtu + ": must be at least 1280, the minimum of IPv6");
+    if (maxMtu < 1_280) {
+      throw new UserException("--mtu " + maxMtu + ": must be at least 1280, the minimum of IPv6");
     }
     var options =
-        new RouteOptions(includedNetworks, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
+        new RouteOptions(
+            includedNetworks, nameServers.stream().map(InetAddress::ofLiteral).toList(), maxMtu);
     return session.runWithMarkedSockets(
-        (proxy, events) -> new IpMode(proxy, events, name, template, scope, options));
+        (proxy, events) -> new IpMode(proxy, events, interfaceName, template, scope, options));
   }
 }

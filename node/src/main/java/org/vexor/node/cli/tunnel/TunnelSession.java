@@ -56,7 +56,7 @@ final class TunnelSession {
       paramLabel = "N",
       defaultValue = "0",
       description = "Exit after this many seconds (default: run until stopped)")
-  private int seconds;
+  private int durationSeconds;
 
   @Option(names = "--json", description = "Print events as JSON lines")
   private boolean json;
@@ -115,8 +115,9 @@ final class TunnelSession {
                     proxyClient.transport().loops(),
                     "masque-tcp",
                     proxyClient.tcpLoops()))) {
-      long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      tunnel.run(() -> stop.isRequested() || (seconds != 0 && System.nanoTime() - endNs >= 0));
+      long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(durationSeconds);
+      tunnel.run(
+          () -> stop.isRequested() || (durationSeconds != 0 && System.nanoTime() - endNs >= 0));
       printSummary(tunnel.figures());
     }
   }

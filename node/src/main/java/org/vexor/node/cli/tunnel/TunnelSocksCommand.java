@@ -48,7 +48,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       defaultValue = "1024",
       description =
           "Maximum number of TCP connections; the same limit applies separately to the UDP flows of each SOCKS UDP association (default: ${DEFAULT-VALUE})")
-  private int tunnels;
+  private int maxTunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();
 
@@ -56,8 +56,8 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    if (tunnels < 1) {
-      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
+    if (maxTunnels < 1) {
+      throw new UserException("--tunnels " + maxTunnels + ": must be at least 1");
     }
     Endpoint listenAddress;
     Optional<SocksLogin> login;
@@ -76,7 +76,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
               + " is not a loopback address, so authentication is required: set --socks-auth");
     }
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
-    var limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
+    var limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
     return session.run(
         (proxy, events) -> new SocksMode(proxy, events, listenAddress, limits, login));
   }

@@ -26,13 +26,13 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       paramLabel = "CIDR",
       description =
           "Tunnel only traffic to this network; repeatable (default: all traffic that takes the default route)")
-  private List<String> routes = List.of();
+  private List<String> includedDestinations = List.of();
 
   @Option(
       names = "--except",
       paramLabel = "CIDR",
       description = "Do not tunnel traffic to this network; repeatable")
-  private List<String> exceptions = List.of();
+  private List<String> excludedDestinations = List.of();
 
   @Option(
       names = "--tunnels",
@@ -40,7 +40,7 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       defaultValue = "4096",
       description =
           "Maximum number of TCP connections; the same limit applies separately to UDP flows (default: ${DEFAULT-VALUE})")
-  private int tunnels;
+  private int maxTunnels;
 
   @Option(
       names = "--no-containers",
@@ -60,11 +60,11 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     List<Network> excludedNetworks;
     FrontLimits limits;
     try {
-      includedNetworks = routes.stream().map(Network::parse).toList();
-      excludedNetworks = exceptions.stream().map(Network::parse).toList();
+      includedNetworks = includedDestinations.stream().map(Network::parse).toList();
+      excludedNetworks = excludedDestinations.stream().map(Network::parse).toList();
       // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP
       // flow.
-      limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
+      limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

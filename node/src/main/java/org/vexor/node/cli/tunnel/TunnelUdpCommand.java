@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class TunnelUdpCommand implements Callable<Integer> {
   /// One `--listen` address, and the `--target` to which its datagrams are forwarded.
-  static final class Pair {
+  static final class PortForward {
     @Option(
         names = "--target",
         paramLabel = "HOST:PORT",
@@ -41,7 +41,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
   }
 
   @ArgGroup(exclusive = false, multiplicity = "1..*")
-  private List<Pair> pairs = new ArrayList<>();
+  private List<PortForward> portForwards = new ArrayList<>();
 
   @Option(
       names = "--tunnels",
@@ -49,7 +49,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
       defaultValue = "1024",
       description =
           "Maximum number of tunnels per --listen port, one for each local sender; at the limit, the least recently used tunnel is closed (default: ${DEFAULT-VALUE})")
-  private int tunnels;
+  private int maxTunnelsPerPort;
 
   @Mixin private TunnelSession session = new TunnelSession();
 
@@ -57,18 +57,19 @@ final class TunnelUdpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    if (tunnels < 1) {
-      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
+    if (maxTunnelsPerPort < 1) {
+      throw new UserException("--tunnels " + maxTunnelsPerPort + ": must be at least 1");
     }
     var ports = new ArrayList<UdpMode.Port>();
-    for (Pair pair : pairs) {
+    for (PortForward portForward : portForwards) {
       try {
-        ports.add(new UdpMode.Port(UdpTarget.of(pair.target), Endpoint.parse(pair.listen)));
+        ports.add(
+            new UdpMode.Port(UdpTarget.of(portForward.target), Endpoint.parse(portForward.listen)));
       } catch (IllegalArgumentException e) {
         throw new UserException(String.valueOf(e.getMessage()), e);
       }
     }
-    FrontLimits limits = FrontLimits.DEFAULT.withTunnels(tunnels);
+    FrontLimits limits = FrontLimits.DEFAULT.withTunnels(maxTunnelsPerPort);
     return session.run((proxy, events) -> new UdpMode(proxy, events, ports, limits));
   }
 }

@@ -24,9 +24,9 @@ import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
 /// Implements `vexor vote send` for Alpenglow consensus, in which votes are sent directly to the
-/// other validators. (In the older Tower consensus, votes are transactions.) This class opens
-/// the vote history (the record of sent votes, which prevents double votes), fetches the validator
-/// set, joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
+/// other validators. (In the older Tower consensus, votes are transactions.) This class opens the
+/// vote history (the record of sent votes, which prevents double votes), fetches the validator set,
+/// joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
 final class AlpenglowVoteRunner {
   private final LandingOptions clusterOptions;
   private final PrintWriter out;

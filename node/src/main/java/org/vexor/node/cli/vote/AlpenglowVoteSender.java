@@ -40,7 +40,7 @@ public final class AlpenglowVoteSender {
 
   /// How many times the vote is sent to each validator. A datagram may be lost, and a repeated vote
   /// is harmless.
-  private static final int COPIES = 3;
+  private static final int COPIES_PER_VALIDATOR = 3;
 
   /// How long the connection must stay open after the last copy for the vote to count as received.
   /// A validator that rejects a vote is expected to close the connection within this time.
@@ -175,7 +175,7 @@ public final class AlpenglowVoteSender {
     Map<Pubkey, Progress> progressByPeer = new HashMap<>();
     // Extend the deadline, so that a validator that connected at the last moment still gets all
     // copies and has time to reject the vote.
-    long endNs = deadlineNs + (COPIES + 1) * SEND_INTERVAL_NS + REJECTION_WAIT_NS;
+    long endNs = deadlineNs + (COPIES_PER_VALIDATOR + 1) * SEND_INTERVAL_NS + REJECTION_WAIT_NS;
     while (true) {
       long nowNs = System.nanoTime();
       peers = addresses.get();
@@ -184,10 +184,10 @@ public final class AlpenglowVoteSender {
       Set<Pubkey> reached = new HashSet<>();
       for (Pubkey peer : peers.keySet()) {
         Progress peerProgress = progressByPeer.getOrDefault(peer, new Progress(0, nowNs));
-        if (peerProgress.copies() < COPIES && dialler.isReachable(peer)) {
+        if (peerProgress.copies() < COPIES_PER_VALIDATOR && dialler.isReachable(peer)) {
           dialler.send(peer, datagram);
           progressByPeer.put(peer, new Progress(peerProgress.copies() + 1, nowNs));
-        } else if (peerProgress.copies() == COPIES
+        } else if (peerProgress.copies() == COPIES_PER_VALIDATOR
             && nowNs - peerProgress.lastSentNs() >= REJECTION_WAIT_NS) {
           reached.add(peer);
         }

@@ -20,33 +20,35 @@ final class VoteContent {
       paramLabel = "FILE|BASE64",
       description =
           "Tower: existing vote transaction, of any vote account, whose vote (the TowerSync instruction data) is copied")
-  private @Nullable String like;
+  private @Nullable String towerVoteSource;
 
   @Option(
       names = "--notarize",
       paramLabel = "SLOT:BLOCK_ID",
       description = "Alpenglow: vote to notarize this block; 'vexor run' prints block IDs")
-  private @Nullable String notarize;
+  private @Nullable String notarizeArgument;
 
   @Option(
       names = "--finalize",
       paramLabel = "SLOT",
       description = "Alpenglow: vote to finalize the notarized block of this slot")
-  private @Nullable Long finalize;
+  private @Nullable Long finalizeSlot;
 
   @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: vote to skip this slot")
-  private @Nullable Long skip;
+  private @Nullable Long skipSlot;
 
   /// Returns the Alpenglow vote that the options specify, or empty if `--like` selects a Tower
   /// vote.
   Optional<Vote> alpenglowVote() throws UserException {
-    if (finalize != null) {
-      return Optional.of(Vote.of(VoteKind.FINALIZE, requireValidSlot("--finalize", finalize)));
+    if (finalizeSlot != null) {
+      return Optional.of(Vote.of(VoteKind.FINALIZE, requireValidSlot("--finalize", finalizeSlot)));
     }
-    if (skip != null) {
-      return Optional.of(Vote.of(VoteKind.SKIP, requireValidSlot("--skip", skip)));
+    if (skipSlot != null) {
+      return Optional.of(Vote.of(VoteKind.SKIP, requireValidSlot("--skip", skipSlot)));
     }
-    return notarize == null ? Optional.empty() : Optional.of(parseNotarize(notarize));
+    return notarizeArgument == null
+        ? Optional.empty()
+        : Optional.of(parseNotarize(notarizeArgument));
   }
 
   private static long requireValidSlot(String option, long slot) throws UserException {
@@ -72,7 +74,8 @@ final class VoteContent {
 
   /// Reads the Tower vote that `--like` specifies.
   VoteReading.Vote readTowerVote() throws UserException {
-    TransactionView view = TransactionFiles.transaction(like == null ? "" : like);
+    TransactionView view =
+        TransactionFiles.transaction(towerVoteSource == null ? "" : towerVoteSource);
     if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {
       return vote;
     }

@@ -69,13 +69,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       required = true,
       description =
           "Keypair file of the validator identity, which also pays the fee of a Tower vote")
-  private Path identity = Path.of("");
+  private Path identityFile = Path.of("");
 
   @Option(
       names = "--authorized-voter",
       paramLabel = "KEYPAIR",
       description = "Keypair file of the authorized voter (default: --identity)")
-  private @Nullable Path authorizedVoter;
+  private @Nullable Path authorizedVoterFile;
 
   @Option(
       names = "--vote-account",
@@ -85,31 +85,31 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   private String voteAccount = "";
 
   @ArgGroup(exclusive = true, multiplicity = "1")
-  private VoteContent content = new VoteContent();
+  private VoteContent voteOptions = new VoteContent();
 
   @Option(
       names = "--guard",
       paramLabel = "DIR",
       required = true,
       description = "Directory for the vote history, which prevents double votes")
-  private Path guardDirectory = Path.of("");
+  private Path historyDirectory = Path.of("");
 
   @Option(
       names = "--no-vote-udp",
       description = "Tower: do not send the vote over UDP; requires --vote-quic or --vote-gossip")
-  private boolean noUdp;
+  private boolean udpDisabled;
 
   @Option(
       names = "--vote-quic",
       description =
           "Tower: also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
-  private boolean quic;
+  private boolean quicEnabled;
 
   @Option(
       names = "--vote-gossip",
       description =
           "Tower: also push the vote to gossip; requires --entrypoint. The command joins gossip as --identity, so no other node may be running with that identity")
-  private boolean gossip;
+  private boolean gossipEnabled;
 
   @Option(
       names = "--timeout",
@@ -119,16 +119,16 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           "Alpenglow: how long to wait for validators to be found and connected (default ${DEFAULT-VALUE})")
   private int timeoutSeconds = 30;
 
-  @Mixin private final LandingOptions cluster = new LandingOptions();
-  @Mixin private final MasqueOptions masque = new MasqueOptions();
+  @Mixin private final LandingOptions landingOptions = new LandingOptions();
+  @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
   public Integer call() throws UserException {
-    Keypair identityKeypair = TransactionFiles.keypair("--identity", identity);
+    Keypair identityKeypair = TransactionFiles.keypair("--identity", identityFile);
     Keypair voter =
-        authorizedVoter == null
+        authorizedVoterFile == null
             ? identityKeypair
-            : TransactionFiles.keypair("--authorized-voter", authorizedVoter);
+            : TransactionFiles.keypair("--authorized-voter", authorizedVoterFile);
     Pubkey voteAccountKey;
     try {
       voteAccountKey = Pubkey.fromBase58(voteAccount);
@@ -139,62 +139,62 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
     }
     PrintWriter messages = spec.commandLine().getErr();
-    Optional<Vote> alpenglowVote = content.alpenglowVote();
+    Optional<Vote> alpenglowVote = voteOptions.alpenglowVote();
     if (alpenglowVote.isPresent()) {
-      masque.requireNoBypass();
-      masque.printWarnings(messages);
-      if (masque.enabledConfig().isPresent()) {
+      masqueOptions.requireNoBypass();
+      masqueOptions.printWarnings(messages);
+      if (masqueOptions.enabledConfig().isPresent()) {
         messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
       }
-      return new AlpenglowVoteRunner(cluster, spec.commandLine().getOut(), messages)
+      return new AlpenglowVoteRunner(landingOptions, spec.commandLine().getOut(), messages)
           .send(
               alpenglowVote.get(),
               identityKeypair,
               voter,
               voteAccountKey,
-              guardDirectory,
+              historyDirectory,
               Duration.ofSeconds(timeoutSeconds));
     }
-    VoteReading.Vote towerVote = content.readTowerVote();
-    if ((quic || gossip) && !cluster.hasEntrypoints()) {
+    VoteReading.Vote towerVote = voteOptions.readTowerVote();
+    if ((quicEnabled || gossipEnabled) && !landingOptions.hasEntrypoints()) {
       throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
     }
-    if (noUdp && !quic && !gossip) {
+    if (udpDisabled && !quicEnabled && !gossipEnabled) {
       throw new UserException(
           "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
     }
-    try (RpcClient client = cluster.createRpcClient();
-        MasqueOptions.Outbound outbound = masque.open(messages);
-        VoteGuard guard = VoteGuard.open(guardDirectory, voteAccountKey)) {
+    try (RpcClient client = landingOptions.createRpcClient();
+        MasqueOptions.Outbound outbound = masqueOptions.open(messages);
+        VoteGuard voteHistory = VoteGuard.open(historyDirectory, voteAccountKey)) {
       AlpenglowVoteRunner.requireTowerCluster(client);
-      if (guard.last().isEmpty()) {
-        AlpenglowVoteRunner.warnOfNewHistory(guardDirectory, messages);
+      if (voteHistory.last().isEmpty()) {
+        AlpenglowVoteRunner.warnOfNewHistory(historyDirectory, messages);
       }
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link =
-          cluster.createLink(gossip ? identityKeypair : Keypair.generate(), messages);
+          landingOptions.createLink(gossipEnabled ? identityKeypair : Keypair.generate(), messages);
       try (Landing landing =
-              cluster.startSender(
+              landingOptions.startSender(
                   rpc,
                   link,
                   outbound.egress(),
                   identityKeypair,
                   HistoryListener.NONE,
                   messages::println);
-          @Nullable VoteQuic quicSender = quic ? landing.votes(messages::println) : null;
-          VotePorts ports = new VotePorts(outbound.egress(), cluster.localAddress())) {
+          @Nullable VoteQuic quicSender = quicEnabled ? landing.votes(messages::println) : null;
+          VotePorts ports = new VotePorts(outbound.egress(), landingOptions.localAddress())) {
         VoteSender sender =
             new VoteSender(
                 new VoteSender.Voter(
                     TransactionSigner.of(identityKeypair),
                     TransactionSigner.of(voter),
                     voteAccountKey),
-                guard,
+                voteHistory,
                 nowNs -> landing.plan(),
                 new VoteWays(
-                    noUdp ? Optional.empty() : Optional.of(ports),
+                    udpDisabled ? Optional.empty() : Optional.of(ports),
                     Optional.ofNullable(quicSender),
-                    gossip ? link.map(ClusterLink::votes) : Optional.empty()));
+                    gossipEnabled ? link.map(ClusterLink::votes) : Optional.empty()));
         VoteOutcome outcome =
             sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
         return reportAndAwaitLanding(outcome, rpc, voteAccountKey);
@@ -240,7 +240,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                   + " for slot "
                   + delivery.slot());
         }
-        if (gossip) {
+        if (gossipEnabled) {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
         }
         out.flush();
@@ -285,11 +285,11 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   public List<?> validate() throws UserException {
     var keypairs = new ArrayList<Keypair>();
     // The path is empty if --identity is not set.
-    if (!identity.toString().isEmpty()) {
-      keypairs.add(TransactionFiles.keypair("--identity", identity));
+    if (!identityFile.toString().isEmpty()) {
+      keypairs.add(TransactionFiles.keypair("--identity", identityFile));
     }
-    if (authorizedVoter != null) {
-      keypairs.add(TransactionFiles.keypair("--authorized-voter", authorizedVoter));
+    if (authorizedVoterFile != null) {
+      keypairs.add(TransactionFiles.keypair("--authorized-voter", authorizedVoterFile));
     }
     return keypairs;
   }

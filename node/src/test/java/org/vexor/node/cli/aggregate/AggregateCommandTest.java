@@ -53,7 +53,7 @@ final class AggregateCommandTest {
       String url = aggregator.out().getLast().replaceFirst(".* ", "");
       assertTrue(url.startsWith("https://"), url);
       try (var node =
-          VexorProcess.startWith(
+          VexorProcess.startWithEnvironment(
               Map.of("SSL_CERT_FILE", pathOf("ca.pem")),
               "run",
               "--expected-shred-version=1",

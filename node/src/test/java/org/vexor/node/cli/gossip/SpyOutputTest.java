@@ -25,13 +25,15 @@ final class SpyOutputTest {
 
   private static final List<KnownContact> CONTACTS =
       List.of(
-          contact(1, new ClientVersion(4, 2, 2, 0, 0, AGAVE_CLIENT_ID), 5), contact(2, ClientVersion.VEXOR, 9));
+          contact(1, new ClientVersion(4, 2, 2, 0, 0, AGAVE_CLIENT_ID), 5),
+          contact(2, ClientVersion.VEXOR, 9));
 
   @Test
   void rowsAreFilteredAndSorted() {
     assertEquals(2, ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, NOW_MS).size());
     assertEquals(
-        "Agave", ContactRow.of(CONTACTS, "agave", ContactRow.Order.AGE, NOW_MS).getFirst().client());
+        "Agave",
+        ContactRow.of(CONTACTS, "agave", ContactRow.Order.AGE, NOW_MS).getFirst().client());
     assertEquals(
         "Vexor", ContactRow.of(CONTACTS, "", ContactRow.Order.STAKE, NOW_MS).getFirst().client());
     assertEquals(
@@ -71,7 +73,8 @@ final class SpyOutputTest {
   @Test
   void csvHasAColumnForEachSocket() {
     var text = new StringWriter();
-    ContactCsv.print(ContactRow.of(CONTACTS, "", ContactRow.Order.AGE, NOW_MS), new PrintWriter(text));
+    ContactCsv.print(
+        ContactRow.of(CONTACTS, "", ContactRow.Order.AGE, NOW_MS), new PrintWriter(text));
     List<String> lines = text.toString().lines().toList();
     assertEquals(3, lines.size());
     for (String line : lines) {

@@ -32,7 +32,7 @@ import org.vexor.solana.transaction.TransactionSigner;
 /// Tests the RPC methods that SDKs and `vexor run --rpc` call on a localnet.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LocalnetRpcTest {
-  private static final long SOL = 1_000_000_000;
+  private static final long ONE_SOL_IN_LAMPORTS = 1_000_000_000;
 
   private final RunningLocalnet cluster =
       new RunningLocalnet(
@@ -87,20 +87,22 @@ final class LocalnetRpcTest {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     Pubkey payee = Keypair.generate().publicKey();
     assertTrue(client.call("getAccountInfo", payer.pubkey().toString()).path("value").isNull());
-    RpcException unfunded = assertThrows(RpcException.class, () -> sendTransfer(payer, payee, SOL));
+    RpcException unfunded =
+        assertThrows(RpcException.class, () -> sendTransfer(payer, payee, ONE_SOL_IN_LAMPORTS));
     assertTrue(
         unfunded.toString().contains("Attempt to debit an account but found no record"),
         unfunded.toString());
 
-    JsonNode airdrop = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
+    JsonNode airdrop =
+        client.call("requestAirdrop", payer.pubkey().toString(), 2 * ONE_SOL_IN_LAMPORTS);
     cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
-    assertEquals(2 * SOL, processedBalance(payer.pubkey()));
-    cluster.awaitBlockWith(sendTransfer(payer, payee, SOL));
-    assertEquals(SOL, processedBalance(payee));
+    assertEquals(2 * ONE_SOL_IN_LAMPORTS, processedBalance(payer.pubkey()));
+    cluster.awaitBlockWith(sendTransfer(payer, payee, ONE_SOL_IN_LAMPORTS));
+    assertEquals(ONE_SOL_IN_LAMPORTS, processedBalance(payee));
     // The payer also paid a fee of 5,000 lamports.
-    assertEquals(SOL - 5_000, processedBalance(payer.pubkey()));
+    assertEquals(ONE_SOL_IN_LAMPORTS - 5_000, processedBalance(payer.pubkey()));
     RpcException insufficientFunds =
-        assertThrows(RpcException.class, () -> sendTransfer(payer, payee, SOL));
+        assertThrows(RpcException.class, () -> sendTransfer(payer, payee, ONE_SOL_IN_LAMPORTS));
     // Error 1 of the system program means insufficient funds.
     assertTrue(
         insufficientFunds.toString().contains("custom program error: 0x1"),
@@ -114,7 +116,7 @@ final class LocalnetRpcTest {
             .path("value");
     // The owner is the system program.
     assertEquals("11111111111111111111111111111111", account.path("owner").asText());
-    assertEquals(SOL, account.path("lamports").asLong());
+    assertEquals(ONE_SOL_IN_LAMPORTS, account.path("lamports").asLong());
   }
 
   @Test

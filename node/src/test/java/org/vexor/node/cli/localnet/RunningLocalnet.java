@@ -31,12 +31,12 @@ public final class RunningLocalnet implements AutoCloseable {
         public void slot(SlotReport report) {}
 
         @Override
-        public void skipped(long slot, int leader, long lateNs) {}
+        public void skipped(long slot, int leaderIndex, long lateNs) {}
       };
 
   private final Localnet localnet;
-  private final Thread thread;
-  private final RpcServer server;
+  private final Thread localnetThread;
+  private final RpcServer rpcServer;
 
   /// Starts three nodes with the default rules: Tower consensus and no account state, so that every
   /// valid transaction is included without being executed.
@@ -58,9 +58,9 @@ public final class RunningLocalnet implements AutoCloseable {
             System::nanoTime,
             System::currentTimeMillis,
             NO_OP_LISTENER);
-    thread = Thread.ofPlatform().daemon().unstarted(localnet::run);
-    thread.start();
-    server = startRpcServer();
+    localnetThread = Thread.ofPlatform().daemon().unstarted(localnet::run);
+    localnetThread.start();
+    rpcServer = startRpcServer();
   }
 
   /// Starts a JSON-RPC server for this localnet on a free port. The caller must close it.
@@ -104,20 +104,20 @@ public final class RunningLocalnet implements AutoCloseable {
 
   /// The JSON-RPC URL.
   public URI url() {
-    return URI.create("http://127.0.0.1:" + server.address().getPort());
+    return URI.create("http://127.0.0.1:" + rpcServer.address().getPort());
   }
 
   /// The WebSocket URL.
   public URI webSocket() {
-    return URI.create("ws://127.0.0.1:" + server.address().getPort());
+    return URI.create("ws://127.0.0.1:" + rpcServer.address().getPort());
   }
 
   @Override
   public void close() {
-    server.close();
+    rpcServer.close();
     localnet.stop();
     try {
-      thread.join(TIMEOUT_NS / 1_000_000);
+      localnetThread.join(TIMEOUT_NS / 1_000_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

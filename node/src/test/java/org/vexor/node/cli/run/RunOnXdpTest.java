@@ -37,7 +37,8 @@ final class RunOnXdpTest {
 
   @Test
   void completesBlocksAndReportsAfXdp() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
+    GeneratedCapture capture =
+        GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -64,7 +65,8 @@ final class RunOnXdpTest {
   /// datagram must be counted as either received or dropped.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 2 * SLOTS);
+    GeneratedCapture capture =
+        GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -73,8 +75,8 @@ final class RunOnXdpTest {
       node.terminate();
       long received = firstLoggedNumber("datagrams (\\d+) = .*", node).orElseThrow();
       // This line of the shutdown summary counts the datagrams dropped before they were received.
-      long lost = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
-      assertEquals(capture.shreds(), received + lost, node.err().toString());
+      long dropped = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
+      assertEquals(capture.shreds(), received + dropped, node.err().toString());
     }
   }
 
@@ -82,8 +84,8 @@ final class RunOnXdpTest {
   private long receivedOrDroppedCount() {
     try {
       JsonNode engine = status().path("engine");
-      long lost = engine.path("drops").valueStream().mapToLong(JsonNode::asLong).sum();
-      return engine.path("totals").path("received_packets").asLong() + lost;
+      long dropped = engine.path("drops").valueStream().mapToLong(JsonNode::asLong).sum();
+      return engine.path("totals").path("received_packets").asLong() + dropped;
     } catch (Exception e) {
       throw new AssertionError("no status", e);
     }
@@ -99,7 +101,8 @@ final class RunOnXdpTest {
 
   @Test
   void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
-    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
+    GeneratedCapture capture =
+        GeneratedCapture.write(tempDirectory.resolve("generated.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = startNode(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));

@@ -52,12 +52,12 @@ final class RunRpcProxyTest {
   private static final int SHRED_VERSION = 78;
 
   private final Keypair leader = Keypair.generate();
-  private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+  private final BlockingQueue<byte[]> receivedTransactions = new LinkedBlockingQueue<>();
 
   private void onTransaction(ByteBuffer transaction) {
     byte[] bytes = new byte[transaction.remaining()];
     transaction.get(bytes);
-    received.add(bytes);
+    receivedTransactions.add(bytes);
   }
 
   /// Starts the leader's gossip node, which advertises `tpu` as its TPU address.
@@ -156,7 +156,7 @@ final class RunRpcProxyTest {
     String signature = transaction.signatures().getFirst().toString();
     assertEquals(
         signature, client.call("sendTransaction", base64, Map.of("encoding", "base64")).asText());
-    byte[] arrived = received.poll(2, TimeUnit.MINUTES);
+    byte[] arrived = receivedTransactions.poll(2, TimeUnit.MINUTES);
     assertTrue(arrived != null, () -> "the leader did not receive the transaction; " + node.err());
     assertArrayEquals(transaction.toByteArray(), arrived);
     JsonNode statuses = client.call("getSignatureStatuses", List.of(signature)).path("value");

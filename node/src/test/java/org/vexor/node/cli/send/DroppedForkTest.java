@@ -64,13 +64,13 @@ final class DroppedForkTest {
                           .toList()));
 
   /// The blocks that the first node has seen, by slot, including those of dead forks.
-  private final Map<Long, SeenBlock> blocks = new ConcurrentHashMap<>();
+  private final Map<Long, SeenBlock> blocksBySlot = new ConcurrentHashMap<>();
 
   @Test
   void eachTransferLandsOnceOrExpires() throws Exception {
     try (RunningLocalnet cluster = new RunningLocalnet(OPTIONS);
         RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
-      cluster.localnet().view().onBlock(block -> blocks.put(block.slot(), block));
+      cluster.localnet().view().onBlock(block -> blocksBySlot.put(block.slot(), block));
       cluster.awaitBlock();
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
@@ -100,9 +100,9 @@ final class DroppedForkTest {
   /// Returns the block of `lastSlot` and all its ancestors, newest first.
   private List<SeenBlock> chain(long lastSlot) {
     List<SeenBlock> chain = new ArrayList<>();
-    for (SeenBlock block = blocks.get(lastSlot);
+    for (SeenBlock block = blocksBySlot.get(lastSlot);
         block != null;
-        block = blocks.get(block.parent())) {
+        block = blocksBySlot.get(block.parent())) {
       chain.add(block);
     }
     return chain;

@@ -40,7 +40,7 @@ final class SendCommandTest {
   }
 
   @Test
-  void withGossipOnlyItSendsToAllVotersButCannotConfirm() throws Exception {
+  void withGossipOnlyItSendsToAllValidatorsButCannotConfirm() throws Exception {
     try (RunningLocalnet cluster = new RunningLocalnet();
         IpEchoServer _ =
             IpEchoServer.start(

@@ -31,6 +31,7 @@ final class PacedSenderTest {
   /// An engine with 64 receive buffers and only 16 send buffers, so that its send queue fills up.
   private final PacketEngine senderEngine =
       network.engine(EngineOptions.DEFAULT.withMaxPayloadBytes(1472).withFrames(64, 16));
+
   private final PacketEngine receiverEngine = network.engine(EngineOptions.DEFAULT);
   private final List<byte[]> received = new ArrayList<>();
   private final PacketPort senderPort =
@@ -52,7 +53,7 @@ final class PacedSenderTest {
     receiverEngine.close();
   }
 
-  private int send(List<byte[]> datagrams, int perSecond) {
+  private int send(List<byte[]> datagrams, int datagramsPerSecond) {
     var sender =
         new PacedSender(
             senderEngine,
@@ -62,7 +63,7 @@ final class PacedSenderTest {
               nowNs += ns;
               receiverEngine.doWork();
             });
-    int sent = sender.send(datagrams, receiverPort.localEndpoint(), perSecond);
+    int sent = sender.send(datagrams, receiverPort.localEndpoint(), datagramsPerSecond);
     while (receiverEngine.doWork() > 0) {}
     return sent;
   }

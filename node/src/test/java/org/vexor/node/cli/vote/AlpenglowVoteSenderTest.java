@@ -38,22 +38,22 @@ import org.vexor.votor.voter.VoteHistory;
 final class AlpenglowVoteSenderTest {
   private static final int SHRED_VERSION = 5;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 9, Hash.ZERO);
+  private static final Vote NOTARIZE_VOTE = Vote.of(VoteKind.NOTARIZE, 9, Hash.ZERO);
 
   private final Keypair senderIdentity = Keypair.generate();
   private final Keypair voter = Keypair.generate();
   private final Keypair peerIdentity = Keypair.generate();
   private final RankMap validatorSet = createValidatorSet();
-  private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+  private final LinkedBlockingQueue<byte[]> receivedDatagrams = new LinkedBlockingQueue<>();
   private final PortLoops loops =
       PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-  private final VotorServer server =
+  private final VotorServer peerServer =
       VotorServer.start(
           loops,
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
           peerIdentity,
           senderIdentity.publicKey()::equals,
-          (_, datagram) -> received.add(datagram));
+          (_, datagram) -> receivedDatagrams.add(datagram));
 
   /// Returns the validator set of epoch 0, in which both validators have a stake of 50 and use
   /// their identity as their vote account.
@@ -73,7 +73,7 @@ final class AlpenglowVoteSenderTest {
 
   @AfterEach
   void closeAll() {
-    server.close();
+    peerServer.close();
     loops.close();
   }
 
@@ -81,22 +81,23 @@ final class AlpenglowVoteSenderTest {
       throws IOException {
     return new AlpenglowVoteSender(
             senderIdentity, authorizedVoter, history, SHRED_VERSION, validatorSet)
-        .send(vote, () -> Map.of(peerIdentity.publicKey(), server.localAddress()), TIMEOUT);
+        .send(vote, () -> Map.of(peerIdentity.publicKey(), peerServer.localAddress()), TIMEOUT);
   }
 
   @Test
   void sendsAVoteAndRefusesAConflictingOne() throws Exception {
     VoteHistory history = VoteHistory.inMemory();
     AlpenglowVoteSender.Outcome.Sent sent =
-        assertInstanceOf(AlpenglowVoteSender.Outcome.Sent.class, send(voter, history, NOTARIZE));
+        assertInstanceOf(
+            AlpenglowVoteSender.Outcome.Sent.class, send(voter, history, NOTARIZE_VOTE));
     assertEquals(1, sent.reached());
     assertEquals(50, sent.stakePercent());
     assertArrayEquals(
         VotorDatagrams.write(
-            NOTARIZE,
-            BlsSecretKey.derive(voter).sign(NOTARIZE.payload(SHRED_VERSION)),
+            NOTARIZE_VOTE,
+            BlsSecretKey.derive(voter).sign(NOTARIZE_VOTE.payload(SHRED_VERSION)),
             SHRED_VERSION),
-        received.poll(2, TimeUnit.MINUTES));
+        receivedDatagrams.poll(2, TimeUnit.MINUTES));
     AlpenglowVoteSender.Outcome.Refused refused =
         assertInstanceOf(
             AlpenglowVoteSender.Outcome.Refused.class,
@@ -114,11 +115,11 @@ final class AlpenglowVoteSenderTest {
     AlpenglowVoteSender.Outcome outcome =
         newSender(VoteHistory.inMemory())
             .send(
-                NOTARIZE,
+                NOTARIZE_VOTE,
                 () ->
                     gossipLookupCount.incrementAndGet() < 20
                         ? Map.of()
-                        : Map.of(peerIdentity.publicKey(), server.localAddress()),
+                        : Map.of(peerIdentity.publicKey(), peerServer.localAddress()),
                 TIMEOUT);
     assertEquals(1, assertInstanceOf(AlpenglowVoteSender.Outcome.Sent.class, outcome).reached());
   }
@@ -128,12 +129,12 @@ final class AlpenglowVoteSenderTest {
     AlpenglowVoteSender.Outcome outcome =
         newSender(VoteHistory.inMemory())
             .send(
-                NOTARIZE,
+                NOTARIZE_VOTE,
                 () -> {
-                  if (!received.isEmpty()) {
-                    server.ban(senderIdentity.publicKey());
+                  if (!receivedDatagrams.isEmpty()) {
+                    peerServer.ban(senderIdentity.publicKey());
                   }
-                  return Map.of(peerIdentity.publicKey(), server.localAddress());
+                  return Map.of(peerIdentity.publicKey(), peerServer.localAddress());
                 },
                 TIMEOUT);
     // Reached: 0 validators; in the set: 1 other; found in gossip: 1; reached stake: 0 %.
@@ -145,7 +146,8 @@ final class AlpenglowVoteSenderTest {
   void reportsDiscoveryAndConnectionFailuresSeparately() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     Duration timeout = Duration.ofMillis(200);
-    String undiscoveredOutcome = newSender(history).send(NOTARIZE, Map::of, timeout).toString();
+    String undiscoveredOutcome =
+        newSender(history).send(NOTARIZE_VOTE, Map::of, timeout).toString();
     assertTrue(
         undiscoveredOutcome.contains("gossip found none of the 1 other"), undiscoveredOutcome);
     try (var unresponsiveSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -154,7 +156,7 @@ final class AlpenglowVoteSenderTest {
               peerIdentity.publicKey(),
               (InetSocketAddress) unresponsiveSocket.getLocalSocketAddress());
       String unconnectedOutcome =
-          newSender(history).send(NOTARIZE, () -> peers, timeout).toString();
+          newSender(history).send(NOTARIZE_VOTE, () -> peers, timeout).toString();
       assertTrue(
           unconnectedOutcome.contains("none accepted a QUIC connection"), unconnectedOutcome);
     }
@@ -165,11 +167,12 @@ final class AlpenglowVoteSenderTest {
   void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     assertInstanceOf(
-        AlpenglowVoteSender.Outcome.Refused.class, send(senderIdentity, history, NOTARIZE));
+        AlpenglowVoteSender.Outcome.Refused.class, send(senderIdentity, history, NOTARIZE_VOTE));
     var unstakedSender =
         new AlpenglowVoteSender(Keypair.generate(), voter, history, SHRED_VERSION, validatorSet);
     assertInstanceOf(
-        AlpenglowVoteSender.Outcome.Refused.class, unstakedSender.send(NOTARIZE, Map::of, TIMEOUT));
+        AlpenglowVoteSender.Outcome.Refused.class,
+        unstakedSender.send(NOTARIZE_VOTE, Map::of, TIMEOUT));
     assertEquals(List.of(), history.votes());
   }
 }

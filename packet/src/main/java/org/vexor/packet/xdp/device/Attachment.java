@@ -23,6 +23,7 @@ final class Attachment implements AutoCloseable {
 
   /// The program's cumulative drop counts by queue ID, as of the last [#reportDrops].
   private final Map<Integer, FilterDrops> reportedDrops = new HashMap<>();
+
   private final int queuesBeforeAttach;
   private int queueCount;
   private final int programId;

@@ -18,7 +18,7 @@ final class NeighbourRefresher implements AutoCloseable {
   private record Hop(long high, long low) {}
 
   /// The next hops that engines have recorded since the last refresh.
-  private final Queue<long[]> reports = new ConcurrentLinkedQueue<>();
+  private final Queue<long[]> recordedHops = new ConcurrentLinkedQueue<>();
 
   private final NeighbourResolver resolver = NeighbourResolver.open();
 
@@ -27,7 +27,7 @@ final class NeighbourRefresher implements AutoCloseable {
   /// @param hops the IP addresses, each as two consecutive longs: its upper and its lower 64 bits
   /// @param count the number of addresses
   void recordInUse(long[] hops, int count) {
-    reports.add(Arrays.copyOf(hops, 2 * count));
+    recordedHops.add(Arrays.copyOf(hops, 2 * count));
   }
 
   /// Asks the kernel to resolve the recorded next hops if `ticks` is a multiple of [#PERIOD_TICKS].
@@ -37,9 +37,9 @@ final class NeighbourRefresher implements AutoCloseable {
       return;
     }
     Set<Hop> hops = new HashSet<>();
-    for (long[] report = reports.poll(); report != null; report = reports.poll()) {
-      for (int i = 0; i < report.length; i += 2) {
-        hops.add(new Hop(report[i], report[i + 1]));
+    for (long[] batch = recordedHops.poll(); batch != null; batch = recordedHops.poll()) {
+      for (int i = 0; i < batch.length; i += 2) {
+        hops.add(new Hop(batch[i], batch[i + 1]));
       }
     }
     for (Hop hop : hops) {

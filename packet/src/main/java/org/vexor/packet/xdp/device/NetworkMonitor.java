@@ -32,6 +32,7 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
   /// A bit mask of the [Change] kinds that the kernel has announced and the snapshot does not
   /// reflect yet.
   private int pendingChanges = Change.NONE;
+
   private boolean hasSnapshotChanged;
   private volatile boolean closed;
 

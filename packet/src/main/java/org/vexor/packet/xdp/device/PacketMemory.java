@@ -24,6 +24,7 @@ public final class PacketMemory {
 
   /// The base-2 logarithm of the frame size in bytes.
   private final int frameShift;
+
   private final int[] freeTransmitFrames;
   private int freeTransmitCount;
 

@@ -36,6 +36,7 @@ public final class QueueRings {
 
   /// The offsets in the packet memory (UMEM) of the packets of the current receive batch.
   private final long[] addresses = new long[MAX_BATCH];
+
   private final int[] lengths = new int[MAX_BATCH];
   private final PacketMemory memory;
   private final FrameLedger ledger;
@@ -48,6 +49,7 @@ public final class QueueRings {
 
   /// The number of receive frames that the kernel holds.
   private int filledCount;
+
   private int inFlightCount;
   private long completedCount;
 

@@ -27,6 +27,7 @@ public final class XdpQueue {
 
   /// The number of frames that must stay with the driver in zero-copy mode.
   private final int hostFrames;
+
   private volatile FilterDrops drops = FilterDrops.NONE;
 
   /// Creates a queue that reserves no frames for the host, as is right for copy mode.

@@ -32,6 +32,7 @@ public final class HeaderWriter {
 
   /// The partial Internet checksum of the fixed source address.
   private final long sourceSum;
+
   private int trafficClass;
 
   /// Creates a writer for one source port.

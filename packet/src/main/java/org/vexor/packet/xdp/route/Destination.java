@@ -13,10 +13,10 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// address of 0 selects the route's source address.
 public final class Destination {
   private final FrameHeader header = new FrameHeader();
-  private long high;
-  private long low;
-  private long fromHigh;
-  private long fromLow;
+  private long destinationHigh;
+  private long destinationLow;
+  private long sourceHigh;
+  private long sourceLow;
   private int generation;
 
   /// Whether AF_XDP can send to this destination: the route, the source address and the MAC
@@ -30,11 +30,15 @@ public final class Destination {
 
   Destination() {}
 
-  boolean matches(long otherHigh, long otherLow, long otherFromHigh, long otherFromLow) {
-    return low == otherLow
-        && high == otherHigh
-        && fromLow == otherFromLow
-        && fromHigh == otherFromHigh;
+  boolean matches(
+      long otherDestinationHigh,
+      long otherDestinationLow,
+      long otherSourceHigh,
+      long otherSourceLow) {
+    return destinationLow == otherDestinationLow
+        && destinationHigh == otherDestinationHigh
+        && sourceLow == otherSourceLow
+        && sourceHigh == otherSourceHigh;
   }
 
   /// Returns the generation number of the network snapshot that [#resolve] last used, or 0 if that
@@ -49,32 +53,32 @@ public final class Destination {
   /// @param egressLink the interface that AF_XDP sends on
   /// @param newGeneration the generation number of `network`
   void resolve(
-      long newHigh,
-      long newLow,
-      long newFromHigh,
-      long newFromLow,
+      long newDestinationHigh,
+      long newDestinationLow,
+      long newSourceHigh,
+      long newSourceLow,
       NetworkSnapshot network,
       Link egressLink,
       int newGeneration) {
     // The next hop stays marked as used if this entry is resolved again for the same addresses.
-    isNextHopUsed &= matches(newHigh, newLow, newFromHigh, newFromLow);
-    high = newHigh;
-    low = newLow;
-    fromHigh = newFromHigh;
-    fromLow = newFromLow;
+    isNextHopUsed &= matches(newDestinationHigh, newDestinationLow, newSourceHigh, newSourceLow);
+    destinationHigh = newDestinationHigh;
+    destinationLow = newDestinationLow;
+    sourceHigh = newSourceHigh;
+    sourceLow = newSourceLow;
     generation = newGeneration;
-    Route route = network.route(high, low, fromHigh, fromLow);
-    boolean hasExplicitSource = (fromHigh | fromLow) != 0;
+    Route route = network.route(destinationHigh, destinationLow, sourceHigh, sourceLow);
+    boolean hasExplicitSource = (sourceHigh | sourceLow) != 0;
     canUseXdp =
         route.kind() == RouteKind.UNICAST
             && route.interfaceIndex() == egressLink.index()
-            && (!hasExplicitSource || network.isOwn(fromHigh, fromLow));
+            && (!hasExplicitSource || network.isOwn(sourceHigh, sourceLow));
     if (!canUseXdp) {
       return;
     }
-    nextHopHigh = route.hasGateway() ? route.gatewayHigh() : high;
-    nextHopLow = route.hasGateway() ? route.gatewayLow() : low;
-    long mac = network.nextHopMac(route, high, low);
+    nextHopHigh = route.hasGateway() ? route.gatewayHigh() : destinationHigh;
+    nextHopLow = route.hasGateway() ? route.gatewayLow() : destinationLow;
+    long mac = network.nextHopMac(route, destinationHigh, destinationLow);
     // The link's MAC address is -1 if it is not an Ethernet link.
     canUseXdp =
         (hasExplicitSource || route.hasSource())
@@ -83,10 +87,10 @@ public final class Destination {
     header.set(
         mac,
         egressLink.mac(),
-        high,
-        low,
-        hasExplicitSource ? fromHigh : route.sourceHigh(),
-        hasExplicitSource ? fromLow : route.sourceLow());
+        destinationHigh,
+        destinationLow,
+        hasExplicitSource ? sourceHigh : route.sourceHigh(),
+        hasExplicitSource ? sourceLow : route.sourceLow());
     maxPayloadBytes = route.mtuBytes() - HeaderWriter.headerBytes(header.isIpv4());
   }
 
@@ -113,7 +117,7 @@ public final class Destination {
 
   /// Returns whether [#header] has been called for the current addresses since the last call of
   /// this method, and clears that flag.
-  boolean takeUsed() {
+  boolean getAndClearUsed() {
     boolean result = isNextHopUsed;
     isNextHopUsed = false;
     return result;

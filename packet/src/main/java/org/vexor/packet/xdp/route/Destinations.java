@@ -16,6 +16,7 @@ public final class Destinations {
 
   /// The generation number of `network`. An entry with another number is stale; a new entry has 0.
   private int generation = 1;
+
   private NetworkSnapshot network;
   private Link egressLink;
 
@@ -64,7 +65,7 @@ public final class Destinations {
   public int takeUsed(long[] hops) {
     int count = 0;
     for (int slot = 0; slot < SLOTS && 2 * count < hops.length; slot++) {
-      if (slots[slot].takeUsed()) {
+      if (slots[slot].getAndClearUsed()) {
         hops[2 * count] = slots[slot].nextHopHigh();
         hops[2 * count + 1] = slots[slot].nextHopLow();
         count++;

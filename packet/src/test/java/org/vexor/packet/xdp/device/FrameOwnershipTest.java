@@ -46,8 +46,8 @@ final class FrameOwnershipTest {
 
   private final PacketMemory memory =
       new PacketMemory(RECEIVE_FRAMES, TRANSMIT_FRAMES, RESERVED_FRAMES, 2048);
-  private final List<Integer> retained = new ArrayList<>();
-  private final List<Integer> committed = new ArrayList<>();
+  private final List<Integer> retainedFrames = new ArrayList<>();
+  private final List<Integer> committedFrames = new ArrayList<>();
   private SplittableRandom random = new SplittableRandom(0);
   private FakeKernel kernel = new FakeKernel(RING_SIZE, 0, random);
   private QueueRings rings = kernel.rings(memory, TARGET_FILLED_FRAMES);
@@ -63,14 +63,14 @@ final class FrameOwnershipTest {
       perform(step, initialIndex);
       assertEachFrameHasOneOwner();
     }
-    for (int frame : retained) {
+    for (int frame : retainedFrames) {
       memory.receive().release(frame);
     }
-    for (int frame : committed) {
+    for (int frame : committedFrames) {
       memory.giveTransmit(frame);
     }
-    retained.clear();
-    committed.clear();
+    retainedFrames.clear();
+    committedFrames.clear();
     rings.reclaim();
     assertEquals(0, memory.outstanding());
     assertEquals(RECEIVE_FRAMES, listFreeFrames(true).size());
@@ -92,7 +92,7 @@ final class FrameOwnershipTest {
           receive(
               (frame, _, _) -> {
                 if (memory.receive().retain(frame)) {
-                  retained.add(frame);
+                  retainedFrames.add(frame);
                 }
               });
       case RECEIVE_AND_THROW ->
@@ -100,21 +100,23 @@ final class FrameOwnershipTest {
               (frame, _, _) -> {
                 if (random.nextInt(3) == 0) {
                   if (random.nextBoolean() && memory.receive().retain(frame)) {
-                    retained.add(frame);
+                    retainedFrames.add(frame);
                   }
                   throw new HandlerFailure();
                 }
               });
       case USER_RELEASES -> {
-        if (!retained.isEmpty()) {
-          memory.receive().release(retained.remove(/* index */ random.nextInt(retained.size())));
+        if (!retainedFrames.isEmpty()) {
+          memory
+              .receive()
+              .release(retainedFrames.remove(/* index */ random.nextInt(retainedFrames.size())));
         }
       }
       case OWNER_RECLAIMS -> memory.receive().reclaim();
       case RESERVE_AND_COMMIT -> {
         int frame = memory.takeTransmit();
         if (frame != PacketMemory.NONE) {
-          committed.add(frame);
+          committedFrames.add(frame);
         }
       }
       case SEND -> send();
@@ -141,10 +143,10 @@ final class FrameOwnershipTest {
   }
 
   private void send() {
-    int reservedEntries = rings.room(committed.size());
+    int reservedEntries = rings.room(committedFrames.size());
     int count = random.nextInt(reservedEntries + 1);
     for (int i = 0; i < count; i++) {
-      int frame = committed.removeFirst();
+      int frame = committedFrames.removeFirst();
       // The offset within the frame and the packet length are arbitrary.
       rings.put(i, frame, memory.offset(frame) + 22, 60);
     }
@@ -166,11 +168,11 @@ final class FrameOwnershipTest {
         transmitFramesInKernel++;
       }
     }
-    for (int frame : new HashSet<>(retained)) {
+    for (int frame : new HashSet<>(retainedFrames)) {
       assertTrue(
           ownedFrames.add(frame), () -> "frame " + frame + " is retained and with the kernel");
     }
-    for (int frame : committed) {
+    for (int frame : committedFrames) {
       assertTrue(
           ownedFrames.add(frame), () -> "frame " + frame + " is committed but has another owner");
     }
@@ -180,9 +182,10 @@ final class FrameOwnershipTest {
     assertEquals(
         RECEIVE_FRAMES,
         receiveFramesInKernel + memory.receive().available() + memory.receive().retained());
-    assertEquals(new HashSet<>(retained).size(), memory.receive().retained());
+    assertEquals(new HashSet<>(retainedFrames).size(), memory.receive().retained());
     assertEquals(
-        TRANSMIT_FRAMES, transmitFramesInKernel + committed.size() + memory.transmitAvailable());
+        TRANSMIT_FRAMES,
+        transmitFramesInKernel + committedFrames.size() + memory.transmitAvailable());
     Set<Integer> free = listFreeFrames(true);
     free.addAll(listFreeFrames(false));
     assertTrue(free.stream().allMatch(ownedFrames::add), "a free frame has another owner");
