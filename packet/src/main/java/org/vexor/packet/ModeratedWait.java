@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// A wake-up costs more than receiving a packet. From 25,000 packets per second upward, the thread
 /// therefore pauses for up to 50 µs, plus the kernel's timer slack, instead of waking for the next
 /// packet. At lower rates, or if no packet arrived during the last pause, it waits in
-/// [PacketEngine#awaitPacket], which returns as soon as a packet arrives. Not thread-safe.
+/// [PacketEngine#await], which returns as soon as a packet arrives. Not thread-safe.
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 

@@ -80,7 +80,7 @@ public final class NodePortOptions {
   }
 
   /// Returns the address to bind the TVU port to. Without `--tvu-bind`, the port is taken from
-  /// `--dynamic-port-range` if that is set, and is [#DEFAULT_TVU_PORT] otherwise.
+  /// `--dynamic-port-range` if set, and is [#DEFAULT_TVU_PORT] otherwise.
   ///
   /// @param cluster supplies the `--gossip-bind` address, whose port is skipped when a port is
   ///   taken from the range

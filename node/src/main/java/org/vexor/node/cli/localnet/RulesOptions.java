@@ -61,14 +61,14 @@ final class RulesOptions {
       names = "--cut-off",
       paramLabel = "NODES[@FROM[-TO]]",
       description =
-          "Partition NODES (numbered from 1) from the other validators between seconds FROM and TO, for example 6,7@5-15. FROM defaults to 0; without TO, the partition never ends")
+          "Partition NODES (numbered from 1) from the other validators from second FROM to TO, as in 6,7@5-15. FROM defaults to 0; without TO, the partition never ends")
   private List<String> cutOffArguments = List.of();
 
   @Option(
       names = "--fork",
       paramLabel = "NODE[@FROM]",
       description =
-          "Isolate NODE during its first leader window after second FROM, which defaults to 0, so that its blocks form an abandoned fork. Node 1 serves JSON-RPC, so choose 1 to let RPC clients see the fork")
+          "Isolate NODE during its first leader window after second FROM (0 if omitted), so that its blocks form an abandoned fork. Choose node 1 for RPC clients to see it")
   private List<String> forkArguments = List.of();
 
   /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus

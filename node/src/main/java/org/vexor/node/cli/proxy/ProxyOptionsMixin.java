@@ -59,7 +59,7 @@ final class ProxyOptionsMixin {
       names = "--auth",
       paramLabel = "FILE",
       description =
-          "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a password or token may be given as its hash, sha256:HEX; reloaded when it changes")
+          "Credentials file, reloaded on change, with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME ED25519_KEY'; a secret may be hashed as sha256:HEX")
   private @Nullable Path credentialsFile;
 
   @Option(

@@ -32,7 +32,7 @@ public final class ClusterAccessOptions {
       names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for gossip (default: a port of --dynamic-port-range if that is set, or else port "
+          "UDP address for gossip (default: a port of --dynamic-port-range if set, or else port "
               + ClusterConfig.DEFAULT_GOSSIP_PORT
               + " on the IP address of --tvu-bind, or any free port if --tvu-bind is on loopback or has port 0)")
   private @Nullable String gossipBindAddress;
@@ -41,9 +41,7 @@ public final class ClusterAccessOptions {
       names = {"--rpc", "-u", "--url"},
       paramLabel = "URL",
       description =
-          "RPC node from which to fetch leader schedules, stakes and validator sets: a URL,"
-              + " or one of the names mainnet-beta, testnet, devnet and localhost. Repeat the"
-              + " option for failover")
+          "RPC node for leader schedules, stakes and validator sets: a URL, or mainnet-beta, testnet, devnet or localhost. Repeat the option for failover")
   private List<String> rpcUrls = List.of();
 
   @Option(

@@ -37,8 +37,7 @@ final class ClusterOptions {
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "File with the stake distribution: JSON from getVoteAccounts or 'solana"
-              + " validators --output json', a JSON object that maps identities to lamports, or"
+          "Stakes file: JSON from getVoteAccounts or 'solana validators --output json', a JSON object that maps identities to lamports, or"
               + " 'IDENTITY LAMPORTS' lines (default: fetched from --rpc)")
   private @Nullable Path stakesFile;
 

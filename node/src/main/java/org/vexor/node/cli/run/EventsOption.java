@@ -17,8 +17,7 @@ final class EventsOption {
       paramLabel = "FILE|-",
       description =
           "Append block and finality events as JSON lines to FILE; - for standard output."
-              + " SIGUSR1 reopens the file. SIGHUP also reopens it if --log is set or the process"
-              + " has no terminal")
+              + " SIGUSR1 reopens FILE, as does SIGHUP with --log or without a terminal")
   private @Nullable String eventsDestination;
 
   @Option(

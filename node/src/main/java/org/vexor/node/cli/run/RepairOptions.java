@@ -39,7 +39,7 @@ final class RepairOptions {
       paramLabel = "PORT",
       description =
           "UDP port for repair requests from other nodes (default: a port of"
-              + " --dynamic-port-range if that is set, or else the port of --tvu-bind plus 1, or"
+              + " --dynamic-port-range if set, or else the port of --tvu-bind plus 1, or"
               + " another free port if that is in use)")
   private @Nullable Integer repairServerPort;
 

@@ -12,9 +12,7 @@ final class RetransmitOptions {
   @Option(
       names = "--retransmit",
       description =
-          "Retransmit shreds to this node's children in the turbine tree. The bandwidth"
-              + " used grows with the node's stake; on public clusters, an unstaked node has no"
-              + " children and sends nothing")
+          "Retransmit shreds to this node's children in the turbine tree. Traffic grows with the node's stake; on public clusters, an unstaked node sends nothing")
   private boolean retransmitEnabled;
 
   @Option(

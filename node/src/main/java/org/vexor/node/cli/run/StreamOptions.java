@@ -59,10 +59,7 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--grpc-meta",
       description =
-          "Add a placeholder 'meta' field, with the addresses loaded from lookup tables, to"
-              + " Yellowstone transactions. The client libraries Carbon, Vixen and solana-streamer"
-              + " need it. The node does not execute transactions, so the placeholder reports"
-              + " success even for those that fail")
+          "Add a placeholder 'meta' field to Yellowstone transactions, for clients such as Carbon and Vixen. It has the loaded addresses, and always reports success")
   private boolean grpcPlaceholderMeta;
 
   @Option(

@@ -23,7 +23,7 @@ public final class ThreadOptions {
       paramLabel = "MODE",
       defaultValue = "auto",
       description = {
-        "Threads that receive and verify shreds: shared (one thread for both tasks), dedicated (one thread for each), or auto (dedicated if there are at least 4 cores, or else shared) (default ${DEFAULT-VALUE})",
+        "Threads that receive and verify shreds: shared (one for both tasks), dedicated (one for each), or auto (dedicated with at least 4 cores, or else shared) (default ${DEFAULT-VALUE})",
         "Ignored if --verify-threads is above 0 or --receive-threads is above 1"
       })
   private String threadingModeName = "auto";
@@ -33,9 +33,7 @@ public final class ThreadOptions {
       paramLabel = "STRATEGY",
       defaultValue = "sleep",
       description =
-          "How the TVU threads wait when they have no work: sleep, backoff, yield or spin."
-              + " The strategy spin has the lowest latency and takes one core per thread; it also"
-              + " makes the TPU client, which sends transactions, spin (default ${DEFAULT-VALUE})")
+          "How idle TVU threads wait: sleep, backoff, yield or spin. Spinning has the lowest latency, takes one core per thread, and also applies to the TPU client (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
 
   @Option(
@@ -53,9 +51,7 @@ public final class ThreadOptions {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Number of threads that verify shreds in parallel; one more thread then assembles"
-              + " the blocks. With 0, --threads decides which thread verifies, unless"
-              + " --receive-threads is above 1, in which case 0 is treated as 1"
+          "Threads that verify shreds in parallel; one more assembles blocks. 0 leaves the choice to --threads, but means 1 if --receive-threads is above 1"
               + " (default ${DEFAULT-VALUE})")
   private int verifyThreadCount;
 

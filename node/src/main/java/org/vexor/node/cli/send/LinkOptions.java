@@ -40,7 +40,7 @@ final class LinkOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address on which to receive shreds, so that transactions are confirmed from the received blocks; requires --entrypoint. Public clusters send shreds to only one node per IP address")
+          "UDP address for shreds, to confirm transactions from blocks; requires --entrypoint. Public clusters send shreds to only one node per IP address")
   private @Nullable String tvuBindAddress;
 
   /// Whether gossip entrypoints are configured.

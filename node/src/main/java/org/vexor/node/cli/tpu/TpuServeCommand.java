@@ -63,7 +63,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', or 'KEY LAMPORTS' lines; unstaked clients are limited to 200 transactions per second")
+          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', or 'KEY LAMPORTS' lines; unstaked clients are limited to 200 transactions/s")
   private @Nullable Path stakesFile;
 
   @Option(
