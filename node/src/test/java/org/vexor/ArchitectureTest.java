@@ -89,12 +89,13 @@ final class ArchitectureTest {
       Map.of(
           "PacketPortContract.java", "a contract is one class that each implementation inherits");
 
-  /// Facade classes in a module's root package. A facade uses the module's subpackages, so library
-  /// code must not use the facade. Facades are exempt from the check for package cycles.
+  /// Facade classes in a module's root package. A facade depends on the module's subpackages, which
+  /// depend on the root package, so facades are exempt from the check for package cycles. Library
+  /// code must not use a facade.
   private static final Set<String> FACADES = Set.of("org.vexor.packet.UdpPort");
 
   /// Matches the names of the methods and constructors that open an outbound connection.
-  private static final Pattern OPENS_TCP =
+  private static final Pattern OPENS_CONNECTION =
       Pattern.compile(
           String.join(
               "|",
@@ -109,7 +110,7 @@ final class ArchitectureTest {
               "io.grpc.*(ChannelBuilder.for|newChannelBuilder)"));
 
   /// The only classes, outside the test kit and the examples, that may call a method that matches
-  /// `OPENS_TCP`.
+  /// `OPENS_CONNECTION`.
   private static final Set<String> TCP_CLIENTS =
       Set.of(
           "org.vexor.base.net.Connector",
@@ -199,13 +200,13 @@ final class ArchitectureTest {
 
   /// Outbound TCP that does not use `Connector` would bypass proxies and `--masque-policy require`.
   @Test
-  void onlyTheConnectorOpensOutboundTcp() {
+  void onlyListedClassesOpenOutboundTcp() {
     var violations = new TreeSet<String>();
     for (JavaClass type : vexorClasses) {
       String name = type.getName().replaceFirst("\\$.*", "");
       if (!TCP_CLIENTS.contains(name) && !name.matches("org\\.vexor\\.(testkit|examples)\\..*")) {
         type.getCodeUnitAccessesFromSelf().stream()
-            .filter(call -> OPENS_TCP.matcher(call.getTarget().getFullName()).lookingAt())
+            .filter(call -> OPENS_CONNECTION.matcher(call.getTarget().getFullName()).lookingAt())
             .forEach(call -> violations.add(call.getDescription()));
       }
     }
@@ -213,7 +214,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyLinuxCallsForeignFunctions() {
+  void onlyTheLinuxModuleCallsForeignFunctions() {
     noClasses()
         .that(not(resideInAPackage("org.vexor.linux..")))
         .should()
@@ -223,7 +224,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyStreamAndServerModulesUseNetty() {
+  void onlyListedModulesUseNetty() {
     noClasses()
         .that(
             not(

@@ -20,8 +20,8 @@ public final class Main {
 
   private static final String ONE_LINE_FORMAT = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
-  /// The loggers whose levels [#main] sets are held in fields, because the JDK forgets the level of
-  /// a logger that is garbage collected.
+  /// Vexor's root logger. It and the two loggers below are held in fields because [#main] sets
+  /// their levels, and the JDK forgets the level of a logger that is garbage collected.
   private static final Logger VEXOR_LOGGER = Logger.getLogger("org.vexor");
 
   private static final Logger XDP_DEVICE_LOGGER = Logger.getLogger("org.vexor.packet.xdp.device");

@@ -21,11 +21,11 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   /// The shred version of the generated shreds.
   public static final int VERSION = 7;
 
-  /// The number of empty entries per slot, chosen to fill three FEC sets.
+  /// The number of empty entries per slot, chosen so that a slot needs three FEC sets.
   private static final int ENTRIES_PER_SLOT = 1666;
 
   /// The encoded size of an entry without transactions: the hash count, the hash and the
-  /// transaction count. All three may be zero.
+  /// transaction count. The generated entries leave all three at zero.
   private static final int EMPTY_ENTRY_BYTES = 48;
 
   /// Writes `slots` consecutive slots of three FEC sets each, starting at slot 100.

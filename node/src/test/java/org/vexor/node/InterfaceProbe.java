@@ -22,9 +22,12 @@ import java.util.regex.Pattern;
 import org.vexor.testkit.Fixtures;
 
 /// Runs `vexor` as a process and lists the names that users depend on: flags, configuration keys,
-/// JSON fields and metrics. Each name has one of these forms: `flag COMMAND --NAME`, `key
-/// TABLE.KEY`, `json COMMAND EVENT.PATH`, `metric COMMAND NAME TYPE` or `metric COMMAND
-/// NAME{LABEL}`.
+/// JSON fields and metrics. Each name has one of these forms:
+///
+/// - `flag COMMAND --NAME` or `flag COMMAND -LETTER`
+/// - `key TABLE.KEY`
+/// - `json COMMAND EVENT.PATH`, where `EVENT` is the document's `event` field, if it has one
+/// - `metric COMMAND NAME TYPE` or `metric COMMAND NAME{LABEL}`
 ///
 /// To record the names of a release for [ReleasedInterfaceTest], run [#main] with that release's
 /// jars on the class path, and remove the lines that depend on the host or on timing.
@@ -33,8 +36,8 @@ final class InterfaceProbe {
   private static final Pattern SUBCOMMAND =
       Pattern.compile("__fish_seen_subcommand_from ([\\w-]+)");
 
-  /// Matches an option in a fish completion rule: `-l NAME` for a long one, or `-s N` for a short
-  /// one.
+  /// Matches an option in a fish completion rule: `-l NAME` for a long one, or `-s LETTER` for a
+  /// short one.
   private static final Pattern FLAG = Pattern.compile(" -([ls]) ([\\w-]+)");
 
   /// Matches a line of the configuration template, even if it is commented out: a table header

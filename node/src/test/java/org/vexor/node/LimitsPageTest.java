@@ -19,8 +19,8 @@ import org.vexor.serve.http.Refusals;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Checks that the table in docs/limits.md has a row for every listening port or socket, every kind
-/// of input file ([UserFile], each with a maximum size) and every limit of the HTTP server
+/// Checks that docs/limits.md has a table row for every option that opens a listening port or
+/// socket, every maximum size of an input file ([UserFile]) and every limit of the HTTP server
 /// ([Refusals.Limit]).
 final class LimitsPageTest {
   /// Options that look like listeners, but whose port is on another host.
@@ -61,7 +61,7 @@ final class LimitsPageTest {
   }
 
   @Test
-  void everyKindOfFileHasARow() {
+  void everyFileSizeLimitHasARow() {
     for (UserFile kind : UserFile.values()) {
       assertTrue(
           rows.stream().anyMatch(row -> row.contains("| Size | " + kind.limit() + " |")),

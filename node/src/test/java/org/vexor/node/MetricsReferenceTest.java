@@ -21,7 +21,8 @@ import org.vexor.serve.metrics.Metric;
 import org.vexor.serve.metrics.MetricCatalog;
 
 /// Checks that the tables in docs/metrics.md match [MetricCatalog] and the metrics scraped from a
-/// node, a proxy and a tunnel. See [GeneratedPage] for how to regenerate the tables.
+/// node. Also checks that the catalog declares the metrics scraped from a node, a proxy and a
+/// tunnel. See [GeneratedPage] for how to regenerate the tables.
 final class MetricsReferenceTest {
   private static final Pattern METRIC_FAMILY =
       Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
@@ -45,6 +46,7 @@ final class MetricsReferenceTest {
       String address = awaitField(process, "listen");
       List<List<String>> proxyRows = scrape(httpPort);
       List<List<String>> tunnelRows = scrapeTunnel(address, directory.resolve("ca.pem"));
+      // A metric that both the node and the proxy serve is listed under "All commands".
       addScrapedSection("All commands", nodeRows.stream().filter(proxyRows::contains).toList());
       addScrapedSection("Node", nodeRows.stream().filter(row -> !proxyRows.contains(row)).toList());
       addCatalogSection(
@@ -58,6 +60,7 @@ final class MetricsReferenceTest {
       addCatalogSection(
           "Components",
           MetricCatalog.components().entrySet().stream()
+              // The metrics of masque_proxy repeat those of the "Proxy" section.
               .filter(component -> !component.getKey().equals("masque_proxy"))
               .flatMap(
                   component ->

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the messages in docs/troubleshooting.md still exist in the product's sources. In a
-/// quoted message, `…` stands for variable text; the parts around it must all be in one file.
+/// quoted message, `…` stands for variable text; the fixed parts must all occur in the same source
+/// file.
 final class TroubleshootingPageTest {
   private static final Path ROOT = Path.of("..");
 

@@ -98,7 +98,7 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
 
   /// Parses arguments and collects the errors instead of throwing them.
   ///
-  /// @param parser is left in error-collecting mode, so the caller must not reuse it
+  /// @param parser the parser to use; it stays in error-collecting mode, so it must not be reused
   /// @return the parse result of the innermost subcommand
   static ParseResult parseLeniently(CommandLine parser, String... arguments) {
     CommandTree.all(parser.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));

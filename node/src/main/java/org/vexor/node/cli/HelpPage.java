@@ -14,8 +14,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// The layout of `--help`: summary, examples, the options that the examples use, the other options
-/// by topic, and details. Lines break only at spaces, so that option names can be copied.
+/// The layout of `--help`: synopsis, summary, examples, arguments, the options that the examples
+/// use, the other options by topic, subcommands, exit codes and details. Lines break only at
+/// spaces, so that option names can be copied.
 final class HelpPage extends Help {
   /// The minimum number of visible options that a command must have for them to be grouped by
   /// topic.
@@ -27,9 +28,9 @@ final class HelpPage extends Help {
   /// The title of the topic for options that belong to no other topic.
   private static final String DEFAULT_TOPIC = "Options";
 
-  /// Maps the simple name of the class that declares an option to the title of the option's topic.
-  /// For a nested class, the key is the name of its enclosing class. Topics are displayed after
-  /// [#DEFAULT_TOPIC], in the order of their first entry.
+  /// Pairs the simple name of a class that declares options with the title of their topic. The
+  /// options of a nested class belong to the topic of its enclosing class. Topics are displayed
+  /// after [#DEFAULT_TOPIC], in the order in which their titles first appear in this list.
   private static final List<Map.Entry<String, String>> TOPIC_BY_CLASS =
       List.of(
           Map.entry("ClusterOptions", "Cluster"),

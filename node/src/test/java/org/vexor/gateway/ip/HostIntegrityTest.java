@@ -87,7 +87,7 @@ final class HostIntegrityTest {
   }
 
   /// Asserts that the laptop's inbound connections, LAN and container bridge still work, and that
-  /// both hosts keep the default route from IPv6 router advertisements.
+  /// the laptop and the proxy host keep the default route from IPv6 router advertisements.
   private void assertHostWorks(List<Socket> inboundConnections) throws IOException {
     for (Socket connection : inboundConnections) {
       assertEquals(connection.getLocalAddress().getHostAddress(), sourceAddressSeen(connection));
@@ -133,8 +133,9 @@ final class HostIntegrityTest {
     assertHostIntactThroughLifecycle("transparent");
   }
 
-  /// Checks the hosts' networking while a tunnel is killed and restarted, the laptop roams and the
-  /// proxy moves to another address. Finally checks that a clean exit restores the initial state.
+  /// Kills and restarts a tunnel, lets the laptop roam, and moves the proxy to another address.
+  /// Checks the hosts' networking after each step, and finally that a clean exit restores the
+  /// initial state.
   ///
   /// @param mode the subcommand of `vexor tunnel`, with its options
   private void assertHostIntactThroughLifecycle(String mode) throws Exception {
@@ -167,7 +168,8 @@ final class HostIntegrityTest {
     awaitTunneled();
     assertHostWorks(inboundConnections);
 
-    // Roam to a new source address, on a network that blocks QUIC (UDP port 443).
+    // Simulate roaming: the router stops forwarding QUIC (UDP port 443) and packets from the
+    // laptop's old address, and the laptop switches to the source address 192.0.2.9.
     Socket tunneledConnection = lab.connect(lab.laptop, SERVER, PORT);
     sh(
         lab.router,
@@ -269,9 +271,8 @@ final class HostIntegrityTest {
         "the proxy restores its forwarding filter",
         () -> networkState(lab.proxyHost).contains("vexor_forwarding"));
     assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
-    sh(
-        lab.proxyHost,
-        "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
+    // Enable forwarding globally, as Docker does.
+    sh(lab.proxyHost, "sysctl -qw net.ipv4.ip_forward=1");
     await("traffic from outside the pool is forwarded", () -> proxyHostForwardsTo("10.5.0.2"));
     assertEquals(0, second.terminate());
     assertTrue(proxyHostForwardsTo("10.5.0.2"));

@@ -87,8 +87,8 @@ final class HostNatTest {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
         VirtualHosts external = VirtualHosts.create("vxout")) {
       linkHosts(hosts.right(), external.left());
-      // A killed proxy must lose at least its NAT table, vexor_nat. A proxy that exits cleanly must
-      // remove all of its nftables tables, whose names contain "vexor".
+      // After the proxy is killed, at least its NAT table, vexor_nat, must be gone. After a clean
+      // exit, all of its nftables tables (those with "vexor" in their names) must be gone.
       for (boolean killProxy : new boolean[] {true, false}) {
         try (VexorProcess proxy = startProxy(hosts.right());
             VexorProcess client = startClient(hosts.left(), hosts.right())) {

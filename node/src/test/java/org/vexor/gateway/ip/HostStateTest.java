@@ -32,9 +32,9 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// Verifies that this state is the same afterwards.
 ///
 /// The hosts are network namespaces. In the [NetworkLab], `laptop` (192.0.2.2) runs the tunnels,
-/// `proxyHost` (198.51.100.0/24 and 2001:db8:2::/64) runs the proxy, and `router` connects the two.
-/// Its servers reply with the source address that they see. The TPU server and its client use a
-/// separate pair of hosts, linked by the veth interface `v0`.
+/// `proxyHost` (in 198.51.100.0/24 and 2001:db8:2::/64) runs the proxy, and `router` connects the
+/// two. The lab's test servers reply with the source address that they see. The TPU server and its
+/// client use a separate pair of hosts, linked by the veth interface `v0`.
 @RequiresRoot
 final class HostStateTest {
   /// How long to send traffic: slightly longer than the 30 s after which the AF_XDP backend
@@ -55,7 +55,7 @@ final class HostStateTest {
   }
 
   @Test
-  void everyCommandLeavesTheHostAsItWas(@TempDir Path directory) throws Exception {
+  void commandsPreserveTheStateOfOtherPrograms(@TempDir Path directory) throws Exception {
     try (var lab = new NetworkLab(directory);
         VirtualHosts hostPair = VirtualHosts.create("vxstate")) {
       Host server = hostPair.right();

@@ -145,7 +145,8 @@ final class IpTunnelRecoveryTest {
         for (VirtualHosts.Host host : List.of(hosts.left(), hosts.right())) {
           host.ip("link", "set", "v0", "mtu", "1300");
         }
-        // The smaller MTU is detected only after large packets are lost.
+        // The client detects the smaller MTU only after large packets are lost, so each attempt
+        // sends a ping as large as the current MTU.
         client.await(() -> pingSucceeds(mtu("alice")) && mtu("alice") < 1_300);
         assertEquals(0, client.terminate());
       }

@@ -32,9 +32,9 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// A test network of four namespaces. The router also hosts the test server, DNS and a LAN printer
-/// (192.0.2.50), and sends IPv6 router advertisements. The laptop does NAT for the container as
-/// Docker does, and publishes the container's port 80 as its own port 8080.
+/// A test network of four namespaces. The router also runs the test server and DNS, stands for a
+/// LAN printer (192.0.2.50), and sends IPv6 router advertisements. The laptop does NAT for the
+/// container as Docker does, and publishes the container's port 80 as its own port 8080.
 ///
 /// ```
 /// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ proxyHost
@@ -133,8 +133,7 @@ final class NetworkLab implements AutoCloseable {
     startServer(router, SERVER_V6, PORT);
   }
 
-  /// Creates two network namespaces, and deletes (`cut`) the veth link between them, because the
-  /// lab adds its own links.
+  /// Creates two network namespaces without a link between them; the lab adds its own links.
   private VirtualHosts createHostPair() {
     VirtualHosts hosts = VirtualHosts.create("vxlab");
     resources.push(hosts::close);
@@ -168,8 +167,8 @@ final class NetworkLab implements AutoCloseable {
     return process;
   }
 
-  /// Starts Vexor with the lab's name server, in a private mount namespace, and waits until its
-  /// standard output contains `readyText`.
+  /// Starts Vexor in a private mount namespace whose `resolv.conf` points to [#DNS], and waits
+  /// until its standard output contains `readyText`.
   private VexorProcess startVexor(Host host, String arguments, String readyText)
       throws IOException {
     String mounts =
@@ -314,7 +313,8 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// Opens a TCP connection from `host`. The router uses [#SERVER] or [#SERVER_V6] as its source.
+  /// Opens a TCP connection from `host`. If `host` is the router, the source address is [#SERVER]
+  /// or [#SERVER_V6].
   Socket connect(Host host, String address, int port) {
     return runOn(
             host,

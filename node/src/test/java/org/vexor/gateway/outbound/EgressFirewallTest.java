@@ -26,7 +26,8 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Tests the setup that docs/firewall.md describes. A firewall allows the node's host (`office`) to
 /// send only to one proxy: first an HTTP proxy on port 3128 ([OfficeProxy], with the credentials
 /// `me:p@ss`), and then a MASQUE proxy on port 4443. The other host (`server`) runs both proxies, a
-/// local cluster (`vexor localnet`) and an aggregator. The node's host cannot resolve their names.
+/// local cluster (`vexor localnet`) and an aggregator. Only the proxies can resolve the host names
+/// `cluster.example` and `proxy.example`.
 @RequiresRoot
 final class EgressFirewallTest {
   /// The IPv4 address that [VirtualHosts] gives its right-hand host, the server.
@@ -143,10 +144,10 @@ final class EgressFirewallTest {
     assertFalse(node.err().toString().contains(office.ipv4()), node.err()::toString);
   }
 
-  /// Allows outbound IPv4 packets to the server only if they satisfy the nftables expression
-  /// `match`. Other IPv4 packets that leave the host, and DNS queries on loopback, are dropped and
-  /// counted. TCP segments without SYN are dropped without being counted, because they may be left
-  /// over from the previous node's connection.
+  /// Installs an IPv4 firewall that accepts only packets to the server that satisfy the nftables
+  /// expression `match`, and loopback traffic other than DNS queries. Dropped packets are counted
+  /// as `bypassed`, except TCP segments without SYN, which may be left over from the previous
+  /// node's connection.
   private static void permitOnly(VirtualHosts.Host office, String match) {
     office.run(
         "nft",

@@ -100,8 +100,9 @@ final class OfficeProxy implements AutoCloseable {
     }
   }
 
-  private static void respond(Socket client, String status) throws IOException {
-    String text = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+  private static void respond(Socket client, String statusAndHeaders) throws IOException {
+    String text =
+        "HTTP/1.1 " + statusAndHeaders + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
   }
 

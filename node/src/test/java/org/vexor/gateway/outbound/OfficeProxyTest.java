@@ -96,7 +96,7 @@ final class OfficeProxyTest {
   }
 
   @Test
-  void commandsReportFailedProxyAuthentication() throws Exception {
+  void transferReportsFailedProxyAuthentication() throws Exception {
     Path payerFile = directory.resolve("payer.json");
     Keypair key = KeypairFile.generate(payerFile, /* overwrite= */ false);
     try (var httpProxy = new OfficeProxy();

@@ -33,8 +33,9 @@ import org.vexor.solana.rpc.WebSockets;
 
 /// The client process of [OutboundRoutesTest]. It repeatedly uses every kind of outbound
 /// connection, and prints `KIND: RESULT` whenever a result changes. The result is `ok` or the
-/// exception. A kind that connects to [#WRONG_HOST] has `@` and that name appended. The clients run
-/// in a separate process because routing and the trust store are process-wide.
+/// exception. Each TLS client also connects to [#WRONG_HOST], and reports that under a kind such as
+/// `https@other.example`. The clients run in a separate process because routing and the trust store
+/// are process-wide.
 final class OutboundClients {
   static final String HOST = "server.example";
 
@@ -133,21 +134,18 @@ final class OutboundClients {
             .abort();
   }
 
-  /// Returns a client of Solana's IP echo service, which tells a node its public address.
+  /// Returns a client of Solana's IP echo service, which tells a node its public address. The
+  /// client fails if a proxy is configured but was not used, or the reverse.
   ///
-  /// [OutboundRouter] bypasses an HTTP proxy for loopback addresses, so if `ALL_PROXY` is set, the
-  /// client connects to the wildcard address instead. A direct connection to that address would
-  /// fail, because the JDK would look up the local host name, which is not in the test's hosts
-  /// file.
-  ///
-  /// @param hasTunnel whether a MASQUE proxy is enabled
-  private static Client ipEchoClient(String port, boolean hasTunnel) {
+  /// If an HTTP proxy is configured (`ALL_PROXY`), the client connects to 0.0.0.0 instead of
+  /// 127.0.0.1, because [OutboundRouter] bypasses an HTTP proxy for loopback addresses.
+  private static Client ipEchoClient(String port, boolean hasMasqueProxy) {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
     return () -> {
       IpEchoClient.Outcome outcome = IpEchoClient.ask(server, (int) TIMEOUT.toMillis());
       if (!(outcome instanceof IpEchoClient.Outcome.Answered answered)
-          || answered.isProxied() != (hasHttpProxy || hasTunnel)) {
+          || answered.isProxied() != (hasHttpProxy || hasMasqueProxy)) {
         throw new IOException(outcome.toString());
       }
     };

@@ -51,7 +51,7 @@ import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.solana.crypto.KeypairFile;
 
 /// Tests every kind of outbound connection over every route. When a proxy is used, the clients
-/// cannot resolve the servers' host name, so a connection that bypasses the proxy fails.
+/// cannot resolve the servers' host name, so a connection by name fails if it bypasses the proxy.
 ///
 /// The clients run in a child process, [OutboundClients]. It connects repeatedly and prints `KIND:
 /// RESULT` whenever a result changes, where `KIND` is a protocol such as `https`. Each TLS client
@@ -90,7 +90,8 @@ final class OutboundRoutesTest {
     certificateAuthority.save(directory.resolve("pki"));
     int proxyPort = freePort();
     VexorProcess clients = startClients(route, proxyPort, startServers(certificateAuthority));
-    // In each round the proxy is first down and then started. DIRECT has no proxy to restart.
+    // In each of two rounds, the proxy is first down and then started. DIRECT has no proxy, so it
+    // needs only one round.
     for (int round = 0; round < (route == Route.DIRECT ? 1 : 2); round++) {
       if (route != Route.DIRECT) {
         awaitAllResults(clients, result -> !result.equals(OK));

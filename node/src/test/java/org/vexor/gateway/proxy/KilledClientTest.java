@@ -76,7 +76,7 @@ final class KilledClientTest {
   }
 
   @Test
-  void freesTheSocketsOfAKilledClientQuickly() throws Exception {
+  void closesTheTunnelAndConnectionOfAKilledClientQuickly() throws Exception {
     try (MasqueProxy proxy = LocalProxy.start(directory, /* port= */ 0, /* extraConfig= */ "");
         var target = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         VexorProcess client =
@@ -96,7 +96,7 @@ final class KilledClientTest {
                 "--status-socket",
                 "none")) {
       awaitEcho(awaitListenPort(client), target);
-      // The ledger of the proxy's gate (its admission control) counts the open tunnels.
+      // The proxy's admission control counts the open tunnels.
       assertEquals(1, proxy.gate().ledger().tunnels());
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());

@@ -19,8 +19,9 @@ import org.vexor.node.settings.ConfigKey;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Checks that the tables of commands, exit codes and options in `docs/commands.md` and
-/// `docs/options.md` match the picocli annotations from which they are generated.
+/// Checks that the tables in `docs/commands.md` and `docs/options.md` match their sources: the
+/// picocli annotations for commands, exit codes and options, and [ConfigKey] for configuration
+/// keys.
 final class CommandReferenceTest {
   private static final Pattern DEFAULT_VALUE_PATTERN = Pattern.compile(" \\(default:? ([^)]*)\\)");
 
@@ -159,7 +160,9 @@ final class CommandReferenceTest {
     return "[%s](%s#%s)".formatted(code(command.qualifiedName()), file, command.qualifiedName("-"));
   }
 
-  /// Formats the option names in `text` as Markdown code, except those between single quotes.
+  /// Formats the long option names in `text` as Markdown code. To leave quoted command lines
+  /// unchanged, it skips a name that is followed anywhere by a single quote, unless the first such
+  /// quote is the apostrophe of `'s`.
   private static String markdown(String text) {
     return text.replaceAll("(?<=^| )--[a-z-]+(?![^']*'(?!s))", "`$0`");
   }

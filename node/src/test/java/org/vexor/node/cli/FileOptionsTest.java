@@ -224,7 +224,7 @@ final class FileOptionsTest {
   }
 
   /// Returns a [DeepDescription] of the values that the command of `table` parses from its files,
-  /// when the setting `key` points to the file named `variant`.
+  /// when the setting `key` points to the file "variant" in the test's directory.
   private static String parse(String table, String key) throws Exception {
     return DeepDescription.of(
         ConfigCheck.run(VEXOR.getCommandSpec(), writeConfig(table, key, "variant")));

@@ -134,6 +134,7 @@ final class PrecedenceTest {
   void certNameAndTcpKeysOverrideNamesAndTransports() throws Exception {
     String toml = "[proxy];name='n';names=['a'];cert_name=['b'];transports=['udp'];tcp=true";
     ProxyConfig config = settings(toml, Map.of(), "proxy").proxy();
+    // The key `name` is the proxy's own name, which is unrelated to the certificate names.
     assertEquals("n", config.name());
     assertEquals(List.of("b"), config.names());
     assertEquals(Set.of(Transport.TCP), config.transports());

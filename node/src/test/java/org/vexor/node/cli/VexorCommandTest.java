@@ -128,7 +128,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void helpStartsWithValidExamplesAndTheirOptions() {
+  void helpShowsValidExamplesFollowedByTheirOptions() {
     CommandLine program = VexorCommand.commandLine(Map.of());
     CommandTree.all(program.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
     for (CommandSpec command : CommandTree.all(program.getCommandSpec())) {
@@ -137,8 +137,8 @@ final class VexorCommandTest {
       List<String> sections =
           Stream.of(help.split("\n\n", -1)).filter(each -> !each.startsWith("Arguments:")).toList();
       assertTrue(sections.get(1).startsWith("Examples:\n  " + name), help);
-      // The help of a command whose only options are --help, --version and --config has no "Common
-      // options" section.
+      // A command with at most three options is exempt: it may have only --help, --version and
+      // --config, and therefore no "Common options" section.
       assertTrue(
           command.options().size() <= 3 || sections.get(2).startsWith("Common options:\n  -"),
           help);
@@ -170,7 +170,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void helpShowsOneNameOfEachOption() {
+  void helpOmitsAliasesAndHiddenOptions() {
     String help = CliRun.of("proxy", "--help").out();
     // `--least-stake` is an alias of `--min-stake`, and `--http` is hidden.
     assertTrue(

@@ -116,7 +116,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     var components = new Components();
     components.add(registry);
     var termination = new CompletableFuture<Optional<NodeFailure>>();
-    // SIGINT and SIGTERM complete `termination`. The duration extends the default shutdown timeout.
+    // SIGINT and SIGTERM complete `termination`. Shutdown may take 2 s longer than by default.
     StopSignal stopSignal =
         StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
     try (var feed = MetricsOption.createFeed("aggregate", components)) {

@@ -12,8 +12,9 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import picocli.CommandLine.Option;
 
-/// The options that select the packet I/O backend. Each maps to a setting of a [Selection], in
-/// which [Wanted] is the requested backend and `Wanted.word()` is its name on the command line.
+/// The options that select and configure the packet I/O backend. [#selection] converts them to a
+/// [Selection]. [Wanted] lists the backends that a user can request, and `Wanted.word()` is the
+/// value of `--backend` for each.
 public final class BackendOptions {
   @Option(
       names = "--backend",

@@ -105,16 +105,18 @@ public final class LogOptions {
     return optionsOf(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
 
-  /// Whether `--log` is set. If it is, `proxy` and `tunnel` write their status lines to the log
-  /// instead of standard output, where scripts otherwise wait for them.
+  /// Whether `--log` is set, in which case `proxy` and `tunnel` write their status lines to the log
+  /// instead of standard output.
   public static boolean hasDestination(CommandSpec command) {
     return optionsOf(command).filter(log -> log.file != null).isPresent();
   }
 
   /// Redirects the output of `rootCommandLine`. If `command` has the logging options, this replaces
-  /// the error writer with the log, and installs the signal handlers that reopen output files.
-  /// Otherwise it makes both writers escape control characters, unless the command is one of
-  /// [#UNESCAPED_COMMANDS].
+  /// the error writer with the log, and installs the signal handlers that reopen output files. For
+  /// the [#STDOUT_STATUS_COMMANDS], it also replaces the output writer.
+  ///
+  /// If `command` has no logging options, both writers are made to escape control characters,
+  /// unless it is one of the [#UNESCAPED_COMMANDS].
   ///
   /// @throws UserException if the log file cannot be opened
   public static void redirectOutput(CommandLine rootCommandLine, CommandSpec command)
@@ -146,10 +148,9 @@ public final class LogOptions {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    // Make SIGHUP reopen the outputs instead of ending the process. HangupSignal does the reopening
-    // itself, so the additional action is empty. Without a log file, this applies only to services
-    // whose standard error is not a terminal, because closing the terminal must still stop a
-    // command.
+    // Make SIGHUP reopen the output files instead of stopping the process, if there is a log file
+    // or if a service runs without a terminal. Otherwise closing the terminal must stop the
+    // command. HangupSignal reopens the files itself, so no further action is needed.
     if (path.isPresent() || (SERVICE_COMMANDS.contains(commandName) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }

@@ -97,14 +97,14 @@ public final class MasqueClientStarter implements AutoCloseable {
     if (!blocksStartup) {
       return;
     }
-    MasqueNode node = await().orElseThrow().node();
+    MasqueNode client = await().orElseThrow().node();
     long lastWarningNs = System.nanoTime() - WARNING_INTERVAL_NS;
-    for (ProxyVerdict verdict = node.verdict(); !verdict.isUsable(); verdict = node.verdict()) {
+    for (ProxyVerdict verdict = client.verdict(); !verdict.isUsable(); verdict = client.verdict()) {
       if (verdict.kind() == ProxyVerdict.Kind.REFUSED) {
         throw new UserException(
-            "MASQUE proxy " + node.authority() + " " + verdict + "; check --masque-auth");
+            "MASQUE proxy " + client.authority() + " " + verdict + "; check --masque-auth");
       }
-      String reason = "waiting for the MASQUE proxy " + node.authority() + ": " + verdict;
+      String reason = "waiting for the MASQUE proxy " + client.authority() + ": " + verdict;
       onWait.accept(Optional.of(reason));
       if (verdict.kind() != ProxyVerdict.Kind.TRYING
           && System.nanoTime() - lastWarningNs >= WARNING_INTERVAL_NS) {
@@ -150,7 +150,7 @@ public final class MasqueClientStarter implements AutoCloseable {
     try {
       await().ifPresent(ProxyUse::close);
     } catch (UserException _) {
-      // The client failed to start, or the wait was interrupted. There is no client to close.
+      // The client failed to start, or the wait for it was interrupted, so it cannot be closed.
     }
   }
 }

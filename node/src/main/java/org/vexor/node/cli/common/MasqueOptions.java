@@ -170,6 +170,7 @@ public final class MasqueOptions implements Validated {
     if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
       return;
     }
+    // Only `vexor run` can send its gossip traffic through the proxy.
     if (!command.name().equals("run") && !optionValues("--entrypoint").isEmpty()) {
       throw bypassError(
           "--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
@@ -178,6 +179,7 @@ public final class MasqueOptions implements Validated {
       throw bypassError("--forward", "forward only to loopback");
     }
     if (!optionValues("--report-proxy").stream()
+        // Remove the scheme and the credentials, which leaves HOST:PORT.
         .map(url -> url.replaceFirst(".*[@/](?=.)", ""))
         .allMatch(Target::isLoopbackAuthority)) {
       throw bypassError(

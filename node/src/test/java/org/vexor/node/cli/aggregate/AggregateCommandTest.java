@@ -78,6 +78,7 @@ final class AggregateCommandTest {
             0, new ProcessBuilder("sh", "-c", "kill -USR1 " + node.pid()).start().waitFor());
         node.await(() -> Files.exists(directory.resolve("log")));
         assertEquals(0, node.terminate());
+        // The new log file receives the final warning about the events that were never written.
         assertTrue(fileContains("log", "lines were not written before exit"));
       }
       aggregator.awaitErr("warning: node a stopped reporting"::equals);
