@@ -2,10 +2,10 @@ package org.vexor.packet;
 
 import java.lang.foreign.MemorySegment;
 
-/// A bound UDP port. Owned by the thread that owns its [PacketEngine].
+/// A bound UDP port. Unless noted, use it only on the thread of its [PacketEngine].
 ///
-/// Sending is three steps, so that a backend can write headers before the payload without copying
-/// it:
+/// To send a datagram, reserve space in the send buffer, write the payload there, and commit it.
+/// The backend can then add its headers in place, in front of the payload:
 ///
 /// ```java
 /// long offset = port.reserve(length);

@@ -9,8 +9,8 @@ import java.util.List;
 /// @param sendBufferBytes the requested SO_SNDBUF, if the backend has a socket
 /// @param reusePort whether to set SO_REUSEPORT, with which several engines can bind the same port
 ///   and each receives a share of the flows
-/// @param reuseAddress whether to set SO_REUSEADDR, with which other sockets can bind the same port
-///   number on another address (including the wildcard) or on the same multicast address
+/// @param reuseAddress whether to set SO_REUSEADDR, with which sockets that all set it can bind the
+///   same port on overlapping addresses, such as the wildcard and a specific address
 /// @param senders the allowed source networks; an empty list allows all sources. Datagrams from
 ///   other sources are dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the
 ///   XDP program drops them in the kernel
@@ -23,9 +23,9 @@ public record PortOptions(
     List<Subnet> senders) {
   /// The default SO_RCVBUF. It holds about 30 ms of traffic at Solana mainnet's burst rate of about
   /// 100,000 shreds (datagrams of about 1,200 bytes) per second.
-  private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
+  private static final int DEFAULT_RECEIVE_BUFFER_BYTES = 4 << 20;
 
-  private static final int SEND_BUFFER_BYTES = 1 << 20;
+  private static final int DEFAULT_SEND_BUFFER_BYTES = 1 << 20;
 
   /// Creates options that allow all senders.
   public PortOptions(
@@ -50,7 +50,8 @@ public record PortOptions(
 
   /// Returns the default options for a local address.
   public static PortOptions bind(Endpoint endpoint) {
-    return new PortOptions(endpoint, RECEIVE_BUFFER_BYTES, SEND_BUFFER_BYTES, false, false);
+    return new PortOptions(
+        endpoint, DEFAULT_RECEIVE_BUFFER_BYTES, DEFAULT_SEND_BUFFER_BYTES, false, false);
   }
 
   /// Returns a copy with another local address.

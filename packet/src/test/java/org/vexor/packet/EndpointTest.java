@@ -44,7 +44,7 @@ final class EndpointTest {
   }
 
   @FuzzTest
-  void anyTextRoundTripsOrIsRejected(byte[] data) {
+  void anyBracketedAddressRoundTripsOrIsRejected(byte[] data) {
     String text = "[" + new String(data, StandardCharsets.ISO_8859_1).replace("]", "") + "]:1";
     if (!text.contains(":")) {
       return;

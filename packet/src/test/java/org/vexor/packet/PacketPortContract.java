@@ -210,13 +210,13 @@ public abstract class PacketPortContract {
 
   @Test
   void repliesFromRequestDestinationAddress() {
-    var targets = new ArrayList<Endpoint>();
+    var destinations = new ArrayList<Endpoint>();
     Endpoint bindAddress = supportsWildcardBind() ? farAddress().anyLocal() : farAddress();
     PacketPort echo =
         far.open(
             PortOptions.bind(bindAddress),
             (port, datagram) -> {
-              targets.add(new Endpoint(datagram.targetHigh(), datagram.targetLow(), 0));
+              destinations.add(new Endpoint(datagram.targetHigh(), datagram.targetLow(), 0));
               assertTrue(
                   port.send(
                       datagram.segment(), datagram.offset(), datagram.length(), datagram.source()));
@@ -230,7 +230,7 @@ public abstract class PacketPortContract {
         assertTrue(send(client, bytes(33, round), to));
         drive(() -> received.size() == expected);
         assertEquals(to, sources.getLast());
-        assertEquals(address.withPort(0), targets.getLast());
+        assertEquals(address.withPort(0), destinations.getLast());
       }
     }
   }
@@ -546,7 +546,7 @@ public abstract class PacketPortContract {
 
   @Test
   void reportsPortUnreachableOnConnectedPort() {
-    var refusals = new int[1];
+    var icmpErrors = new int[1];
     PacketPort sender =
         near.open(
             PortOptions.bind(nearAddress()),
@@ -558,7 +558,7 @@ public abstract class PacketPortContract {
 
               @Override
               public void onPeerRefused(PacketPort port) {
-                refusals[0]++;
+                icmpErrors[0]++;
               }
             });
     PacketPort receiver = openReceiver();
@@ -567,9 +567,9 @@ public abstract class PacketPortContract {
     assertTrue(send(sender, bytes(9, 1), peer));
     drive(() -> received.size() == 1);
     receiver.close();
-    assertEquals(0, refusals[0]);
+    assertEquals(0, icmpErrors[0]);
     assertTrue(send(sender, bytes(9, 2), peer));
-    drive(() -> refusals[0] > 0);
+    drive(() -> icmpErrors[0] > 0);
     PacketPort rebound = far.open(PortOptions.bind(peer), this::collect);
     assertTrue(
         send(sender, bytes(9, 3), rebound.localEndpoint()),
@@ -605,7 +605,7 @@ public abstract class PacketPortContract {
     return far.open(PortOptions.bind(farAddress()), this::collect);
   }
 
-  /// Opens a port on the near engine.
+  /// Opens a port on the near engine that records what it receives.
   private PacketPort openSender() {
     return near.open(PortOptions.bind(nearAddress()), this::collect);
   }

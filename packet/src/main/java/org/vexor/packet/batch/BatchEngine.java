@@ -45,8 +45,8 @@ public final class BatchEngine implements SocketEngine {
     openedAt = clock.instant();
     receiver = new Receiver(options);
     try {
-      boolean wakeOnInput = true;
-      ports = new SocketPorts(options, wakeOnInput);
+      boolean awaitReadableSockets = true;
+      ports = new SocketPorts(options, awaitReadableSockets);
     } catch (KernelException e) {
       throw PortException.of("engine", e);
     }
@@ -97,7 +97,7 @@ public final class BatchEngine implements SocketEngine {
     // Poll the devices that were registered with `attend`, then send the queued datagrams.
     work += ports.serve() + ports.flush();
     if (work == 0) {
-      // There was no work, so use the time to check the kernel's drop counters.
+      // While there is no work, periodically check the kernel's drop counters.
       ports.idle();
     }
     return work;

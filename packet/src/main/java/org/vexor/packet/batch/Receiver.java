@@ -211,7 +211,7 @@ final class Receiver {
     return work;
   }
 
-  /// Removes and returns the frame of a slot.
+  /// Empties a slot, and returns the frame that it held.
   private int takeFrame(int slot) {
     int frame = slotFrames[slot];
     slotFrames[slot] = FrameLedger.NONE;
@@ -235,8 +235,8 @@ final class Receiver {
     return frame;
   }
 
-  /// Moves the frames that have not been delivered to the first slots, and fills the remaining
-  /// slots with free frames from the ledger.
+  /// Closes the gaps that deliveries have left in [#slotFrames], and then fills the trailing slots
+  /// with free frames from the ledger.
   ///
   /// @return the number of slots that have a frame
   private int refillSlots() {

@@ -2,15 +2,15 @@
 /// no privileges. Start with [BatchEngine].
 ///
 /// ```
-///  pool of receive buffers ──▶ Receiver ──recvmmsg──▶ handler
-///  a port's send queue ──▶ BatchSender ──sendmmsg──▶ kernel
+///  kernel ──recvmmsg (Receiver)──▶ receive buffers from a pool ──▶ handler
+///  a port's send queue ──sendmmsg (BatchSender)──▶ kernel
 /// ```
 ///
 /// If a handler retains a receive buffer for later use, a free one from the pool replaces it.
 /// Datagrams are sent directly from the memory of the send queue.
 ///
-/// All ports share one receive batch. If a handler throws, the next `doWork` delivers the rest of
-/// the batch.
+/// The ports are read in turn, one batch at a time. If a handler throws, the next `doWork` delivers
+/// the rest of the current batch.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.batch;

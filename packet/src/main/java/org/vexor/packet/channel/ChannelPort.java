@@ -121,9 +121,9 @@ final class ChannelPort extends RingPort {
       receivedOnPrimary |= i == 0 && received > 0;
       drained &= received < RECEIVE_LIMIT;
     }
-    // The primary channel (index 0) is bound to the port's own address. If that is the wildcard
-    // address, it receives the datagrams to addresses that were added since the last scan of the
-    // host's addresses, so traffic on it may call for a new scan.
+    // On a wildcard port, the primary channel (index 0) receives the datagrams for local addresses
+    // that have no channel of their own. Traffic on it may mean that the host has a new address, so
+    // rescan the host's addresses.
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }

@@ -176,7 +176,8 @@ final class PortChannels {
     if (!primary.local.isAnyLocal() || options.reuseAddress()) {
       return;
     }
-    // The filter below removes from `missing` the addresses that already have a channel.
+    // `missing` starts with all local addresses. The filter below removes those that have a
+    // channel, and selects the channels whose address no longer exists.
     Set<Endpoint> missing = HostAddresses.of(primary.local);
     lastScanNs = System.nanoTime();
     for (BoundChannel stale :

@@ -10,13 +10,12 @@ import org.vexor.packet.TrafficCounters;
 
 /// Receives datagrams from connected sockets into shared buffers, and splits messages that the
 /// kernel coalesced (UDP_GRO).
-///
-/// The limit per socket and duty cycle (one iteration of the event loop) is deliberately high. The
-/// kernel has already spent CPU time on the queued datagrams, and a relay that served new client
-/// requests first would only let the socket's receive buffer overflow.
 final class ConnectedReceiver {
-  /// The number of datagrams after which a socket's turn ends in a duty cycle. A batch is always
-  /// delivered in full, so coalesced messages may exceed this limit.
+  /// The number of datagrams after which [#receive] stops reading a socket in one iteration of the
+  /// event loop. A batch is always delivered in full, so coalesced messages may exceed this limit.
+  ///
+  /// The limit is deliberately high. The kernel has already spent CPU time on the queued datagrams,
+  /// and turning to other work sooner would let the socket's receive buffer overflow.
   private static final int MAX_PER_CYCLE = 512;
 
   /// The maximum number of messages per recvmmsg call.
@@ -24,8 +23,7 @@ final class ConnectedReceiver {
 
   /// The size of the buffer for one message. It fits the headroom, in which a handler may write
   /// headers before the payload, and the largest UDP payload; unused pages are never touched. The
-  /// 17 extra cache lines of 64 bytes, an odd number, make consecutive buffers start in different
-  /// CPU cache sets.
+  /// 17 extra cache lines of 64 bytes make consecutive buffers start in different CPU cache sets.
   private static final int BUFFER_BYTES =
       ConnectedSockets.HEADROOM + ConnectedSockets.MAX_MESSAGE_BYTES + 17 * 64;
 

@@ -51,8 +51,7 @@ final class ConnectedSender {
   /// The number of datagrams in each message of the batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
 
-  /// The number of GSO messages that failed as unsupported since the last GSO message that
-  /// succeeded.
+  /// The number of errors that suggested a lack of GSO support. A successful GSO message resets it.
   private int gsoFailures;
 
   /// The number of messages in the batch.
@@ -84,8 +83,8 @@ final class ConnectedSender {
     return sent;
   }
 
-  /// Counts the staged datagrams in the linked list that starts at slot `first` as dropped, because
-  /// their socket is closed.
+  /// Counts the staged datagrams of a closed socket as dropped, from slot `first` to the end of the
+  /// linked list.
   void drop(int first) {
     for (int slot = first; slot != Staging.NONE; slot = staging.next(slot)) {
       counters.dropped(DropReason.PORT_CLOSED, 1);
@@ -113,15 +112,15 @@ final class ConnectedSender {
       int errno = -accepted;
       if (mayBePendingError(errno) && pendingErrors++ == 0) {
         // The error is probably left over from an earlier datagram. The failed call has cleared it,
-        // so report it and retry.
+        // so report it and retry. This is done at most once per batch.
         socket.handler().failed(socket, errno);
-      } else if (segmentCounts[0] > 1 && !isBufferFull(errno)) {
+      } else if (segmentCounts[0] > 1 && !isTemporary(errno)) {
         // A GSO message failed, so send its datagrams individually. The failure counts towards
         // disabling GSO if the errno means that GSO is unsupported, which `isOfJoining` tests.
         gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
         gsoDisabledUntilIndex = index + segmentCounts[0];
       } else {
-        int lost = isBufferFull(errno) ? count - index : 1;
+        int lost = isTemporary(errno) ? count - index : 1;
         counters.dropped(dropReason(errno), lost);
         index += lost;
       }
@@ -196,7 +195,8 @@ final class ConnectedSender {
     };
   }
 
-  private static boolean isBufferFull(int errno) {
+  /// Returns whether the error is temporary: a lack of buffer space, or an interrupted call.
+  private static boolean isTemporary(int errno) {
     return switch (errno) {
       case Errno.EAGAIN, Errno.EINTR, Errno.ENOBUFS, Errno.ENOMEM -> true;
       default -> false;

@@ -15,9 +15,9 @@ public interface PeerHandler {
   /// was passed to [#received] and the socket is still open.
   default void batchEnd(ConnectedSocket socket) {}
 
-  /// Called when the kernel reports a socket error that usually means that an earlier datagram was
-  /// not delivered: ECONNREFUSED for a closed port, EHOSTUNREACH or similar for a missing route.
-  /// Other send errors are only counted as drops.
+  /// Called when receiving fails, or when sending fails with ECONNREFUSED (closed port),
+  /// EHOSTUNREACH or ENETUNREACH (no route). Such an error usually means that an earlier datagram
+  /// was not delivered. Other send errors are only counted as drops.
   ///
   /// @param errno a constant of [org.vexor.linux.Errno]
   void failed(ConnectedSocket socket, int errno);

@@ -1,5 +1,5 @@
-/// Thousands of connected UDP sockets on the thread of one packet engine, as a UDP proxy needs,
-/// which opens one socket per destination. Linux only. Start with [ConnectedEngine] and
+/// Serves thousands of connected UDP sockets on the thread of one packet engine, for example for a
+/// UDP proxy that opens one socket per destination. Linux only. Start with [ConnectedEngine] and
 /// [ConnectedSockets].
 ///
 /// ```

@@ -40,7 +40,7 @@ public final class Doctor {
     findings.addAll(new KernelFindings(environment).all());
     findings.addAll(
         new MemoryFindings(
-                environment, singleQueueUmemBytes(selection), privilegeFindings.remedies())
+                environment, singleEngineUmemBytes(selection), privilegeFindings.remedies())
             .all());
     int port = selection.bind().port();
     if (port != 0) {
@@ -80,8 +80,8 @@ public final class Doctor {
     }
   }
 
-  /// Returns the size of the UMEM (the packet memory of AF_XDP) for an interface with one queue.
-  private static long singleQueueUmemBytes(Selection selection) {
+  /// Returns the size of the UMEM (the packet memory of AF_XDP) that one engine needs.
+  private static long singleEngineUmemBytes(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
     int engineCount = 1;
     return MemoryPlan.of(options, selection.engine()).lockedBytes(engineCount);

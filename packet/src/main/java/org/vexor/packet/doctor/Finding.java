@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of one diagnostic check, such as the [Doctor] runs on the host's configuration.
+/// The result of one diagnostic check of the process, the host or an interface. See [Doctor].
 ///
 /// @param topic a stable identifier of the check, such as `io_uring_disabled`, unique per subject
 /// @param subject the interface or other object that was checked; empty for the host or the process

@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks whether any firewall rules list a UDP destination port. AF_XDP would bypass such rules.
+/// Checks whether any firewall rules list a given UDP port. AF_XDP would bypass such rules.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String BYPASS_WARNING =

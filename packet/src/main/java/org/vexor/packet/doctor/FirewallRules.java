@@ -25,9 +25,10 @@ public record FirewallRules(String text) {
   private static final int MAX_OUTPUT_BYTES = 1 << 22;
   private static final long TIMEOUT_MS = 2_000;
 
-  /// Matches the UDP destination ports of a rule: `udp dport 9004` or `udp dport { 53, 8000-10000
-  /// }` for nftables (group `nft`), and `--dport 9004` or `--dports 53,8000:10000` for iptables
-  /// (group `iptables`).
+  /// Matches the UDP destination ports of a rule.
+  ///
+  /// - Group `nft`: `udp dport 9004` or `udp dport { 53, 8000-10000 }`
+  /// - Group `iptables`: `--dport 9004` or `--dports 53,8000:10000`
   private static final Pattern PORTS =
       Pattern.compile(
           "udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<iptables>[\\d:,]+)");
@@ -37,9 +38,9 @@ public record FirewallRules(String text) {
   /// Matches a port, or a range of ports such as `8000-10000` or `8000:10000`.
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
-  /// Reads the rules of this process's network namespace with `nft` or, if that is not installed,
-  /// with `iptables-save`. This usually takes a few milliseconds. Returns empty if neither tool is
-  /// installed or the tool fails, for example because the process lacks CAP_NET_ADMIN.
+  /// Reads the rules of the calling thread's network namespace with `nft` or, if that is not
+  /// installed, with `iptables-save`. This usually takes a few milliseconds. Returns empty if
+  /// neither tool is installed or the tool fails, for example without CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
     for (List<String> tool : LIST_COMMANDS) {
       for (String directory : TOOL_DIRECTORIES) {
@@ -58,7 +59,7 @@ public record FirewallRules(String text) {
   /// or prints more than [#MAX_OUTPUT_BYTES].
   private static Optional<String> output(List<String> command) {
     try {
-      // Redirects to a file, so that a full pipe cannot block the child.
+      // Redirect to a file, so that a full pipe cannot block the child.
       Path file = Files.createTempFile("vexor-rules", ".txt");
       try {
         Process process =

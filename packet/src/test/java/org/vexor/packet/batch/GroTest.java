@@ -69,8 +69,8 @@ final class GroTest {
   }
 
   @Test
-  void retainedDatagramsAreNotOverwrittenByEitherKindOfPort() {
-    record Retained(MemorySegment bytes, byte value) {}
+  void retainedDatagramsAreNotOverwrittenWithOrWithoutGro() {
+    record Retained(MemorySegment bytes, byte firstByte) {}
     List<Retained> retained = new ArrayList<>();
     DatagramHandler retaining =
         (_, datagram) -> {
@@ -86,7 +86,8 @@ final class GroTest {
     }
     runUntil(() -> engine.counters().received() == 100);
     assertTrue(retained.size() > FRAMES / 2, "retained only " + retained.size());
-    retained.forEach(each -> assertEquals(each.value(), each.bytes().get(JAVA_BYTE, 499)));
+    // All bytes of a datagram are equal, so its last byte must still equal the recorded first byte.
+    retained.forEach(each -> assertEquals(each.firstByte(), each.bytes().get(JAVA_BYTE, 499)));
   }
 
   @Test
@@ -109,7 +110,7 @@ final class GroTest {
   }
 
   @Test
-  void countsTheRestOfABufferWhenTheHandlerClosesThePort() {
+  void countsTheRestOfABufferAsDroppedWhenTheHandlerClosesThePort() {
     PacketPort port = openWithGro((receivingPort, _) -> receivingPort.close());
     for (int i = 0; i < 10; i++) {
       queueDatagram(port, 500, i);

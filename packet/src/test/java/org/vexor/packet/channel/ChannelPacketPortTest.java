@@ -42,7 +42,7 @@ final class ChannelPacketPortTest extends PacketPortContract {
   }
 
   @Test
-  void countsWrongFamilyAndTruncatedDatagram() {
+  void countsDropsForWrongAddressFamilyAndTruncation() {
     try (var largePayloadEngine =
             new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(3000));
         var smallPayloadEngine =

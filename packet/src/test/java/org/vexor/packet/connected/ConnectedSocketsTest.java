@@ -48,8 +48,7 @@ final class ConnectedSocketsTest {
     /// The errno of each reported failure.
     private final List<Integer> failures = new ArrayList<>();
 
-    /// The number of calls of [#batchEnd].
-    private int batches;
+    private int batchEndCalls;
 
     @Override
     public void received(ConnectedSocket socket, ByteBuffer payload) {
@@ -60,7 +59,7 @@ final class ConnectedSocketsTest {
 
     @Override
     public void batchEnd(ConnectedSocket socket) {
-      batches++;
+      batchEndCalls++;
     }
 
     @Override
@@ -109,7 +108,7 @@ final class ConnectedSocketsTest {
   private InetSocketAddress lastSender = new InetSocketAddress(0);
 
   @Test
-  void datagramsOfEveryLengthRoundTrip() throws Exception {
+  void datagramsFromEmptyToMaxLengthRoundTrip() throws Exception {
     ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     for (int length : new int[] {0, 1, 64, 1200, 1472, 9000, 65_507}) {
       handler.payloads.clear();
@@ -186,7 +185,7 @@ final class ConnectedSocketsTest {
       peer.send(ByteBuffer.allocate(100), socket.local().toSocketAddress());
     }
     assertEquals(300, engine.sockets().receive());
-    assertEquals(1, handler.batches);
+    assertEquals(1, handler.batchEndCalls);
   }
 
   @Test
@@ -234,7 +233,7 @@ final class ConnectedSocketsTest {
       peer.send(ByteBuffer.allocate(5), socket.local().toSocketAddress());
       workUntil(() -> !handler.payloads.isEmpty());
       assertEquals(5, handler.payloads.getFirst().length);
-      assertEquals(1, handler.batches);
+      assertEquals(1, handler.batchEndCalls);
     }
   }
 

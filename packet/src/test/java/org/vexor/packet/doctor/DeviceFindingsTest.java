@@ -37,13 +37,13 @@ final class DeviceFindingsTest {
               .mapToObj(i -> new CpuTopology.Cpu(i, i / 2, i % 2, i / 2))
               .toList());
 
-  /// Returns the interface `eth7` with index 3, a MAC address, operational state 6 (up), two
-  /// receive queues and no XDP program.
+  /// Returns the interface `eth7` with these flags and MTU, a MAC address and no XDP program. Its
+  /// index (3), operational state (6) and queue count (2) do not affect the checks.
   private static Link link(int flags, int mtu) {
     return new Link(3, "eth7", 0x020000000001L, mtu, flags, 6, 2, 0, 0);
   }
 
-  /// Returns an ixgbe NIC on NUMA node 1 that uses 8 of its 63 channels and has one VLAN interface.
+  /// Returns an ixgbe NIC on NUMA node 1 with 8 of 63 receive queues and one VLAN interface.
   private static DeviceFacts device(
       Link link,
       Optional<NetdevFeatures> features,
@@ -63,6 +63,8 @@ final class DeviceFindingsTest {
         1);
   }
 
+  /// Returns a NIC that is up and supports native XDP. Its only flaw is that it has more queues (8)
+  /// than the host has CPUs (4).
   private static DeviceFacts healthy() {
     return device(
         link(IFF_UP | IFF_RUNNING, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of(), 0, 1);
@@ -162,7 +164,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void unreportedFeaturesAreUnknown() {
+  void unreportedFeaturesAreUnknownAndNoNativeXdpIsAWarning() {
     DeviceFacts oldKernelDevice =
         device(link(IFF_UP | IFF_RUNNING, 1500), Optional.empty(), List.of());
     assertEquals(State.UNKNOWN, find(oldKernelDevice, "driver").state());

@@ -32,6 +32,7 @@ final class FixScriptTest {
 
   @Test
   void externalTextCannotInjectCommands() throws Exception {
+    // A successful injection would create the file "caught".
     String script =
         script(
             Finding.on(
@@ -57,7 +58,7 @@ final class FixScriptTest {
   }
 
   @Test
-  void runsFirstRootFixPerFindingAndCommentsOutDisruptiveOnes() {
+  void includesFirstRootFixOfEachWarningOrProblemAndCommentsOutDisruptiveOnes() {
     String script =
         script(
             Finding.of(
@@ -91,7 +92,7 @@ final class FixScriptTest {
   }
 
   @Test
-  void failedCommandSetsExitCode() throws Exception {
+  void continuesAfterAFailedCommandAndExitsWithStatus1() throws Exception {
     String script =
         script(
             Finding.of(
