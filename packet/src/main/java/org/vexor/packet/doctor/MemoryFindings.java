@@ -55,9 +55,9 @@ final class MemoryFindings {
     if (privileges.mayRaiseTo(umemBytes)) {
       fixes.add(Remedy.inShell("ulimit -l " + umemBytes / 1024));
     }
-    // CAP_IPC_LOCK lifts the limit, but cannot be gained if the bounding set lacks a required
-    // capability (`outOfReach` lists those). If other capabilities are missing too, their fix also
-    // grants CAP_IPC_LOCK.
+    // CAP_IPC_LOCK lifts the limit, and the capability fixes grant it together with the other
+    // capabilities for AF_XDP. Those fixes work only if the bounding set contains all of these
+    // capabilities; `outOfReach` lists the ones that it lacks.
     if (!environment.capabilities().outOfReach().isEmpty()) {
       fixes.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {

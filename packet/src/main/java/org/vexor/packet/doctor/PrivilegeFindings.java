@@ -111,7 +111,7 @@ final class PrivilegeFindings {
                     Remedy.prefix(prefix, needsRoot)
                         .withNote("applies to a single start and changes nothing on the host")));
     // `outOfReach` lists the required capabilities that the bounding set lacks. If there are any,
-    // `line` explains how to extend that set.
+    // `capabilityRemedy.line()` returns advice on extending the bounding set.
     fixes.add(
         capabilityRemedy.outOfReach().isEmpty()
             ? Remedy.advice(
@@ -227,7 +227,7 @@ final class PrivilegeFindings {
     if (containerIndicators.isEmpty()) {
       return Finding.of("container", State.OK, observation, "the checks apply to the host itself");
     }
-    // It is a problem if the bounding set of the container lacks a required capability.
+    // Report a problem if the container's bounding set lacks a capability that AF_XDP requires.
     return capabilityRemedy.outOfReach().isEmpty()
         ? Finding.of("container", State.OK, observation, meaning)
         : Finding.of(

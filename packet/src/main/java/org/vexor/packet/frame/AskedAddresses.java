@@ -33,7 +33,8 @@ public final class AskedAddresses {
   }
 
   /// Records that a peer sent a datagram to the local address whose upper and lower halves are
-  /// `high` and `low`. This replaces any entry at the same index, and does nothing on [#NONE].
+  /// `high` and `low`. This replaces the peer's previous entry, or that of a colliding peer. Does
+  /// nothing on [#NONE].
   public void note(long peerHigh, long peerLow, int peerPort, long high, long low) {
     if (entries.length == 0) {
       return;

@@ -8,18 +8,19 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 /// is identified by its number.
 ///
 /// The owner, which is the engine's thread, obtains a frame with [#take], passes it to a handler,
-/// and gives it back with [#give]. A handler may [#retain] the frame any number of times. The last
-/// [#release], on any thread, pushes the frame onto a lock-free stack. The owner reclaims the whole
-/// stack at once, which avoids the ABA problem.
+/// and gives it back with [#give]. The handler may [#retain] the frame any number of times. If the
+/// frame is still retained after [#give], the last [#release], on any thread, pushes it onto a
+/// lock-free stack. The owner reclaims the whole stack at once, which avoids the ABA problem.
 public final class FrameLedger {
   /// Returned by [#take] if no frame is free.
   public static final int NONE = -1;
 
-  private static final VarHandle RETURNED;
+  private static final VarHandle RELEASED_HEAD;
 
   static {
     try {
-      RETURNED = MethodHandles.lookup().findVarHandle(FrameLedger.class, "returned", int.class);
+      RELEASED_HEAD =
+          MethodHandles.lookup().findVarHandle(FrameLedger.class, "releasedHead", int.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -33,7 +34,7 @@ public final class FrameLedger {
   private final AtomicIntegerArray refCounts;
 
   /// For each frame on the stack of released frames, the next frame on that stack.
-  private final int[] nextReturned;
+  private final int[] nextReleased;
 
   /// Whether each frame is retained. It stays true after the last release, until the owner frees
   /// the frame.
@@ -46,7 +47,7 @@ public final class FrameLedger {
   private int retainedCount;
 
   /// The top of the stack of released frames, or [#NONE] if the stack is empty.
-  private volatile int returned = NONE;
+  private volatile int releasedHead = NONE;
 
   /// Creates a pool in which all frames are free.
   ///
@@ -59,7 +60,7 @@ public final class FrameLedger {
     }
     this.freeFrames = new int[frames];
     this.refCounts = new AtomicIntegerArray(frames);
-    this.nextReturned = new int[frames];
+    this.nextReleased = new int[frames];
     this.isRetained = new boolean[frames];
     this.reserve = reserve;
     for (int frame = frames - 1; frame >= 0; frame--) {
@@ -114,9 +115,9 @@ public final class FrameLedger {
     if (remaining == 0) {
       int head;
       do {
-        head = (int) RETURNED.getVolatile(this);
-        nextReturned[frame] = head;
-      } while (!RETURNED.compareAndSet(this, head, frame));
+        head = (int) RELEASED_HEAD.getVolatile(this);
+        nextReleased[frame] = head;
+      } while (!RELEASED_HEAD.compareAndSet(this, head, frame));
     } else if (remaining < 0) {
       refCounts.incrementAndGet(frame);
       throw new IllegalStateException("frame " + frame + " is released more often than retained");
@@ -127,13 +128,13 @@ public final class FrameLedger {
   ///
   /// @return the number of frames freed
   public int reclaim() {
-    if (returned == NONE) {
+    if (releasedHead == NONE) {
       return 0;
     }
-    int frame = (int) RETURNED.getAndSet(this, NONE);
+    int frame = (int) RELEASED_HEAD.getAndSet(this, NONE);
     int count = 0;
     while (frame != NONE) {
-      int next = nextReturned[frame];
+      int next = nextReleased[frame];
       freeRetained(frame);
       frame = next;
       count++;

@@ -20,7 +20,8 @@ public abstract class RingPort implements PacketPort {
   private final AskedAddresses replyAddresses;
   private volatile boolean open = true;
 
-  /// Creates a port that leaves the choice of the source address to the kernel.
+  /// Creates a port that never sets the source address of outgoing datagrams. A source address that
+  /// is passed to `commit` is ignored.
   ///
   /// @param ring the port's send queue
   /// @param counters the port's counters, which the ring also updates
@@ -28,7 +29,9 @@ public abstract class RingPort implements PacketPort {
     this(ring, counters, maxPayloadBytes, AskedAddresses.NONE);
   }
 
-  /// Creates a port that looks up the default source address of each outgoing datagram in a cache.
+  /// Creates a port whose default source address is the local address that the destination last
+  /// sent to, if the cache has it. With [AskedAddresses#NONE], the port never sets a source
+  /// address.
   ///
   /// @param replyAddresses the local address that each recent peer sent to. The subclass fills this
   ///   cache as it receives datagrams

@@ -55,13 +55,13 @@ public final class SendRing {
           slots
               + " slots of "
               + slotBytes
-              + " bytes do not fit "
+              + " bytes do not fit in "
               + segment.byteSize()
               + " bytes, or "
               + headroomBytes
               + " + "
               + maxPayloadBytes
-              + " bytes do not fit a slot");
+              + " bytes do not fit in a slot");
     }
     this.segment = segment;
     this.slotBytes = slotBytes;

@@ -2,13 +2,13 @@
 /// shows the states of a frame, and the methods that move it between them.
 ///
 /// ```
-///   receive:  free ──take──▶ engine ──retain──▶ users ──release (any thread)──▶ returned ──reclaim──▶ free
+///   receive:  free ──take──▶ engine ──retain──▶ users ──release (any thread)──▶ released ──reclaim──▶ free
 ///                            engine ──give (if not retained)──▶ free
 ///   send:     free ──reserve──▶ user ──commit──▶ queued ──pop──▶ free
 /// ```
 ///
 /// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
-/// [FrameQueue] passes frames between threads by reference, and [ByteRing] by copying.
+/// [FrameQueue] passes frames between threads by reference, and [ByteRing] passes copies of data.
 ///
 /// Only the engine's thread calls `take`, `retain`, `give` and `reclaim` on receive frames, and
 /// reserves and commits send slots. Any thread may call `release`, which happens-before the

@@ -47,7 +47,7 @@ public final class MemoryNetwork {
     return new MemoryEngine(this, options);
   }
 
-  /// Sets the loss, duplication and delay that apply to datagrams sent from now on.
+  /// Sets the loss, duplication, delay and receive queue capacity for datagrams sent from now on.
   public synchronized void impair(Impairment newImpairment) {
     impairment = newImpairment;
   }

@@ -6,10 +6,10 @@ import java.util.Arrays;
 /// Checks of useful packets take no tokens. A source is the IP address of a packet's sender,
 /// encoded as a [SourceKey].
 ///
-/// There are four token buckets. Every packet may use the common bucket. When that is empty, a
-/// packet needs one of the other three, which a flood cannot drain as easily. The proven bucket is
-/// for sources with a positive [#score], the unknown bucket is for sources whose score is not
-/// negative, and the priority bucket is for packets that the caller prioritises. Not thread-safe.
+/// There are four token buckets. [#admits] tries the common bucket first, which every source may
+/// use. If that is empty, it tries two buckets that a flood cannot drain as easily: the proven
+/// bucket if the source's [#score] is positive, and then the neutral bucket if the score is not
+/// negative. [#admitsPriority] uses only the priority bucket. Not thread-safe.
 public final class VerificationBudget {
   private static final long SECOND_NS = 1_000_000_000L;
 
@@ -21,7 +21,7 @@ public final class VerificationBudget {
   // The indexes of the four buckets in `emptyAtNs`.
   private static final int COMMON = 0;
   private static final int PROVEN = 1;
-  private static final int UNKNOWN = 2;
+  private static final int NEUTRAL = 2;
   private static final int PRIORITY = 3;
 
   /// For each bucket, the time at which it was empty, or at which it will have repaid its deficit.
@@ -54,7 +54,7 @@ public final class VerificationBudget {
       return true;
     }
     int score = scores.of(source);
-    return (score > 0 && hasToken(PROVEN, nowNs)) || (score >= 0 && hasToken(UNKNOWN, nowNs));
+    return (score > 0 && hasToken(PROVEN, nowNs)) || (score >= 0 && hasToken(NEUTRAL, nowNs));
   }
 
   /// Returns whether a priority packet may be verified now. That is a packet which the caller
@@ -88,6 +88,7 @@ public final class VerificationBudget {
     scores.lower(source);
   }
 
+  /// Caps a bucket at its capacity, and returns whether it holds at least a fraction of a token.
   private boolean hasToken(int bucket, long nowNs) {
     lastCheckedBucket = bucket;
     if (nowNs - emptyAtNs[bucket] > BURST_NS) {

@@ -42,8 +42,8 @@ public final class CapabilityRemedy {
     this.root = root;
   }
 
-  /// Returns the capabilities that AF_XDP requires on this kernel, including CAP_IPC_LOCK. Before
-  /// Linux 5.8, CAP_SYS_ADMIN takes the place of CAP_BPF.
+  /// Returns the capabilities that the fixes grant for AF_XDP: CAP_NET_RAW, CAP_NET_ADMIN,
+  /// CAP_IPC_LOCK, and CAP_BPF or, before Linux 5.8, CAP_SYS_ADMIN.
   public Set<Capability> wanted() {
     boolean hasCapBpf = privileges.kernel().map(version -> version.isAtLeast(5, 8)).orElse(true);
     return EnumSet.of(
@@ -125,7 +125,9 @@ public final class CapabilityRemedy {
     return "AmbientCapabilities=" + names;
   }
 
-  /// Returns the best fix as one line.
+  /// Returns a one-line fix. If the bounding set lacks a required capability, this is advice on
+  /// extending that set. Otherwise it is the [#setcap] command if that applies, or else advice to
+  /// use a systemd unit.
   public String line() {
     if (!outOfReach().isEmpty()) {
       return privileges.container().isContainer()

@@ -13,8 +13,8 @@ import org.vexor.packet.xdp.device.DriverPolicy;
 /// disturb the host's traffic.
 public final class DeviceProbe {
   /// The largest MTU for single-buffer native XDP: a 4096-byte page minus headroom (256),
-  /// skb_shared_info (320) and the Ethernet header (14). Measured on veth with Linux 6.18, where
-  /// the peer's MTU is the one that counts. Other drivers differ.
+  /// skb_shared_info (320) and the Ethernet header (14). Measured with Linux 6.18 on veth, which
+  /// applies the limit to the MTU of the peer interface. Other drivers have different limits.
   public static final int NATIVE_MTU = 3506;
 
   private final AsRoot root;

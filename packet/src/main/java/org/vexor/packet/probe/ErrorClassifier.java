@@ -131,9 +131,9 @@ final class ErrorClassifier {
 
   /// Returns the advice to allow the system call `call` in the seccomp profile.
   static String seccompFix(String call, Privileges privileges) {
-    String seccompFix = "allow " + call + " in the seccomp profile ";
+    String prefix = "allow " + call + " in the seccomp profile ";
     return privileges.container().isContainer()
-        ? seccompFix + "of the container (docker run --security-opt seccomp=PROFILE.json)"
-        : seccompFix + "of this process (systemd: SystemCallFilter=)";
+        ? prefix + "of the container (docker run --security-opt seccomp=PROFILE.json)"
+        : prefix + "of this process (systemd: SystemCallFilter=)";
   }
 }

@@ -29,8 +29,8 @@ final class FatalSyscalls {
     this.fatalCalls = fatalCalls;
   }
 
-  /// Computes the result on first use and caches it. The result stays valid because a seccomp
-  /// filter cannot be removed.
+  /// Computes the result on first use and caches it. A seccomp filter cannot be removed, so a fatal
+  /// call stays fatal. Filters that are added later are not detected.
   private static final class Holder {
     static final FatalSyscalls INSTANCE = find();
   }

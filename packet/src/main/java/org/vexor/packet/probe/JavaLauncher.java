@@ -19,7 +19,8 @@ import org.vexor.linux.process.FileCapabilities;
 /// @param program the real path of the executable, with symbolic links resolved
 /// @param capabilities the executable's file capabilities, if any
 /// @param nosuid whether its file system is mounted nosuid, which disables file capabilities
-/// @param findable whether the loader finds `libjli.so` in secure-execution mode
+/// @param findable whether the loader is known to find `libjli.so` in secure-execution mode: the
+///   library is in ldconfig's cache or, on Debian, under /lib or /usr/lib
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
   /// The directories that Debian's dynamic loader trusts in secure-execution mode.

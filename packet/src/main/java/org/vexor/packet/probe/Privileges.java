@@ -55,7 +55,8 @@ public record Privileges(
     }
   }
 
-  /// Returns the specific capability of each of these operations that the process may not perform.
+  /// Returns the capabilities that the process lacks for these operations. For each operation that
+  /// is not allowed, the list contains its specific capability rather than the broader one.
   List<Capability> missing(Need... needs) {
     List<Capability> missing = new ArrayList<>();
     for (Need need : needs) {

@@ -55,8 +55,8 @@ public final class XdpSupport {
     }
   }
 
-  /// Checks that a UMEM fits within RLIMIT_MEMLOCK, ignoring memory that this user's other
-  /// processes have locked.
+  /// Checks that the process has CAP_IPC_LOCK, or that a UMEM fits within RLIMIT_MEMLOCK. Memory
+  /// that this user has already locked is not taken into account.
   ///
   /// @param bytes the UMEM size
   public Probe memory(long bytes) {
@@ -75,7 +75,8 @@ public final class XdpSupport {
     if (privileges.mayRaiseTo(bytes)) {
       return "ulimit -l " + (bytes >> 10);
     }
-    // Suggest gaining CAP_IPC_LOCK, unless the bounding set lacks a required capability.
+    // The capability fix grants CAP_IPC_LOCK, which lifts the limit. That fix works only if the
+    // bounding set contains all capabilities for AF_XDP; `outOfReach` lists the ones that it lacks.
     return capabilityRemedy.outOfReach().isEmpty()
         ? capabilityRemedy.line()
         : "start it with LimitMEMLOCK=infinity (systemd), --ulimit memlock=-1 (docker), or after"

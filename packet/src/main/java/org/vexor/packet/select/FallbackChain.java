@@ -21,7 +21,8 @@ final class FallbackChain {
     this.candidates = List.copyOf(candidates);
   }
 
-  /// Opens the requested backend, or else the first one that works.
+  /// Opens the first candidate that works. If `selection` requests a specific backend, only the
+  /// candidates for that backend are tried.
   ///
   /// @throws PortException with the cause and fix of the last attempt, if all fail
   PacketEngine open(Selection selection) {

@@ -31,8 +31,9 @@ final class GroupView extends ForwardingEngine {
     return counters;
   }
 
-  /// Returns a report that combines the queues, kernel counters and notes of all engines. It names
-  /// the slowest backend in the group, so that a fallback of any one engine is visible.
+  /// Returns the report of the engine with the slowest backend, so that a fallback of any one
+  /// engine is visible. The kernel counters and the notes cover all engines, and so do the queues
+  /// if that report has a device.
   @Override
   public BackendReport report() {
     List<BackendReport> reports = group.stream().map(PacketEngine::report).toList();

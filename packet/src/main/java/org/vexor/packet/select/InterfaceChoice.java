@@ -73,6 +73,8 @@ sealed interface InterfaceChoice {
     return new None("interface " + name + " does not exist", "choose one of: " + names(links));
   }
 
+  /// Chooses the interface that has the bind address. If that is a loopback or dummy interface and
+  /// there is a default route, chooses the interface of the default route instead.
   private static InterfaceChoice byAddress(
       List<Link> links,
       List<OwnAddress> addresses,

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests [ProgramFinding], which checks the file capabilities of a Solana validator's executable.
-/// Its arguments are the validator client and the value of PATH. `fdctl` is Firedancer's
+/// Its constructor takes the validator client and the value of PATH. `fdctl` is Firedancer's
 /// executable, and `fact()` is the observation that a finding reports.
 final class ProgramFindingTest {
   @TempDir private Path directory;

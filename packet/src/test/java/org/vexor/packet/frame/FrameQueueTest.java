@@ -39,14 +39,14 @@ final class FrameQueueTest {
   }
 
   /// Opens a port that offers each received datagram to the queue, and records the result.
-  private PacketPort port(FrameQueue queue) {
+  private PacketPort openPort(FrameQueue queue) {
     return engine.open(
         PortOptions.bind(Endpoint.parse("10.0.0.1:1")),
         (_, datagram) -> offers.add(queue.offer(datagram)));
   }
 
-  /// Queues a datagram from a port to itself. Delivering it takes up to two calls of `doWork`: one
-  /// to send and one to receive.
+  /// Queues a datagram that is addressed to the sending port. The datagram arrives within two calls
+  /// of `doWork`: one to send it and one to receive it.
   private void send(PacketPort port, int value) {
     payload.set(ValueLayout.JAVA_INT, 0, value);
     assertTrue(port.send(payload, 0, 4, port.localEndpoint()));
@@ -61,7 +61,7 @@ final class FrameQueueTest {
   @Test
   void preservesOrderAndContentAcrossIndexWraparound() {
     var queue = new FrameQueue(engine, 8, -5);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     for (int i = 0; i < 40; i++) {
       send(port, i);
       engine.doWork();
@@ -81,7 +81,7 @@ final class FrameQueueTest {
   @Test
   void rejectsOffersWhileFull() {
     var queue = new FrameQueue(engine, 4, Integer.MAX_VALUE - 1);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     for (int i = 0; i < 6; i++) {
       send(port, i);
     }
@@ -100,7 +100,7 @@ final class FrameQueueTest {
   @Test
   void reportsWhenFrameCannotBeRetained() {
     var queue = new FrameQueue(engine, 2 * FRAMES);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     for (int i = 0; i < FRAMES; i++) {
       send(port, i);
       engine.doWork();
@@ -118,7 +118,7 @@ final class FrameQueueTest {
   @Test
   void consumerExceptionLosesOnlyCurrentFrame() {
     var queue = new FrameQueue(engine, 8);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     for (int round = 0; round < FRAMES; round++) {
       send(port, 2 * round);
       send(port, 2 * round + 1);
@@ -140,7 +140,7 @@ final class FrameQueueTest {
   @Test
   void rejectsOffersAfterClose() {
     var queue = new FrameQueue(engine, 8);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     send(port, 1);
     engine.doWork();
     engine.doWork();
@@ -153,9 +153,9 @@ final class FrameQueueTest {
   }
 
   @Test
-  void twoThreadsSeeEveryFrameOnceAndInOrder() throws InterruptedException {
+  void consumerThreadSeesEachAcceptedFrameOnceAndInOrder() throws InterruptedException {
     var queue = new FrameQueue(engine, 16, -1000);
-    PacketPort port = port(queue);
+    PacketPort port = openPort(queue);
     var done = new AtomicBoolean();
     var consumer =
         new Thread(
@@ -206,6 +206,7 @@ final class FrameQueueTest {
     assertEquals(Collections.nCopies(2 * FRAMES, Offer.FULL), offers);
   }
 
+  /// Wraps a datagram so that `retain` closes the queue, which simulates a close during an offer.
   private static Datagram closingOnRetain(Datagram datagram, FrameQueue queue) {
     return (Datagram)
         Proxy.newProxyInstance(

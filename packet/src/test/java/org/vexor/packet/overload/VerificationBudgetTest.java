@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
 
 /// Tests [VerificationBudget], a rate limit on signature checks of useless packets, and
-/// [TopSources]. Each budget here allows 100 wasted checks per second and bucket, and starts at
-/// time 0. `admits` takes a key that identifies the sender, and the time in nanoseconds.
+/// [TopSources]. Each budget here is created at time 0, and each of its token buckets allows 100
+/// wasted checks per second. `admits` takes a key that identifies the sender, and the time in
+/// nanoseconds.
 final class VerificationBudgetTest {
   @Test
   void limitsFloodFromManyAddressesAndStillAdmitsProvenSource() {

@@ -111,6 +111,7 @@ final class ProbeTest {
         cause(classify(privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
   }
 
+  /// The simulated error contains a verifier log of two lines, "1: a" and "2: bad".
   @Test
   void reportsLastVerifierLineAsKernelProblem() {
     Privileges process = privileges(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
@@ -200,12 +201,12 @@ final class ProbeTest {
 
   @Test
   void inspectsLauncherThroughSymlink(@TempDir Path root) throws IOException {
-    Path jdk = Files.createDirectories(root.resolve("jdk/bin"));
-    Files.createFile(jdk.resolve("java"));
-    Path link = Files.createSymbolicLink(root.resolve("java"), jdk.resolve("java"));
+    Path bin = Files.createDirectories(root.resolve("jdk/bin"));
+    Files.createFile(bin.resolve("java"));
+    Path link = Files.createSymbolicLink(root.resolve("java"), bin.resolve("java"));
     HostFiles files = new HostFiles(root);
     JavaLauncher launcher = JavaLauncher.at(link, files).orElseThrow();
-    assertEquals(jdk.resolve("java").toRealPath(), launcher.program());
+    assertEquals(bin.resolve("java").toRealPath(), launcher.program());
     assertEquals(Optional.empty(), launcher.capabilities());
     assertEquals(false, launcher.findable());
     Files.createDirectories(root.resolve("etc"));

@@ -27,6 +27,7 @@ final class EngineStatusTest {
         Optional.empty());
   }
 
+  /// The failed io_uring attempt is not printed, because AF_XDP is in use and is preferred.
   @Test
   void printsDeviceAndActualMode() {
     var device = new Device("v0", "veth", List.of(0, 1), "auto", "native, copy");

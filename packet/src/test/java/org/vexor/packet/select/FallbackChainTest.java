@@ -30,8 +30,8 @@ final class FallbackChainTest {
     return new FakeCandidate(backend, false);
   }
 
-  /// A backend that records each attempt to open it. If it does not work, it reports the reason "no
-  /// BACKEND" and the fix "buy BACKEND".
+  /// A candidate that records each attempt to open it. If it works, it predicts the arbitrary mode
+  /// "memory". Otherwise it reports the reason "no BACKEND" and the fix "buy BACKEND".
   private final class FakeCandidate implements Candidate {
     private final Backend backend;
     private final boolean works;
@@ -156,7 +156,7 @@ final class FallbackChainTest {
   }
 
   @Test
-  void prospectsMatchAttemptsWithoutOpening() {
+  void predictsResultsWithoutOpeningBackends() {
     FallbackChain chain =
         new FallbackChain(List.of(failingCandidate(Backend.AF_XDP), workingCandidate(Backend.UDP)));
     assertEquals(

@@ -16,8 +16,8 @@ final class InterfaceChoiceTest {
   private static final int UP_AND_RUNNING = 0x1 | 0x40;
 
   /// The loopback interface; the flag 0x8 is IFF_LOOPBACK. The arguments of a `Link` are index,
-  /// name, MAC address, MTU, flags, operational state (6 is up, 2 is down), number of receive
-  /// queues, XDP mode and XDP program ID.
+  /// name, MAC address, MTU, flags, operational state (0 is unknown, 2 is down, 6 is up), number of
+  /// receive queues, XDP mode and XDP program ID.
   private static final Link LO = new Link(1, "lo", 0, 65536, UP_AND_RUNNING | 0x8, 0, 1, 0, 0);
 
   private static final Link ETH0 =
@@ -128,6 +128,7 @@ final class InterfaceChoiceTest {
     assertEquals("choose one of: lo, eth0, eth1, eth2, tun0", absent.remedy());
   }
 
+  /// A single number is a count of queues. A range or a comma-separated list selects queue IDs.
   @Test
   void parsesQueueCountsAndLists() {
     assertEquals(new QueueChoice.All(), QueueChoice.parse("all"));
