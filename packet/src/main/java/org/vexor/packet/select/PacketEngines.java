@@ -47,9 +47,9 @@ public final class PacketEngines {
     return new FallbackChain(linuxCandidates(wrapping)).open(selection);
   }
 
-  /// Opens one engine for each of up to `threads` receive threads. AF_XDP engines divide the NIC's
-  /// queues among them, so there is at most one engine per queue. Open the same port on each engine
-  /// with [org.vexor.packet.PortOptions#withReusePort].
+  /// Opens a group of engines, one per receive thread. AF_XDP engines divide the selected NIC
+  /// queues among them, so the group has fewer than `threads` engines if there are fewer queues.
+  /// Open the same port on each engine with [org.vexor.packet.PortOptions#withReusePort].
   ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable; no engine
   ///   stays open then
@@ -81,9 +81,9 @@ public final class PacketEngines {
     return group.size() == 1 ? group.getFirst() : new GroupView(group);
   }
 
-  /// Predicts the availability of each backend that `selection` allows, fastest first and without
-  /// side effects. [#open] is expected to use the first one that is available, which a
-  /// [Prospect.Open] indicates.
+  /// Predicts, without side effects, the availability of each backend that `selection` allows. The
+  /// list is ordered fastest first, and [#open] is expected to use the backend of the first
+  /// [Prospect.Open] in it.
   public static List<Prospect> prospects(Selection selection) {
     return fallbackChain().prospects(selection);
   }

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /// Specifies which receive queues of a network interface AF_XDP uses.
 public sealed interface QueueChoice {
   /// Every queue, except those that another program's AF_XDP socket is bound to. Queue 0 is also
-  /// left out if a Solana validator on this host may need it for its own AF_XDP socket.
+  /// left free for a Solana validator if one is found on this host, or if the interface is a
+  /// physical NIC with at least four queues.
   record Auto() implements QueueChoice {}
 
   /// Every queue, so that every flow arrives through AF_XDP.

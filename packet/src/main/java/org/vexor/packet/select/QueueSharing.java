@@ -27,7 +27,8 @@ final class QueueSharing {
   static List<Integer> available(List<Integer> allQueues, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
     boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();
-    // `verifies` is true for the known drivers of physical NICs.
+    // ChecksumPolicy.verifies is true for the known drivers of physical NICs, so it also identifies
+    // such a NIC.
     boolean isPhysical = ChecksumPolicy.verifies(device.driverName());
     return available(
         allQueues,
@@ -65,8 +66,8 @@ final class QueueSharing {
             : 0;
     List<Integer> allowed = allQueues.subList(firstAllowedQueue, allQueues.size());
     List<Integer> free = allowed.stream().filter(queue -> !boundQueues.contains(queue)).toList();
-    // If no active queue is free, also return the occupied ones, so that binding them fails and
-    // reports the conflict.
+    // If every allowed queue that is active is already bound, return the bound queues too, so that
+    // binding them fails and reports the conflict.
     return free.isEmpty() || free.getFirst() >= activeQueueCount ? allowed : free;
   }
 }

@@ -30,12 +30,12 @@ final class XdpCandidate implements Candidate {
   /// a burst from one peer is a single flow and arrives on a single queue.
   private static final int MIN_RING_ENTRIES = 2048;
 
-  /// The largest ring size that NIC drivers report.
+  /// The maximum size of a receive ring, chosen to match the largest hardware rings of NICs.
   private static final int MAX_RING_ENTRIES = 8192;
 
-  /// The limit up to which [#engineOptions] raises the requested number of frames (packet buffers).
-  /// It corresponds to 512 MiB of UMEM, the packet memory of AF_XDP. With more than 128 queues,
-  /// each queue therefore gets fewer than [#MIN_RING_ENTRIES] frames.
+  /// The limit up to which [#engineOptions] raises the number of receive frames (packet buffers).
+  /// With 2 KiB frames, this is 512 MiB of UMEM, the packet memory of AF_XDP. The limit is reached
+  /// at 128 active queues.
   private static final int MAX_FRAMES = 1 << 18;
 
   private static final int TRANSMIT_RING_ENTRIES = 2048;
@@ -128,7 +128,8 @@ final class XdpCandidate implements Candidate {
         .inUse(queues);
   }
 
-  /// Returns the engine options with enough frames for a burst on each queue.
+  /// Returns the requested engine options, with the number of receive frames raised, if necessary,
+  /// to [#MIN_RING_ENTRIES] per active queue. It is not raised beyond [#MAX_FRAMES].
   private static EngineOptions engineOptions(
       Selection selection, List<Integer> queueIds, DeviceFacts device) {
     int activeQueues = activeCount(queueIds, device);
@@ -200,7 +201,7 @@ final class XdpCandidate implements Candidate {
           nestedAttempts);
     } catch (PortException e) {
       sockets.close();
-      // One errno can have several causes, which the probes distinguish.
+      // The same errno can have several causes, so run the probes to find the actual one.
       if (prospect(selection, link, choiceReason)
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
@@ -225,8 +226,9 @@ final class XdpCandidate implements Candidate {
     throw lastFailure;
   }
 
-  /// Returns the size of a receive ring: about half of a queue's frames, so that the other half can
-  /// wait in the fill ring, but at least [#MIN_RING_ENTRIES] and at most [#MAX_RING_ENTRIES].
+  /// Returns the size of a receive ring: half of `framesPerQueue`, rounded down to a power of two,
+  /// so that the remaining frames can wait in the fill ring. The result is clamped between
+  /// [#MIN_RING_ENTRIES] and [#MAX_RING_ENTRIES].
   static int ringEntries(int framesPerQueue) {
     return Math.clamp(
         Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);

@@ -21,11 +21,12 @@ import org.vexor.packet.frame.SendRing;
 public final class BatchSender {
   private static final int BATCH_SIZE = 128;
 
-  /// UDP_MAX_SEGMENTS up to Linux 6.8 (linux/udp.h); later kernels allow 128.
+  /// The maximum number of datagrams in a GSO message. This is the value of UDP_MAX_SEGMENTS
+  /// (linux/udp.h) up to Linux 6.8; later kernels allow 128.
   private static final int MAX_GSO_SEGMENTS = 64;
 
-  /// The maximum total payload of a GSO message. It is below 65507, because the message must fit in
-  /// one IPv4 datagram.
+  /// The maximum total payload of a GSO message. The kernel's limit is the maximum payload of one
+  /// UDP datagram, which is 65,507 bytes for IPv4.
   private static final int MAX_GSO_BYTES = 65_000;
 
   /// The largest IPv4 payload that is sent with GSO. It fits an Ethernet MTU of 1500; larger
@@ -59,16 +60,16 @@ public final class BatchSender {
 
   private int gsoFailures;
 
-  /// Whether, since the last call of [#takePendingError], a send has failed with what may be the
-  /// pending error of an earlier datagram.
+  /// Whether a send has failed with an error that an earlier datagram may have left pending on the
+  /// socket. [#takePendingError] clears this flag.
   private boolean sawPendingError;
 
   /// Whether IP_RECVERR is set, so that a send can fail with the pending error of any earlier
   /// datagram.
   private boolean recvErrEnabled;
 
-  /// Whether the first message is being retried after an error that may belong to an earlier
-  /// datagram.
+  /// Whether the message at the head of the ring is being retried after an error that may belong to
+  /// an earlier datagram.
   private boolean isRetrying;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
@@ -102,8 +103,8 @@ public final class BatchSender {
     return sent;
   }
 
-  /// Returns whether, since the last call, a send has failed with what may be the pending error of
-  /// an earlier datagram.
+  /// Returns and clears the flag that a send has failed with an error that an earlier datagram may
+  /// have left pending on the socket, such as ECONNREFUSED after an ICMP error.
   boolean takePendingError() {
     boolean result = sawPendingError;
     sawPendingError = false;
@@ -156,8 +157,8 @@ public final class BatchSender {
     return ring.port(slot) != 0 && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4;
   }
 
-  /// Returns how many datagrams from the queue position `index` up to `end` (exclusive) can be sent
-  /// as one message. The result is 1 if GSO cannot be used.
+  /// Returns how many consecutive datagrams, starting at position `index` in the ring and ending
+  /// before position `end`, can be sent as one message. The result is 1 if GSO cannot be used.
   private int gsoRunLength(int index, int end) {
     int firstSlot = ring.slot(index);
     int length = ring.length(firstSlot);
@@ -197,7 +198,8 @@ public final class BatchSender {
     return (ring.fromHigh(slot) | ring.fromLow(slot)) != 0;
   }
 
-  /// Counts the datagrams of a sent message, removes them from the ring, and returns their number.
+  /// Adds the datagrams of a sent message to the counters, and removes them from the ring. Returns
+  /// the number of datagrams.
   private int completeMessage(int message) {
     isRetrying = false;
     int count = segmentCounts[message];
@@ -211,7 +213,8 @@ public final class BatchSender {
     return count;
   }
 
-  /// Handles a failure of the first message, and returns whether to continue sending.
+  /// Handles the failure of the message at the head of the ring, and returns whether to continue
+  /// sending.
   private boolean handleSendError(int errno) {
     if (isTransient(errno)) {
       return false;

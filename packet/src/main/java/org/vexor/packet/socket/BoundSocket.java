@@ -122,8 +122,8 @@ public final class BoundSocket implements AutoCloseable {
   ///   or from [#dropped]. It is negative if unavailable; the kernel omits the control message
   ///   until the first drop
   public long lost(long counter) {
-    // A datagram carries the counter's value at the time when the kernel queued it, which may be
-    // older than the last value seen.
+    // The delta can be negative: a datagram carries the counter's value from the time when the
+    // kernel queued it, which may be older than the last value seen.
     int delta = (int) counter - lastDropCounter;
     if (counter < 0 || delta <= 0) {
       return 0;

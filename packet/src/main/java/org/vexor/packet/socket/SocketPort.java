@@ -67,9 +67,9 @@ public final class SocketPort extends RingPort {
     return socket.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
-  /// Sets the destination address of a received datagram, or zeros if it is unknown. On a wildcard
-  /// port, a destination that is one of the host's own addresses is also remembered as the source
-  /// address for replies. The datagram's source must already be set.
+  /// Sets the destination address of a received datagram; the address is 0 if it is unknown. On a
+  /// wildcard port, a destination that is one of the host's own addresses is also remembered as the
+  /// source address for replies to the sender. The datagram's source must already be set.
   ///
   /// @param info the PKTINFO control message, which only a wildcard port needs
   /// @param hasPacketInfo whether the kernel supplied that message; if not, `info` is ignored
@@ -145,6 +145,8 @@ public final class SocketPort extends RingPort {
     }
     int sent = sender.flush();
     if (sender.takePendingError()) {
+      // The actual errno is ECONNREFUSED unless the error queue is enabled, in which case
+      // socketError ignores its argument.
       socketError(Errno.ECONNREFUSED);
     }
     return sent;
@@ -194,7 +196,8 @@ public final class SocketPort extends RingPort {
     return true;
   }
 
-  /// Counts the datagrams that the kernel has dropped on this socket since they were last counted.
+  /// Adds the kernel's new drops on this socket to the port's [DropReason#RECEIVE_BUFFER_FULL]
+  /// counter.
   ///
   /// @param counter the kernel's cumulative drop counter, such as the SO_RXQ_OVFL value of a
   ///   received datagram, or a negative value if it is unavailable

@@ -15,8 +15,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// The open ports of a socket engine, with their total counters and the wait for their readiness.
-/// Each socket engine has one instance.
+/// Manages the open ports of a socket engine: sums their counters, and waits until one of them is
+/// ready. Each socket engine has one instance.
 ///
 /// Not thread-safe, except for [#wakeup], [#list] and [#counters].
 public final class SocketPorts implements AutoCloseable {
@@ -197,8 +197,8 @@ public final class SocketPorts implements AutoCloseable {
     sleeper.end();
   }
 
-  /// Periodically counts the kernel's drops that no received datagram has reported. The engine
-  /// calls this after each duty cycle in which it had no work.
+  /// Polls the kernel's drop counters at most every 100 ms, to count the drops that no received
+  /// datagram has reported. The engine calls this after each duty cycle in which it had no work.
   public void idle() {
     if ((++idleCycles & IDLE_CYCLE_MASK) == 0) {
       pollDropsIfDue();

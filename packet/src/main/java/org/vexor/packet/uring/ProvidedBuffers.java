@@ -29,7 +29,8 @@ final class ProvidedBuffers {
   /// The distance between frames, which is `bufferBytes` rounded up to a cache line.
   private final int frameBytes;
 
-  /// The size of the buffer that the kernel may fill in each frame, including the payload.
+  /// The number of bytes that the kernel may write to a frame: the 112 bytes of metadata plus the
+  /// maximum payload.
   private final int bufferBytes;
 
   private final int ringEntries;

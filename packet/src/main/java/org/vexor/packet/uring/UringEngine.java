@@ -29,8 +29,9 @@ import org.vexor.packet.socket.SocketPorts;
 /// The engine uses at most 65536 receive frames, because buffer IDs have 16 bits.
 ///
 /// The io_uring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
-/// another thread starts calling them. If another thread closes a port while the owning thread is
-/// alive, the port stays bound until a few milliseconds after the io_uring is recreated or closed.
+/// another thread starts calling them. While the owning thread is alive, other threads cannot
+/// cancel its receive requests. A port that another thread closes therefore stays bound until the
+/// io_uring is recreated or closed, and for a few milliseconds after that.
 public final class UringEngine implements SocketEngine {
   private final Instant createdAt;
   private final UringReceiver receiver;

@@ -17,12 +17,13 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams through io_uring for all ports of an engine, with one multishot recvmsg
-/// request per port. A request is *armed* from its submission until its final completion. To
-/// *enter* the ring is to call io_uring_enter.
+/// request per port. A request is *armed* from its submission until its final completion. *The
+/// ring* is the io_uring, and to *enter* it is to call io_uring_enter. The *buffer ring* is the
+/// separate ring of provided receive buffers.
 final class UringReceiver {
-  /// The maximum size of the buffer ring. The kernel consumes buffers only during io_uring_enter,
-  /// so this limits the datagrams per call, while a burst waits in the socket's buffer. A small
-  /// ring stays in the CPU cache.
+  /// The maximum size of the buffer ring. It can be small, and so stay in the CPU cache, because
+  /// the kernel takes buffers only during io_uring_enter. The rest of a burst waits in the socket's
+  /// receive buffer for the next call.
   private static final int PROVIDED_BUFFERS = 256;
 
   /// The size of the completion queue: one entry per provided buffer, and as many again for
@@ -124,14 +125,14 @@ final class UringReceiver {
     boolean hasMoreWork = true;
     while (hasMoreWork && datagramCount < MAX_PER_CYCLE) {
       prepare();
-      int delivered = handleCompletions();
-      datagramCount += delivered;
-      hasMoreWork = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
+      int batchCount = handleCompletions();
+      datagramCount += batchCount;
+      hasMoreWork = batchCount > 0 && !closed && (ring.needsEnter() || !allArmed);
     }
     return datagramCount;
   }
 
-  /// Sets whether completions signal the eventfd.
+  /// Sets whether completions signal the wakeup eventfd.
   void setSignalling(boolean enabled) {
     ring.signalling(enabled);
   }
@@ -248,8 +249,8 @@ final class UringReceiver {
     }
     int index = indexOfRequest(requestId);
     if (index < 0) {
-      // The port is closed. If the completion carries a datagram, discard it; remove() counts such
-      // drops.
+      // The port is closed, so discard the datagram, if any. remove() has already counted the ones
+      // that were in the completion queue.
       if (frame >= 0) {
         buffers.ledger().give(frame);
       }
@@ -307,18 +308,18 @@ final class UringReceiver {
           MultishotReceive.sourceHigh(frames, offset),
           MultishotReceive.sourceLow(frames, offset),
           MultishotReceive.sourcePort(frames, offset));
-      boolean hasTarget =
+      boolean hasPacketInfo =
           port.asksForTarget() && MultishotReceive.readTarget(frames, offset, packetInfo);
-      port.tellTarget(datagram, packetInfo, hasTarget);
+      port.tellTarget(datagram, packetInfo, hasPacketInfo);
       port.handler().onDatagram(port, datagram);
     } finally {
       buffers.ledger().give(frame);
     }
   }
 
-  /// Handles a request that ended without a datagram. An error that indicates a bug is thrown. Any
-  /// other error (no buffers left, a pending send error, cancellation) is passed to the port, and
-  /// the request is rearmed later.
+  /// Handles a request that ended without a datagram. Throws if the error indicates a bug. Passes
+  /// any other error (no buffers left, a pending send error, cancellation) to the port; the request
+  /// is rearmed later.
   private static void handleError(int errno, PortRequest request) {
     switch (errno) {
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK, Errno.EOPNOTSUPP ->

@@ -2,13 +2,14 @@
 /// unless io_uring is restricted. Start with [UringEngine].
 ///
 /// ```
-///  FrameLedger ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler    one multishot recvmsg per port
-///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel                             directly from the ring's memory
+///  FrameLedger ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler
+///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel
 /// ```
 ///
-/// All ports share one io_uring and one buffer ring, and a buffer's ID is its frame number. A
-/// completion is consumed before its handler runs, so an exception loses no other datagram. Only
-/// the engine's thread calls io_uring_enter, and only to wait or when there is work.
+/// Each port has one multishot recvmsg request. All ports share one io_uring and one buffer ring,
+/// and a buffer's ID is its frame number. A completion is consumed before its handler runs, so an
+/// exception loses no other datagram. Only the engine's thread calls io_uring_enter, and only to
+/// wait or when there is work. Datagrams are sent directly from the send ring's memory.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.packet.uring;

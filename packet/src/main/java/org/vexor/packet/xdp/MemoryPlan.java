@@ -25,18 +25,18 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdpOptions, EngineOptions options) {
-    // frameBytes(false) is the size of the Ethernet, IPv6 and UDP headers.
+    // HeaderWriter.frameBytes(false) is the size of the Ethernet, IPv6 and UDP headers.
     int requiredFrameBytes =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
-    // Zero-copy needs large frames: Intel drivers round a buffer down to whole KiB, so a small
-    // frame would hold only 1024 bytes.
+    // Zero-copy needs large frames: Intel drivers round the space after the headroom down to whole
+    // KiB, so a small frame would hold only 1024 bytes instead of 1792.
     boolean zeroCopy = xdpOptions.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
         options.receiveFrames() + (zeroCopy ? totalHostFrames(xdpOptions) : 0),
-        // Allocate enough transmit frames for a port to fill its send queue while the TX ring is
-        // full of other ports' frames.
+        // The transmit frames cover a full TX ring and two full send queues, so that a port can
+        // fill its send queue while the TX ring is full of other ports' frames.
         xdpOptions.transmitEntries() + 2 * options.sendFrames(),
         requiredFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy
             ? SMALL_FRAME_BYTES
@@ -50,26 +50,28 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     return nic.inUse(xdpOptions.queues()) * nic.hostFrames(xdpOptions.mode());
   }
 
-  /// Allocates the UMEM. Handlers cannot retain the frames that were added for the driver, nor an
-  /// eighth of the other receive frames.
+  /// Allocates the UMEM. Some receive frames are reserved, so that handlers cannot retain them: an
+  /// eighth of the requested frames, plus all that were added for the driver in zero-copy mode.
   PacketMemory allocate(EngineOptions options) {
     int reservedFrames =
         receiveFrames - options.receiveFrames() + Math.max(1, options.receiveFrames() / 8);
     return new PacketMemory(receiveFrames, transmitFrames, reservedFrames, frameBytes);
   }
 
-  /// Creates the engine's queues. Each active queue uses at most an equal share of the receive
-  /// frames.
+  /// Creates the engine's queues. Each is filled with at most an equal share of the receive frames,
+  /// which are divided among the active queues.
   List<XdpQueue> queues(XdpOptions xdpOptions, PacketMemory memory) {
     NicLayout nic = NicLayout.read(xdpOptions.networkInterface());
     int hostFrames = nic.hostFrames(xdpOptions.mode());
-    // The fill ring must be smaller than the UMEM.
+    // Round the requested entries plus the driver's frames up to a power of two, but keep the fill
+    // ring smaller than the total number of frames.
     int fillRingEntries =
         Math.min(
             Integer.highestOneBit(2 * (xdpOptions.fillEntries() + hostFrames) - 1),
             Integer.highestOneBit(frames() - 1));
     // Aim to leave a quarter of the fill ring empty, unless the RX ring needs more frames. If the
     // fill ring were full, each added frame would require reading the kernel's consumer index.
+    // hostFrames is added because the driver takes that many frames out of the fill ring.
     int targetFilledFrames =
         Math.max(
                 fillRingEntries - fillRingEntries / 4,

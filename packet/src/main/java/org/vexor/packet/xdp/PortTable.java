@@ -9,11 +9,12 @@ final class PortTable {
   private static final int PORT_COUNT = 65536;
   private static final XdpPort[] EMPTY = {};
 
-  /// For each port number, the index in [#ports] of the first port with that number, plus one; 0 if
-  /// there is none.
-  private final short[] firstByNumber = new short[PORT_COUNT];
+  /// For each port number, the head of a linked list of the ports with that number, newest first.
+  /// The value is an index in [#ports] plus one, or 0 if the list is empty.
+  private final short[] headByNumber = new short[PORT_COUNT];
 
-  /// For each entry of [#ports], the index of the next port with the same number, or -1.
+  /// The links of those lists: for each entry of [#ports], the index of the next older port with
+  /// the same number, or -1.
   private int[] nextWithSameNumber = {};
 
   private volatile XdpPort[] ports = EMPTY;
@@ -27,7 +28,8 @@ final class PortTable {
   private int lastPortNumber;
 
   /// Returns the port that receives datagrams to an address and port number, or null if there is
-  /// none. `high` and `low` are the upper and lower 64 bits of the IP address.
+  /// none. If several ports match, the newest is returned. `high` and `low` are the upper and lower
+  /// 64 bits of the IP address.
   @Nullable XdpPort find(long high, long low, int portNumber) {
     if (lastPort != null
         && portNumber == lastPortNumber
@@ -35,7 +37,7 @@ final class PortTable {
         && high == lastAddressHigh) {
       return lastPort;
     }
-    for (int i = firstByNumber[portNumber] - 1; i >= 0; i = nextWithSameNumber[i]) {
+    for (int i = headByNumber[portNumber] - 1; i >= 0; i = nextWithSameNumber[i]) {
       if (ports[i].matches(high, low)) {
         lastPort = ports[i];
         lastAddressHigh = high;
@@ -65,13 +67,13 @@ final class PortTable {
   private void setPorts(XdpPort[] newPorts) {
     lastPort = null;
     for (XdpPort oldPort : ports) {
-      firstByNumber[oldPort.localEndpoint().port()] = 0;
+      headByNumber[oldPort.localEndpoint().port()] = 0;
     }
     nextWithSameNumber = new int[newPorts.length];
     for (int i = 0; i < newPorts.length; i++) {
       int portNumber = newPorts[i].localEndpoint().port();
-      nextWithSameNumber[i] = firstByNumber[portNumber] - 1;
-      firstByNumber[portNumber] = (short) (i + 1);
+      nextWithSameNumber[i] = headByNumber[portNumber] - 1;
+      headByNumber[portNumber] = (short) (i + 1);
     }
     ports = newPorts;
   }

@@ -14,9 +14,9 @@ import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// Manages one AF_XDP receive queue on the engine's thread. It performs the engine's steps in the
-/// lifecycle of the queue's socket (its [QueueSession]), counts kernel drops and detects transmit
-/// stalls. Not thread-safe.
+/// Manages one AF_XDP queue on the engine's thread: it counts kernel drops, detects transmit
+/// stalls, and advances the lifecycle of the queue's socket (its [QueueSession]). The other
+/// lifecycle steps run on the control thread of the [XdpDevice]. Not thread-safe.
 ///
 /// An *attachment* is the generation number of the interface's XDP program, which changes when the
 /// program is reloaded. A session of an earlier generation is *stale*.
@@ -24,7 +24,7 @@ final class QueueDriver {
   private static final XdpStatistics ZERO_STATISTICS = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   /// The NIC driver is considered hung if packets are in flight and none completes for this many
-  /// calls of [#tick], which is called once per second. A NIC reset takes only one or two seconds.
+  /// one-second ticks. This is longer than a NIC reset, which takes one or two seconds.
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
@@ -174,6 +174,7 @@ final class QueueDriver {
             ? 0
             : statistics.fillRingEmpty() - countedStatistics.fillRingEmpty();
     addDrops(DropReason.RECEIVE_NO_FRAME, noFrameDrops);
+    // The socket's remaining drops are packets that were too large for a frame.
     addDrops(DropReason.RECEIVE_TRUNCATED, socketDrops - noFrameDrops);
     countedStatistics = statistics;
 

@@ -38,7 +38,8 @@ final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   @Override
   public void onDatagram(PacketPort port, Datagram datagram) {
     currentDatagram = datagram;
-    if (trafficMonitor.classify(datagram) && xdpPort.isPresent()) {
+    boolean isTargetLocal = trafficMonitor.classify(datagram);
+    if (isTargetLocal && xdpPort.isPresent()) {
       xdpPort.get().rememberReplyAddress(datagram);
     }
     handler.onDatagram(xdpPort.isPresent() ? xdpPort.get() : port, this);

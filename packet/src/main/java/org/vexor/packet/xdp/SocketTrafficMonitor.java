@@ -36,23 +36,27 @@ final class SocketTrafficMonitor {
   }
 
   /// A second counts as faulty if AF_XDP is active on all queues and receives nothing, while at
-  /// least this many datagrams arrive through kernel sockets for no known reason. This is also the
-  /// minimum number of recent socket datagrams, whatever their reason, for a [#note].
+  /// least this many datagrams arrive through kernel sockets for no known reason.
   private static final int MIN_UNEXPLAINED_PER_SECOND = 100;
+
+  /// The minimum number of recent kernel socket datagrams for a [#note].
+  private static final int MIN_DATAGRAMS_FOR_NOTE = 100;
 
   /// The number of consecutive faulty seconds after which a fault is reported. It is longer than a
   /// NIC reset takes.
   private static final int FAULT_SECONDS = 4;
 
-  /// The interval at which the recent datagram counts, on which the [#note] is based, are aged. The
-  /// socket counts are halved, and the AF_XDP count keeps only the interval that just ended.
+  /// The [#note] is based on recent datagram counts, which decay at this interval: the recent
+  /// kernel socket counts are halved, and the recent AF_XDP count keeps only the interval that just
+  /// ended.
   private static final int DECAY_INTERVAL_SECONDS = 30;
 
   private final TrafficCounters totalCounters;
   private final TrafficCounters socketCounters;
   private final long[] countsByReason = new long[Reason.values().length];
 
-  /// The part of each count that has decayed. The recent count is the difference.
+  /// For each reason, the number of datagrams that no longer count as recent. The recent count is
+  /// the entry in [#countsByReason] minus this one.
   private final long[] decayedCounts = new long[Reason.values().length];
 
   /// The latest state of the interface. Its `carrying()` is true while AF_XDP is active.
@@ -125,7 +129,8 @@ final class SocketTrafficMonitor {
     if (hasTarget && !device.hasAddress(datagram.targetHigh(), datagram.targetLow())) {
       return Reason.ADDRESS;
     }
-    // headerBytes(false) is the size of the IPv6 and UDP headers.
+    // headerBytes(false) is the size of the IPv6 and UDP headers. It is used for IPv4 too, so an
+    // IPv4 datagram within 20 bytes of the MTU also counts as fragmented.
     boolean fitsMtu = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
     return fitsMtu ? Reason.NONE : Reason.FRAGMENTS;
   }
@@ -161,8 +166,9 @@ final class SocketTrafficMonitor {
     }
   }
 
-  /// Returns a note with the most frequent reason if AF_XDP is active, but the majority of the
-  /// recent datagrams, and at least [#MIN_UNEXPLAINED_PER_SECOND], arrived through kernel sockets.
+  /// Returns a note that names the most frequent reason, or empty. A note requires that AF_XDP is
+  /// active, and that the recent kernel socket datagrams number at least [#MIN_DATAGRAMS_FOR_NOTE]
+  /// and outnumber the recent AF_XDP datagrams.
   private Optional<Note> buildNote(long xdpCount) {
     Reason mostFrequentReason = Reason.NONE;
     long socketDatagrams = 0;
@@ -174,7 +180,7 @@ final class SocketTrafficMonitor {
     }
     long xdpDatagrams = xdpCount - xdpCountAtDecay + lastIntervalXdpCount;
     if (!device.carrying()
-        || socketDatagrams < MIN_UNEXPLAINED_PER_SECOND
+        || socketDatagrams < MIN_DATAGRAMS_FOR_NOTE
         || socketDatagrams <= xdpDatagrams) {
       return Optional.empty();
     }

@@ -14,9 +14,9 @@ import org.vexor.packet.xdp.route.Destination;
 import org.vexor.packet.xdp.route.Destinations;
 
 /// Sends the ports' committed datagrams. A datagram goes through the TX ring of the engine's first
-/// queue if AF_XDP is active, its next hop is resolved, it fits the MTU, and no older datagram is
-/// queued on the port's kernel socket. The kernel socket sends all others, and those of a port that
-/// cannot use AF_XDP. Not thread-safe. Does not allocate.
+/// queue if AF_XDP is active and usable for its port, its next hop is resolved, it fits the MTU,
+/// and no older datagram is queued on the port's kernel socket. The kernel socket sends all others.
+/// Not thread-safe. Does not allocate.
 final class Transmitter {
   /// If fewer transmit frames than this are free, [#replenish] reclaims completed ones.
   private static final int MIN_FREE_FRAMES = 32;
@@ -88,8 +88,8 @@ final class Transmitter {
       int xdpCount = 0;
       int dequeued = 0;
       long bytes = 0;
-      // Preserve order: datagrams queued on the socket are older, and may have the same
-      // destination.
+      // To preserve order, avoid AF_XDP while the socket has queued datagrams: they are older, and
+      // may have the same destination.
       boolean useXdp = device.carrying() && port.canUseXdp() && socket.queued() == 0;
       while (dequeued < sendQueue.size()) {
         int slot = sendQueue.slot(dequeued);
@@ -125,7 +125,8 @@ final class Transmitter {
       }
       sendQueue.pop(dequeued);
       if (copiedToSocket > 0) {
-        // Preserve order: frames on the TX ring are older, and may have the same destination.
+        // Transmit the TX ring before flushing the socket, to preserve order: its frames are older,
+        // and may have the same destination.
         int _ = kick();
         int accepted = socket.flush();
         sent += accepted;

@@ -35,15 +35,15 @@ public final class XdpEngine implements PacketEngine {
   /// The SSH port. Opening it is refused, as a precaution against locking the operator out.
   private static final int SSH_PORT = 22;
 
-  /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries. The IP
-  /// address of each takes two longs in [#nextHopBuffer].
+  /// The maximum number of next hops that are reported to the device at once, so that it refreshes
+  /// their neighbor (ARP) entries. Each IP address takes two longs in [#nextHopBuffer].
   private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The seconds between neighbor refresh requests. The device handles them at a longer interval.
+  /// The interval, in one-second ticks, at which the next hops in use are reported to the device.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
-  /// The initial interval between polls of idle kernel sockets while AF_XDP is active; it grows
-  /// while they stay idle. At this rate polling takes about 1% of the thread's time.
+  /// The initial interval between polls of idle kernel sockets while AF_XDP is active. Polling at
+  /// this rate takes about 1% of the thread's time. The interval doubles after each empty poll.
   private static final long MIN_SOCKET_POLL_NS = 50_000;
 
   private static final long MAX_SOCKET_POLL_NS = 500_000;

@@ -101,6 +101,7 @@ final class ProspectTest {
           assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE));
         });
     runOnLeftHost(
+        // The largest MTU for single-buffer native XDP. The next case exceeds it by one byte.
         LINK_OPTIONS.withMtu(DeviceProbe.NATIVE_MTU),
         host ->
             assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE)));
@@ -116,8 +117,8 @@ final class ProspectTest {
       runOnLeftHost(
           LINK_OPTIONS,
           host -> {
-            // The filter simulates a foreign XDP program. It is loaded for one queue, frames of
-            // up to 1792 bytes and no multi-buffer support.
+            // The filter simulates another process's XDP program. Its arguments are one queue, a
+            // maximum frame size of 1792 bytes, and no multi-buffer support.
             try (XdpFilter foreignFilter = XdpFilter.load(1, 1792, false);
                 XdpLink _ = foreignFilter.attach(host.interfaceIndex(), mode)) {
               assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
@@ -135,7 +136,7 @@ final class ProspectTest {
             otherSocket.bind(host.interfaceIndex(), 0, BindMode.COPY);
             assumeFalse(
                 NetdevQueues.withAfXdp(host.interfaceIndex()).isEmpty(),
-                "this kernel does not tell of AF_XDP sockets");
+                "this kernel does not report AF_XDP sockets");
             assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
           }
         });

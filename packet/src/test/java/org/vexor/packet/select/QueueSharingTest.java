@@ -29,12 +29,14 @@ final class QueueSharingTest {
 
   @Test
   void reservesQueueZeroForValidatorThatHasNotStartedYet(@TempDir Path root) throws IOException {
+    // An enabled systemd unit identifies the validator, although no process is running.
     Path units =
         Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
     Files.writeString(
         units.resolve("sol.service"), "[Service]\nExecStart=/home/sol/bin/validator.sh\n");
     Optional<LocalValidator> validator = LocalValidator.find(root);
     assertEquals(
+        // Only two queues are active, but the result includes those that may become active.
         List.of(1, 2, 3), QueueSharing.available(FOUR_QUEUES, 2, List.of(), false, validator));
     assertThrows(
         PortException.class,

@@ -23,11 +23,12 @@ import org.vexor.testkit.net.VirtualHosts;
 ///
 /// Each topology starts with two hosts (network namespaces) that are connected by the veth pair
 /// `v0`. The left host, 10.77.0.1, runs the engine under test, and the right host, 10.77.0.2, runs
-/// the client. Interface types that the kernel lacks are skipped. Debian's kernels have them all.
+/// the client. A topology is skipped if the kernel lacks one of its interface types; Debian's
+/// kernels have them all.
 @RequiresRoot
 final class TopologiesTest {
-  /// The number of requests per address. It exceeds the 100 datagrams that must arrive through
-  /// kernel sockets before the engine's report can include a note about them.
+  /// The number of requests per address. It exceeds 100, because the engine's report mentions
+  /// kernel socket traffic only after that many datagrams.
   private static final int REQUESTS = 150;
 
   private static final int BATCH_SIZE = 50;
@@ -231,8 +232,9 @@ final class TopologiesTest {
         """,
         "v0",
         "10.77.0.1"),
-    /// Asymmetric routing: requests arrive on one interface, and replies leave through another.
-    ASYMMETRIC_ROUTING(
+    /// An address on the loopback interface, which the right host reaches through `v1`, while the
+    /// left host's default route and AF_XDP use `v0`.
+    SERVICE_ADDRESS_VIA_SECOND_NIC(
         """
         left link add v1 type veth peer name v1 netns RIGHT
         left link set v1 up
@@ -266,7 +268,7 @@ final class TopologiesTest {
     }
 
     VirtualHosts create() {
-      VirtualHosts hosts = VirtualHosts.create("machines");
+      VirtualHosts hosts = VirtualHosts.create("topology");
       try {
         for (String line : setup.lines().toList()) {
           List<String> words =
@@ -320,8 +322,8 @@ final class TopologiesTest {
                 - kernelDatagramsBefore
                 - (encapsulated ? REQUESTS : 0);
         if (viaKernelSockets > 0) {
-          // Send more requests. The report's note about kernel sockets appears only if the majority
-          // of recent datagrams, including those to other addresses, arrived through them.
+          // Send an extra batch, so that kernel socket traffic outnumbers the AF_XDP traffic to
+          // other addresses. Only then does the report have a note about kernel sockets.
           lab.roundTrip(client, serverAddress, BATCH_SIZE);
         }
         assertReportMatchesKernel(lab, topology, viaKernelSockets);

@@ -23,7 +23,7 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Checks for each backend that a port which is bound to a multicast group receives the group's
-/// datagrams. The test joins two virtual hosts by a veth pair, named `v0` at both ends. The left
+/// datagrams. Two virtual hosts are connected by a veth pair, named `v0` at both ends. The left
 /// host receives, and the right host (10.77.0.2) sends.
 @RequiresRoot
 final class MulticastPortTest {

@@ -37,6 +37,8 @@ public abstract class SocketEngineContract {
       PacketPort receiver = open(engine, (_, datagram) -> lengths.add(datagram.length()));
       PacketPort sender = open(engine, (_, _) -> {});
       Endpoint validTarget = receiver.localEndpoint();
+      // The wrong address family and port 0 count as SEND_UNREACHABLE. A broadcast without
+      // SO_BROADCAST counts as SEND_REFUSED.
       Endpoint[] invalidTargets = {
         Endpoint.parse("[::1]:9"), validTarget.withPort(0), Endpoint.parse("255.255.255.255:9")
       };
@@ -111,7 +113,8 @@ public abstract class SocketEngineContract {
         assertTrue(send(sender, 900, receiver.localEndpoint()));
       }
       drive(() -> sender.queued() == 0, senderEngine);
-      // The kernel reports its drop count with a later datagram, so keep sending.
+      // Keep sending until the overflow is counted. A datagram that is queued after the drops
+      // carries the kernel's drop count.
       drive(
           () -> {
             if (sender.queued() == 0) {
@@ -139,23 +142,25 @@ public abstract class SocketEngineContract {
       PacketPort sender = open(senderEngine, (_, _) -> {});
       PortOptions smallBufferOptions =
           PortOptions.bind(Endpoint.loopback(0)).withReceiveBufferBytes(20_000);
-      PacketPort openPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
-      PacketPort closedPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
+      // Both receive buffers overflow. One port must count its drops while it stays open, and the
+      // other when it is closed.
+      PacketPort keptPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
+      PacketPort closingPort = receiverEngine.open(smallBufferOptions, (_, _) -> {});
       for (int i = 0; i < 200; i++) {
-        assertTrue(send(sender, 900, openPort.localEndpoint()));
-        assertTrue(send(sender, 900, closedPort.localEndpoint()));
+        assertTrue(send(sender, 900, keptPort.localEndpoint()));
+        assertTrue(send(sender, 900, closingPort.localEndpoint()));
       }
       drive(() -> sender.queued() == 0, senderEngine);
       int _ = receiverEngine.doWork();
-      closedPort.close();
+      closingPort.close();
       assertEquals(
           200,
-          closedPort.counters().received()
-              + closedPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL));
+          closingPort.counters().received()
+              + closingPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL));
       drive(
           () ->
-              openPort.counters().received()
-                      + openPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
+              keptPort.counters().received()
+                      + keptPort.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
                   == 200,
           receiverEngine);
     }
@@ -201,7 +206,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void handlerExceptionLosesOnlyCurrentDatagram() {
+  void handlerExceptionDoesNotLoseOtherDatagrams() {
     try (PacketEngine engine = engine(OPTIONS)) {
       var receivedCount = new int[1];
       PacketPort receiver =

@@ -37,7 +37,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                 try {
                   exchangeOne(engine, sender, receiver, received, 2);
                   handoff.put(2);
-                  // Stay alive and idle, like a pooled thread.
+                  // Block until the main thread has used the engine again, like an idle pooled
+                  // thread.
                   handoff.put(3);
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
@@ -226,6 +227,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
         int expectedCount = i;
         drive(() -> receivedCounts[1] == expectedCount, engine);
       }
+      // All frames can be retained again, except for the eighth that the engine reserves.
       assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, retainedAtEnd.size());
       assertEquals(retainedAtEnd.size(), retainedAtEnd.stream().distinct().count());
       retainedAtEnd.forEach(engine::release);
@@ -265,15 +267,15 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void allocatesNothingPerDatagram() {
     try (PacketEngine engine = engine(OPTIONS)) {
-      var received = new long[1];
-      PacketPort receiver = open(engine, (_, datagram) -> received[0] += datagram.length());
+      var receivedBytes = new long[1];
+      PacketPort receiver = open(engine, (_, datagram) -> receivedBytes[0] += datagram.length());
       PacketPort sender = open(engine, (_, _) -> {});
-      // The limit allows a fixed 5,000 bytes, plus the bytes that the JDK allocates for one system
-      // call per eight datagrams, which are batched.
+      // The limit is 5,000 bytes plus what the JDK itself allocates for system calls. Datagrams are
+      // batched, so it allows one system call per eight datagrams.
       Allocations.assertAtMost(
           () -> 5_000 + 50_000 / 8 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(() -> exchange(engine, sender, receiver, 50_000)));
-      assertEquals(receiver.counters().receivedBytes(), received[0]);
+      assertEquals(receiver.counters().receivedBytes(), receivedBytes[0]);
     }
   }
 
@@ -288,8 +290,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               engine.await(1);
             }
           };
-      // The limit allows a fixed 2,000 bytes, plus the bytes that the JDK allocates for four system
-      // calls per cycle.
+      // The limit is 2,000 bytes plus what the JDK itself allocates for system calls, of which it
+      // allows four per cycle.
       Allocations.assertAtMost(
           () -> 2_000 + 4 * 2_000 * Allocations.perSystemCall(Syscall.GETPID::call),
           () -> Allocations.of(cycles));
@@ -305,7 +307,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       while (committed < targetCount && committed - receiver.counters().received() < 150) {
         long offset = sender.reserve(200);
         sender.sendSegment().set(INT, offset, (int) committed);
-        // Every third datagram is shorter, so that both GSO and single messages are sent.
+        // Every third datagram is shorter, which ends a GSO message.
         sender.commit(committed % 3 == 0 ? 199 : 200, to.high(), to.low(), to.port());
         committed++;
       }

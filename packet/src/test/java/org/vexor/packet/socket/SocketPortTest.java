@@ -31,6 +31,7 @@ final class SocketPortTest {
 
   private final List<Integer> receivedLengths = new ArrayList<>();
 
+  /// `addresses` holds the bind address and the multicast group, separated by `|`.
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0:0|239.4.3.2", "[::]:0|ff01::4321"})
   void receivesFromAGroupWhileItIsAMember(String addresses) throws SocketException {
@@ -70,7 +71,7 @@ final class SocketPortTest {
         return device.getIndex();
       }
     }
-    return abort("no interface with IPv6 multicast, which loopback has not");
+    return abort("needs an interface other than loopback that supports IPv6 multicast");
   }
 
   @ParameterizedTest

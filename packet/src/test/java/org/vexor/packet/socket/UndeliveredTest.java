@@ -77,6 +77,7 @@ final class UndeliveredTest {
     assertTrue(port.send(MemorySegment.ofArray(payload), 0, payload.length, to));
   }
 
+  /// Returns an endpoint on `address` that no socket is bound to.
   private static Endpoint closedPort(String address) throws Exception {
     try (var socket =
         new DatagramSocket(new InetSocketAddress(InetAddress.getByName(address), 0))) {

@@ -71,11 +71,11 @@ final class UringRefusalTest {
               JAVA_INT,
               0x20, // load the system call number
               0,
-              0x15 | 1 << 24, // if it differs, skip the next instruction
+              0x15 | 1 << 24, // unless it equals call.number(), skip the next instruction
               call.number(),
-              0x06, // fail with errno; the next instruction allows the call
+              0x06, // return: fail the call with errno
               SECCOMP_RET_ERRNO | errno,
-              0x06,
+              0x06, // return: allow the call
               SECCOMP_RET_ALLOW);
       MemorySegment program = arena.allocate(16, 8);
       program.set(JAVA_INT, 0, 4);

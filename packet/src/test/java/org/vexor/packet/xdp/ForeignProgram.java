@@ -49,7 +49,8 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
     host.run("bpftool", "link", "detach", "id", link.group(1));
   }
 
-  /// Removes the socket of queue 0 from the XSKMAP, to simulate a kernel or driver fault.
+  /// Removes the AF_XDP socket of queue 0 from the XSKMAP of the XDP program that is attached to a
+  /// host's interface, to simulate a kernel or driver fault.
   static void removeSocketFromMap(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();

@@ -37,12 +37,13 @@ final class XdpAddressesTest {
       PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
       lab.exchange(peerPort, "to the service", lab.endpointOf(SERVICE_ADDRESS, xdpPort));
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
+      // Sending uses AF_XDP too: warmUp fails unless a datagram is sent that way.
       lab.warmUp(xdpPort, lab.endpointOf("10.77.0.2", peerPort));
     }
   }
 
   @Test
-  void bridgeMemberRedirectsBridgeAddress() {
+  void xdpOnBridgeMemberReceivesForBridgeAddress() {
     try (XdpLab lab =
         new XdpLab(
             DeviceMode.NATIVE,
@@ -66,6 +67,8 @@ final class XdpAddressesTest {
     try (XdpLab lab = lab()) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
+      // For a wildcard port, AF_XDP receives only on the addresses of v0, so datagrams to the
+      // service address arrive through the kernel socket.
       Endpoint to = lab.endpointOf(SERVICE_ADDRESS, xdpPort);
       int programId = programId(lab);
       for (int i = 0; i < 5; i++) {

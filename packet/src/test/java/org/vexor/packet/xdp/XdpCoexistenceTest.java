@@ -26,8 +26,8 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Checks that other traffic still reaches the kernel on an interface with AF_XDP, and that tagged
-/// and malformed frames are handled.
+/// Checks that traffic which is not for an AF_XDP port still reaches the kernel, that AF_XDP
+/// accepts VLAN-tagged frames, and that it counts malformed frames as drops.
 ///
 /// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host runs
 /// the AF_XDP engine, and the right host is its peer.
@@ -70,7 +70,8 @@ final class XdpCoexistenceTest {
         ByteBuffer datagram = ByteBuffer.allocate(100);
         receiver.receive(datagram);
         assertEquals(17, datagram.position());
-        // The kernel reassembles fragments and delivers them to the port's socket.
+        // Lower the sender's MTU, so that the next datagram is fragmented. The kernel reassembles
+        // it, and delivers it to the AF_XDP port's kernel socket.
         lab.hosts().right().ip("link", "set", "v0", "mtu", "600");
         byte[] large = new byte[1400];
         Arrays.fill(large, (byte) 'f');

@@ -21,9 +21,9 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// Tests runtime failures of AF_XDP: ports stay open, traffic falls back to kernel sockets, the
 /// report shows the state, and AF_XDP recovers automatically.
 ///
-/// The fixture joins two virtual hosts by a veth pair, named `v0` at both ends. The left host runs
-/// the AF_XDP engine, and the right host is its peer. `cut()` deletes the pair, and `join()`
-/// recreates it.
+/// The fixture connects two virtual hosts by a veth pair, named `v0` at both ends. The left host
+/// runs the AF_XDP engine, and the right host is its peer. [VirtualHosts#cut] deletes the pair, and
+/// [VirtualHosts#join] recreates it.
 @RequiresRoot
 final class XdpFaultTest {
   @Test
@@ -161,7 +161,7 @@ final class XdpFaultTest {
   }
 
   @Test
-  void rebuildsWhenSocketReceivesNothing() {
+  void recoversWhenXdpSocketReceivesNothing() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
@@ -174,6 +174,7 @@ final class XdpFaultTest {
             lab.exchange(peerPort, "probe " + System.nanoTime(), xdpAddress);
             long receivedViaXdp =
                 xdpPort.counters().received() - XdpLab.socketCounters(xdpPort).received();
+            // The datagram "before" already arrived through AF_XDP, so wait for a second one.
             return receivedViaXdp > 1;
           },
           "datagrams arrive through AF_XDP again");
@@ -194,6 +195,7 @@ final class XdpFaultTest {
             XdpLab.ENGINE_OPTIONS)) {
       XdpOptions secondQueueOptions =
           XdpLab.smallRingOptions().withMode(DeviceMode.NATIVE).withQueues(List.of(1));
+      // This second engine is idle: nothing polls it until it is passed to lab.register below.
       XdpEngine idleEngine =
           XdpLab.inNamespace(
               lab.hosts().left(),
