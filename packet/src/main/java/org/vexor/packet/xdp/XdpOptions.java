@@ -28,10 +28,10 @@ public record XdpOptions(
 
   /// The default RX ring size. It holds 40 ms of traffic at 100,000 packets per second, and equals
   /// the default number of receive frames.
-  private static final int RECEIVE_ENTRIES = 4096;
+  private static final int DEFAULT_RECEIVE_ENTRIES = 4096;
 
   /// The default TX ring size.
-  private static final int TRANSMIT_ENTRIES = 2048;
+  private static final int DEFAULT_TRANSMIT_ENTRIES = 2048;
 
   public XdpOptions {
     queues = List.copyOf(queues);
@@ -60,9 +60,9 @@ public record XdpOptions(
         networkInterface,
         DeviceMode.AUTO,
         List.of(0),
-        RECEIVE_ENTRIES,
-        2 * RECEIVE_ENTRIES,
-        TRANSMIT_ENTRIES,
+        DEFAULT_RECEIVE_ENTRIES,
+        2 * DEFAULT_RECEIVE_ENTRIES,
+        DEFAULT_TRANSMIT_ENTRIES,
         0,
         0);
   }

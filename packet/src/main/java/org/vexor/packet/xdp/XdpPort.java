@@ -35,7 +35,8 @@ final class XdpPort implements PacketPort {
   /// address.
   private final AskedAddresses replyAddresses;
 
-  /// The version of the state that was last passed to [#updateDevice], or -1 before the first call.
+  /// The version of the [DeviceState] that was last passed to [#updateDevice], or -1 before the
+  /// first call.
   private long deviceStateVersion = -1;
 
   private boolean canUseXdp;
@@ -80,8 +81,9 @@ final class XdpPort implements PacketPort {
     return allowsAllSenders;
   }
 
-  /// Returns whether datagrams from this source are allowed. The XDP program also checks the
-  /// source, but it allows all senders if ports with the same number have different allowlists.
+  /// Returns whether this port's allowlist permits the given source address. The check in the XDP
+  /// program is not sufficient: the program allows all senders if ports with the same number have
+  /// different allowlists.
   boolean admits(long high, long low) {
     return allowsAllSenders || options.admits(high, low);
   }
@@ -250,7 +252,7 @@ final class XdpPort implements PacketPort {
         }
         yield applied;
       }
-      // AF_XDP frames are never fragmented, so this cannot be turned off.
+      // AF_XDP frames are never fragmented, so a request to allow fragmentation (0) is rejected.
       case UNFRAGMENTED -> value != 0 && socket.set(setting, value);
       // Unsupported: firewall marks are for policy routing, which AF_XDP bypasses.
       case MARK -> false;

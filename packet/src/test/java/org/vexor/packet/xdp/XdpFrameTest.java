@@ -25,7 +25,7 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Checks that the frames of the AF_XDP packet memory (UMEM) never leak, under exhaustion or
-/// faults, and that the packet path does not allocate.
+/// faults, that they can carry large payloads, and that the packet path does not allocate.
 ///
 /// The fixture joins two virtual hosts by a veth pair. The left host runs the AF_XDP engine, and
 /// the right host is its peer. `cut()` deletes the pair, and `join()` recreates it.
@@ -175,8 +175,8 @@ final class XdpFrameTest {
       lab.exchange(peerPort, "m".repeat(3500), to);
       assertEquals(sentViaSocket, XdpLab.socketCounters(xdpPort).sent());
       assertEquals(0, XdpLab.socketCounters(xdpPort).received());
-      // A packet that exceeds the frame size goes to the kernel socket, which counts it as
-      // truncated.
+      // The XDP program passes a packet that exceeds the frame size to the kernel socket, where it
+      // also exceeds the maximum payload size and is counted as truncated.
       try (BatchEngine jumboEngine =
           lab.register(
               XdpLab.inNamespace(
@@ -195,7 +195,6 @@ final class XdpFrameTest {
 
   @Test
   void allocatesNothingPerDatagram() {
-
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       var receivedBytes = new long[1];
       PacketPort xdpPort =

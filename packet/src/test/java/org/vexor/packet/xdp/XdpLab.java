@@ -189,8 +189,8 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
-  /// Sends a text and polls the engines until it is received. The text must differ from all that
-  /// were received before, or this returns at once.
+  /// Sends a text and polls the engines until it is received. Use a new text each time: if the same
+  /// text was received earlier, this returns without waiting.
   void exchange(PacketPort from, String text, Endpoint to) {
     send(from, text, to);
     await(() -> received.contains(text), text);

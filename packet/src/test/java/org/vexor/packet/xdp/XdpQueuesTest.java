@@ -99,6 +99,8 @@ final class XdpQueuesTest {
       PacketPort xdpPort = lab.openXdpPort("10.77.0.1", 0);
       // Make the XDP program drop every datagram that is not a Solana shred of version 1.
       assertTrue(xdpPort.requireShreds(1));
+      // Only queue 0 has an AF_XDP socket. Each flow has its own source port, so the flows spread
+      // over the four queues.
       for (int flow = 0; flow < 16; flow++) {
         XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", xdpPort.localEndpoint());
       }

@@ -87,7 +87,7 @@ final class XdpRefusalTest {
 
   @Test
   void reportsMtuTooLargeForNativeMode() {
-    // veth checks the MTU of its peer.
+    // veth rejects a native XDP program if the MTU of its peer is too large.
     hosts.right().ip("link", "set", "v0", "mtu", "9000");
     try {
       assertMessageContains(

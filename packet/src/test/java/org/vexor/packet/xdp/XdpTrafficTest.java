@@ -139,8 +139,8 @@ final class XdpTrafficTest {
           lab.register(
               XdpLab.inNamespace(
                   lab.hosts().left(), () -> new BatchEngine(XdpLab.ENGINE_OPTIONS)))) {
-        // A datagram to the same port number on another address must reach the socket that is bound
-        // there.
+        // `boundPort` has port 7000 only on the first address. A datagram to port 7000 on the
+        // second address must reach the kernel socket that is bound there.
         PacketPort otherEnginePort =
             XdpLab.inNamespace(
                 lab.hosts().left(), () -> lab.open(otherEngine, secondAddress, 7000));
@@ -220,8 +220,9 @@ final class XdpTrafficTest {
           XdpLab.socketCounters(firstSharedPort).received()
               + XdpLab.socketCounters(secondSharedPort).received());
       assertEquals(flows, unsharedPort.counters().received());
-      // Some flows arrived on the second engine's queue. That engine does not have the unshared
-      // port, so their datagrams to that port were passed to its kernel socket.
+      // Some flows arrived on queue 1, which belongs to the second engine. The unshared port is
+      // open only on the first engine, so on queue 1 the XDP program passed datagrams for that port
+      // to the kernel.
       long socketDatagrams = XdpLab.socketCounters(unsharedPort).received();
       assertTrue(
           socketDatagrams > 0 && socketDatagrams < flows,

@@ -88,11 +88,12 @@ final class Attachment implements AutoCloseable {
     queueCount = Math.max(queueCount, activeQueues);
   }
 
-  /// Returns how many queues may get an AF_XDP socket. In zero-copy mode this excludes the queues
-  /// that [#growTo] added. They disappear when the program is detached, and virtio_net then keeps a
-  /// pointer to the socket's freed buffer pool, which crashes the kernel at the next attach (Linux
-  /// 7.3). Closing in a particular order cannot prevent that, because the process may be killed
-  /// with SIGKILL.
+  /// Returns how many queues may get an AF_XDP socket.
+  ///
+  /// In zero-copy mode this excludes the queues that [#growTo] added. Those queues disappear when
+  /// the program is detached, and virtio_net then keeps a pointer to the socket's freed buffer
+  /// pool, which crashes the kernel at the next attach (Linux 7.3). Closing the sockets before
+  /// detaching is no safeguard, because the process may be killed with SIGKILL.
   int bindableQueues() {
     return plan.bind() == BindMode.ZERO_COPY ? queuesBeforeAttach : queueCount;
   }

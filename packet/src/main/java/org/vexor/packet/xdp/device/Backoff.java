@@ -14,7 +14,8 @@ final class Backoff {
 
   private long delayNs = INITIAL_DELAY_NS;
 
-  /// The `System.nanoTime()` from which the next attempt may be made.
+  /// The `System.nanoTime()` from which the next attempt may be made; initially the construction
+  /// time.
   private long dueNs = System.nanoTime();
 
   /// Returns whether the next attempt may be made now.
@@ -22,7 +23,8 @@ final class Backoff {
     return System.nanoTime() - dueNs >= 0;
   }
 
-  /// Records a failure and schedules the next attempt.
+  /// Records a failure and schedules the next attempt. The delay grows up to [#MAX_DELAY_NS],
+  /// unless it is reset as described at [#RESET_AFTER_NS].
   void recordFailure() {
     long now = System.nanoTime();
     delayNs =

@@ -40,13 +40,14 @@ final class DeviceHealthCheck {
     confirmed = true;
   }
 
-  /// Disables AF_XDP on the device permanently, because it receives no packets. Thread-safe.
+  /// Records that AF_XDP receives no packets, so that every later [#check] requests that AF_XDP be
+  /// disabled. Thread-safe.
   void disable(String reason) {
     disableReason = reason;
   }
 
-  /// Reports that traffic has stalled. The next [#check] that finds a loaded XDP program and no
-  /// more serious problem requests that the program and the sockets be recreated. Thread-safe.
+  /// Records that traffic has stalled, so that a later [#check] requests that the XDP program and
+  /// the sockets be recreated. Thread-safe.
   void reportStall(String reason) {
     stallReason = reason;
   }

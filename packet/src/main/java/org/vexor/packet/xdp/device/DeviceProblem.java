@@ -18,9 +18,8 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
     DETACHED,
     /// The XDP program and the sockets must be recreated.
     LOST,
-    /// The XDP program and the sockets are closed, and AF_XDP is not retried. The exception is an
-    /// expired timeout for confirming that the host is still reachable: a late confirmation
-    /// restores AF_XDP.
+    /// The XDP program and the sockets are closed, and AF_XDP is not retried automatically. If the
+    /// cause is that [XdpDevice#confirm] was not called in time, a late call restores AF_XDP.
     ENDED
   }
 
@@ -30,7 +29,8 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
     return NONE;
   }
 
-  /// Returns a problem of the kind `LOST` with the description and the fix of an inactive state.
+  /// Returns a problem that requires the XDP program and the sockets to be recreated. Its
+  /// description and suggested fix are copied from `state`, in which AF_XDP is inactive.
   static DeviceProblem of(DeviceState state) {
     return new DeviceProblem(Kind.LOST, state.outcome(), state.remedy());
   }

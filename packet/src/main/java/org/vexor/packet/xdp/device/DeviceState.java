@@ -18,8 +18,8 @@ import org.vexor.linux.netlink.OwnAddress;
 /// @param carrying whether AF_XDP is active
 /// @param mode the XDP mode in which AF_XDP was last active, such as `native, copy`. Before the
 ///   first activation it is the requested mode
-/// @param since when AF_XDP last became active or inactive. While it is inactive, a new problem of
-///   the interface also updates this time, but a failed recovery attempt does not
+/// @param since when AF_XDP last became active or inactive. While it is inactive, a new problem
+///   also updates this time, except for a failure to recreate the program and the sockets
 /// @param outcome why AF_XDP is inactive, or empty
 /// @param remedy a suggested fix, or empty
 public record DeviceState(
@@ -107,7 +107,7 @@ public record DeviceState(
         problem.remedy());
   }
 
-  /// Returns whether the program runs in generic mode.
+  /// Returns whether [#mode] is generic XDP.
   public boolean isGeneric() {
     return mode.startsWith("generic");
   }

@@ -9,8 +9,9 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
 
-/// Creates the operator's notes about the XDP mode of an interface: why it is in generic mode and,
-/// where possible, how to enable native mode, or that its native mode may be unsafe.
+/// Creates notes for the operator about the XDP mode of an interface. In generic mode, a note says
+/// why native mode is not used and, if known, how to enable it. In native mode, a note warns if
+/// [DriverPolicy] does not consider that mode safe for the driver.
 final class ModeNotes {
   private ModeNotes() {}
 

@@ -16,10 +16,10 @@ import org.vexor.linux.netlink.NetdevFeatures;
 /// bond. The program would run on the lower devices, and a socket accepts packets only from its own
 /// device (net/xdp/xsk.c, xsk_rcv_check), so all packets would be lost.
 final class ModePolicy {
-  /// Drivers that propagate a native program to their lower devices:
-  /// drivers/net/bonding/bond_main.c (bond_xdp_set), drivers/net/hyperv/netvsc_bpf.c
-  /// (netvsc_vf_setxdp).
-  private static final Set<String> PROPAGATING_DRIVERS = Set.of("bonding", "hv_netvsc", "team");
+  /// Drivers of interfaces that receive through lower devices. Bonding and netvsc propagate a
+  /// native program to those devices: drivers/net/bonding/bond_main.c (bond_xdp_set),
+  /// drivers/net/hyperv/netvsc_bpf.c (netvsc_vf_setxdp).
+  private static final Set<String> UPPER_DEVICE_DRIVERS = Set.of("bonding", "hv_netvsc", "team");
 
   private ModePolicy() {}
 
@@ -36,7 +36,7 @@ final class ModePolicy {
   /// Returns whether an interface may receive through lower devices: it is a bond, a team or a
   /// Hyper-V netvsc device, or it is the master of another link, as a bridge is.
   static boolean isUpperDevice(Link link, String driver, List<Link> allLinks) {
-    return PROPAGATING_DRIVERS.contains(driver)
+    return UPPER_DEVICE_DRIVERS.contains(driver)
         || link.kind().equals("bond")
         || allLinks.stream().anyMatch(other -> other.master() == link.index());
   }
@@ -79,9 +79,9 @@ final class ModePolicy {
         && features(link.index()).filter(NetdevFeatures::hasFragments).isPresent();
   }
 
-  /// Returns whether [DriverPolicy] disallows native mode although the interface appears to support
-  /// it. It appears to if it reports the redirect feature or, if its features are unknown, if it is
-  /// not a virtual link such as veth.
+  /// Returns whether the interface supports native mode but [DriverPolicy] disallows it. Support
+  /// means that the driver reports the XDP redirect feature. If the features are unknown, support
+  /// is assumed unless the link is virtual, such as veth.
   static boolean isNativeSupportedButDisallowed(Link link, String driver) {
     return !DriverPolicy.of(driver).nativeMode()
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());

@@ -10,8 +10,8 @@ import org.vexor.linux.netlink.NeighbourResolver;
 /// Refreshes the kernel's neighbor (ARP and NDP) entries of the next hops in use. The kernel does
 /// not see AF_XDP traffic, so the entries would otherwise expire.
 final class NeighbourRefresher implements AutoCloseable {
-  /// The refresh interval in ticks of one second. An entry stays reachable for 15 to 45 s
-  /// (net.ipv4.neigh.*.base_reachable_time_ms).
+  /// The refresh interval in ticks of one second. It equals the average time for which an entry
+  /// stays reachable by default (net.ipv4.neigh.*.base_reachable_time_ms).
   private static final int PERIOD_TICKS = 30;
 
   /// The IP address of a next hop, as its upper and lower 64 bits.

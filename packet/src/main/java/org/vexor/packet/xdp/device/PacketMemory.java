@@ -41,7 +41,7 @@ public final class PacketMemory {
     this.receiveFrames = receiveFrames;
     receivePool = new FrameLedger(receiveFrames, reserve);
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
-    // Round the frame count up to an even number, because a page holds two 2048-byte frames.
+    // Round the frame count up to an even number, so that 2048-byte frames fill whole pages.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
     freeTransmitFrames = new int[transmitFrames];
     for (int i = transmitFrames - 1; i >= 0; i--) {
@@ -57,13 +57,15 @@ public final class PacketMemory {
     return receiveFrames;
   }
 
-  /// Returns the session that registered this UMEM, if it belongs to the XDP program with the
-  /// generation number `attachment`, and has been neither handed back by the engine for closing
-  /// (GIVEN_UP) nor closed. The caller must hold the lock of the device's [Supervisor].
-  Optional<QueueSession> registeringSession(int attachment) {
+  /// Returns the session that registered this UMEM. The result is empty if there is none, if it
+  /// belongs to another XDP program, or if it is about to be closed (GIVEN_UP) or is closed. The
+  /// caller must hold the lock of the device's [Supervisor].
+  ///
+  /// @param generation the generation number of the XDP program
+  Optional<QueueSession> registeringSession(int generation) {
     return registeringSession.filter(
         session ->
-            session.attachment() == attachment
+            session.attachment() == generation
                 && session.state() != QueueSession.State.GIVEN_UP
                 && session.state() != QueueSession.State.CLOSED);
   }

@@ -28,8 +28,9 @@ public final class QueueRings {
     void onPacket(int frame, long address, int length);
   }
 
-  /// The minimum number of missing frames that is worth a refill; small rings use a lower
-  /// threshold. Each refill moves a cache line between the kernel and this thread.
+  /// A refill is skipped until the kernel holds at least this many frames fewer than the target,
+  /// because each refill moves a cache line between the kernel and this thread. Small rings use a
+  /// lower threshold.
   private static final int MIN_REFILL_BATCH = 64;
 
   private static final int MAX_BATCH = 64;
@@ -89,6 +90,7 @@ public final class QueueRings {
   /// @param hostFrames the number of frames that must stay with the driver. In zero-copy mode the
   ///   driver also receives the host's other traffic, such as SSH, into these frames
   int spareCapacity(int hostFrames) {
+    // Leave space for packets that have been redirected but are not yet visible on the RX ring.
     int entries = receiveRing.size() - Math.min(QueueSession.UNPUBLISHED, receiveRing.size() / 2);
     return Math.max(0, Math.min(entries, filledCount - hostFrames) - receiveRing.backlog());
   }

@@ -40,7 +40,7 @@ public final class QueueSession {
   private static final int SEND_BUFFER_BYTES_PER_PACKET = 4096;
 
   /// The generation number of the XDP program that this session belongs to.
-  private final int attachment;
+  private final int generation;
 
   private final XdpSocket socket;
   private final QueueRings rings;
@@ -58,8 +58,8 @@ public final class QueueSession {
 
   private volatile State state = State.OPENED;
 
-  private QueueSession(XdpSocket socket, PacketMemory memory, RingSizes sizes, int attachment) {
-    this.attachment = attachment;
+  private QueueSession(XdpSocket socket, PacketMemory memory, RingSizes sizes, int generation) {
+    this.generation = generation;
     this.socket = socket;
     rings =
         new QueueRings(
@@ -75,11 +75,11 @@ public final class QueueSession {
   /// Opens a socket on the engine's packet memory (UMEM), in the calling thread's network
   /// namespace.
   ///
-  /// @param attachment the generation number of the XDP program that the session belongs to
+  /// @param generation the generation number of the XDP program that the session belongs to
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
   ///   RLIMIT_MEMLOCK
-  static QueueSession open(PacketMemory memory, RingSizes sizes, int attachment) {
-    boolean registersUmem = memory.registeringSession(attachment).isEmpty();
+  static QueueSession open(PacketMemory memory, RingSizes sizes, int generation) {
+    boolean registersUmem = memory.registeringSession(generation).isEmpty();
     var options =
         new XdpSocketOptions(
             memory.umem().frames(),
@@ -97,14 +97,14 @@ public final class QueueSession {
         socket.preferBusyPoll(sizes.busyPollMicros(), BUSY_POLL_BUDGET);
       }
       socket.sendBuffer(sizes.transmit() * SEND_BUFFER_BYTES_PER_PACKET);
-      // Kernels without this option send only 32 frames per system call. The engine then calls
-      // kick() repeatedly.
+      // Kernels that do not support setting the TX budget send only 32 frames per system call. The
+      // engine then calls kick() repeatedly.
       boolean _ = socket.transmitBudget(sizes.transmit());
     } catch (RuntimeException e) {
       socket.close();
       throw e;
     }
-    var session = new QueueSession(socket, memory, sizes, attachment);
+    var session = new QueueSession(socket, memory, sizes, generation);
     if (registersUmem) {
       memory.registeredBy(session);
     }
@@ -113,7 +113,7 @@ public final class QueueSession {
 
   /// Returns the generation of the XDP program that this session belongs to.
   public int attachment() {
-    return attachment;
+    return generation;
   }
 
   /// Returns the state. Thread-safe.
@@ -130,8 +130,8 @@ public final class QueueSession {
   /// binding, because some Intel drivers mishandle an empty fill ring. Engine thread only.
   public void fill() {
     rings.refill();
-    // A socket without frames would drop all traffic of its queue, so it stays unbound until it has
-    // enough.
+    // A socket without frames would drop the packets that are redirected to it, so it stays unbound
+    // until it has more than half of `hostFrames`.
     if (rings.filled() > hostFrames / 2) {
       state = State.FILLED;
     }

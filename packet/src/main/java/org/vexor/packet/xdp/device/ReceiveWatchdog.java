@@ -15,12 +15,12 @@ final class ReceiveWatchdog {
   /// @param description the evidence, for reports
   record Failure(boolean workedBefore, String description) {}
 
-  /// The program must have redirected this many packets before their absence counts as a failure,
-  /// because a few may be in flight when the counters are read.
+  /// Sockets that have received nothing count as a failure only if the program has redirected at
+  /// least this many packets, because a few may be in flight when the counters are read.
   private static final int MIN_REDIRECTED = 8;
 
-  /// A failure is reported after this many consecutive seconds in which the program has redirected
-  /// at least [#MIN_REDIRECTED] packets in total, but its sockets have never received one.
+  /// A failure is reported once this condition has held for this many consecutive calls of [#tick]:
+  /// the program has redirected at least [#MIN_REDIRECTED] packets, but no socket has received one.
   private static final int SILENT_TICKS = 2;
 
   /// The generation number of the XDP program that was checked at the last tick.
@@ -29,8 +29,8 @@ final class ReceiveWatchdog {
   /// Whether a packet has reached an AF_XDP socket of that program, even if the socket dropped it.
   private boolean workedBefore;
 
-  /// The number of packets that the program had passed to the kernel at the last tick because their
-  /// checksum was incomplete.
+  /// The total number of packets that the program has passed to the kernel because their checksum
+  /// was incomplete, as of the last tick.
   private long previousPassedCount;
 
   private int silentTicks;

@@ -42,12 +42,13 @@ final class RedirectRules {
   /// The required Solana shred version by port number, or a negative value for no check.
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
-  /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
+  /// The numbers of the ports with SO_REUSEADDR, which other sockets may bind on specific
+  /// addresses.
   private final Set<Integer> sharedPorts = new HashSet<>();
 
   /// The specific addresses on which any socket has bound one of the [#sharedPorts]. A wildcard
   /// port does not match them.
-  private Set<Endpoint> foreignBindings = Set.of();
+  private Set<Endpoint> specificBindings = Set.of();
 
   /// Whether the filter has separate rules for each queue, as a new filter does. Otherwise the
   /// rules of queue 0 apply to all queues.
@@ -63,8 +64,8 @@ final class RedirectRules {
     this.deviceState = deviceState;
   }
 
-  /// Installs the rules in `newFilter`, or stops updating any filter if it is empty. If it differs
-  /// from the previous filter, that one may be closed afterwards.
+  /// Installs the rules in `newFilter`. If `newFilter` is empty, no filter is updated from now on.
+  /// A filter that this call replaces may be closed afterwards.
   synchronized void switchFilter(Optional<XdpFilter> newFilter) {
     if (!newFilter.equals(filter)) {
       filter = newFilter;
@@ -77,34 +78,34 @@ final class RedirectRules {
 
   /// Rescans for sockets that have bound a shared port on a specific address.
   synchronized void rescanForeignBindings() {
-    if (updateForeignBindings()) {
+    if (updateSpecificBindings()) {
       sync();
     }
   }
 
-  private boolean updateForeignBindings() {
+  private boolean updateSpecificBindings() {
     Set<Endpoint> bindings =
         sharedPorts.isEmpty() ? Set.of() : SharedNumber.specificBindings(sharedPorts);
-    boolean changed = !bindings.equals(foreignBindings);
-    foreignBindings = bindings;
+    boolean changed = !bindings.equals(specificBindings);
+    specificBindings = bindings;
     return changed;
   }
 
-  /// Starts redirecting datagrams to a bound port.
+  /// Starts redirecting the datagrams that are addressed to `local` and arrive on these queues.
   ///
   /// @throws org.vexor.linux.KernelException E2BIG if the filter's map is full
   synchronized void add(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     if (options.reuseAddress()) {
       sharedPorts.add(local.port());
-      boolean _ = updateForeignBindings();
+      boolean _ = updateSpecificBindings();
     }
     setAllowedSenders(local.port(), options.senders());
     queues.forEach(queue -> refCounts.merge(new Rule(local, queue.number()), 1, Integer::sum));
     sync();
   }
 
-  /// Reverts one [#add]. Datagrams stay redirected on a queue while another user has added the same
-  /// address and port for it.
+  /// Reverts one [#add]. Rules are reference-counted, so datagrams stay redirected on a queue until
+  /// every [#add] of this endpoint for that queue has been reverted.
   synchronized void remove(Endpoint local, List<XdpQueue> queues) {
     for (XdpQueue queue : queues) {
       var rule = new Rule(local, queue.number());
@@ -123,8 +124,8 @@ final class RedirectRules {
     sync();
   }
 
-  /// Makes the filter drop datagrams to a port that are too short to be shreds or have another
-  /// shred version. A negative version disables the check.
+  /// Makes the filter drop a port's datagrams if they are too short to be shreds or their shred
+  /// version is not `shredVersion`. A negative version disables the check.
   synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
     filter.ifPresent(xdpFilter -> xdpFilter.requireShreds(port, shredVersion));
@@ -144,12 +145,12 @@ final class RedirectRules {
   /// senders. If ports with the same number have different allowlists, the filter allows all
   /// senders and each port applies its own list.
   private void setAllowedSenders(int portNumber, List<Subnet> allowed) {
-    boolean isFirstUser =
+    boolean isFirstPort =
         refCounts.keySet().stream().noneMatch(rule -> rule.local.port() == portNumber);
     allowedSenders.merge(
         portNumber,
         allowed,
-        (oldList, newList) -> isFirstUser || oldList.equals(newList) ? newList : List.of());
+        (oldList, newList) -> isFirstPort || oldList.equals(newList) ? newList : List.of());
   }
 
   /// Brings the maps of the filter, if there is one, up to date.
@@ -185,7 +186,7 @@ final class RedirectRules {
           var endpoint = new Endpoint(localAddress.high(), localAddress.low(), rule.local.port());
           boolean wildcardMatches =
               onInterface && rule.local.isAnyLocal() && rule.local.isIpv4() == endpoint.isIpv4();
-          if ((wildcardMatches && !foreignBindings.contains(endpoint))
+          if ((wildcardMatches && !specificBindings.contains(endpoint))
               || rule.local.equals(endpoint)) {
             desired.add(new Rule(endpoint, perQueue ? rule.queue : 0));
           }

@@ -15,8 +15,8 @@ import java.util.concurrent.Future;
 final class Sessions {
   private Sessions() {}
 
-  /// Opens and binds a socket on each active queue of a new engine. If one fails, the others are
-  /// closed again.
+  /// Opens and binds a socket on each of a new engine's queues that `program` allows to have one.
+  /// If one fails, the others are closed again.
   static void start(Member member, Attachment program) {
     int startedCount = 0;
     List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
@@ -99,9 +99,10 @@ final class Sessions {
     }
   }
 
-  /// Opens a session on each queue that has none, and binds the sessions whose fill ring the engine
-  /// has populated. An engine that has not handed back its old session does not block the other
-  /// engines; its queue uses the kernel sockets meanwhile.
+  /// Performs one step of setting up the sockets. On each queue that may have a socket, it opens a
+  /// session if there is none, or binds the session once the engine has populated its fill ring and
+  /// [XdpQueue#mayBind] allows it. A queue whose old session the engine has not handed back yet is
+  /// skipped, and its traffic goes to the kernel sockets meanwhile.
   ///
   /// @return whether any session is bound for `program`
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound

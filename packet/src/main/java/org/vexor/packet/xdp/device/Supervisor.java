@@ -23,7 +23,7 @@ final class Supervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Supervisor.class.getName());
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// The shortest polling interval during recovery. Engines also wake the control thread.
+  /// The minimum interval between the control thread's timed runs during recovery.
   private static final long RECOVERY_POLL_NS = 20_000_000L;
 
   /// The delay before reattaching a detached program, so that the tool that detached it, and a
@@ -94,6 +94,7 @@ final class Supervisor implements AutoCloseable {
     return state;
   }
 
+  /// Returns a counter that is incremented about once per second. Thread-safe.
   long ticks() {
     return ticks.get();
   }
@@ -126,7 +127,7 @@ final class Supervisor implements AutoCloseable {
     watchdog.reportNoXdpTraffic(description);
   }
 
-  /// Reports `count` next hops whose neighbor entries must be refreshed; each address is two longs.
+  /// Records `count` next hops, as two longs each, so that their neighbor entries are refreshed.
   void reportNextHopsInUse(long[] hops, int count) {
     neighbourRefresher.recordInUse(hops, count);
   }
@@ -386,7 +387,6 @@ final class Supervisor implements AutoCloseable {
 
   private void publish(DeviceState newState) {
     state = newState;
-
     members.forEach(member -> member.wake().run());
   }
 

@@ -135,8 +135,8 @@ public final class XdpDevice {
     supervisor.redirectRules().remove(local, queues);
   }
 
-  /// Makes the XDP program drop datagrams to a port that are too short to be Solana shreds or have
-  /// another shred version. A negative `shredVersion` disables the check.
+  /// Makes the XDP program drop a port's datagrams if they are too short to be Solana shreds or
+  /// their shred version is not `shredVersion`. A negative `shredVersion` disables the check.
   public void requireShreds(int port, int shredVersion) {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }

@@ -95,8 +95,8 @@ public final class XdpQueue {
     RingSizes queueSizes =
         sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / activeQueueCount));
     QueueSession newSession = QueueSession.open(memory, queueSizes, attachment.generation());
-    // Queues that became active later reduce each queue's share of the frames, possibly below
-    // `hostFrames`. In that case, reserve half of the share.
+    // Queues that became active later reduce each queue's share of the frames. If the share is no
+    // larger than `hostFrames`, reserve only half of the share.
     newSession.reserveForHost(
         queueSizes.filled() > hostFrames ? hostFrames : queueSizes.filled() / 2);
     session = Optional.of(newSession);
@@ -127,8 +127,9 @@ public final class XdpQueue {
     filledSession.markBound();
   }
 
-  /// Returns whether the current session is bound, and either it has received a packet or the
-  /// kernel has dropped one on this queue. Control thread only.
+  /// Returns whether the current session is bound and a packet has reached this queue: the session
+  /// has received one, or the last [#sample] shows kernel drops, which include those of earlier
+  /// sessions. Control thread only.
   boolean wasUsed() {
     return isInState(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()
@@ -145,13 +146,14 @@ public final class XdpQueue {
     drops = drops.plus(additionalDrops);
   }
 
-  /// Returns the XDP program's drops, as of the last sample. Thread-safe.
+  /// Returns the numbers of packets that the XDP program has dropped. They are updated about once
+  /// per second. Thread-safe.
   public FilterDrops drops() {
     return drops;
   }
 
   /// Returns the number of packets that the XDP program dropped because their sender is not
-  /// allowed, as of the last sample. Thread-safe.
+  /// allowed. It is updated about once per second. Thread-safe.
   public long refused() {
     return drops.notAllowed();
   }

@@ -12,8 +12,8 @@ public final class HeaderWriter {
   /// cache line.
   public static final int HEADROOM_BYTES = 64;
 
-  private static final int IPV4_HEADER_BYTES = Wire.IPV4_BYTES + Wire.UDP_BYTES;
-  private static final int IPV6_HEADER_BYTES = Wire.IPV6_BYTES + Wire.UDP_BYTES;
+  private static final int IPV4_UDP_BYTES = Wire.IPV4_BYTES + Wire.UDP_BYTES;
+  private static final int IPV6_UDP_BYTES = Wire.IPV6_BYTES + Wire.UDP_BYTES;
 
   /// Bytes 4 to 9 of the IPv4 header: ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
   private static final long IPV4_FIXED_FIELDS = 0x0000_4000_4011L;
@@ -58,7 +58,7 @@ public final class HeaderWriter {
 
   /// Returns the size of the IP and UDP headers.
   public static int headerBytes(boolean ipv4) {
-    return ipv4 ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
+    return ipv4 ? IPV4_UDP_BYTES : IPV6_UDP_BYTES;
   }
 
   /// Returns the size of the Ethernet, IP and UDP headers.
@@ -74,6 +74,7 @@ public final class HeaderWriter {
   public void write(
       MemorySegment memory, long payloadOffset, int length, FrameHeader header, int targetPort) {
     int udpLength = length + Wire.UDP_BYTES;
+    // The UDP length counts twice: it is in both the pseudo-header and the UDP header.
     long sum =
         header.targetAddressSum
             + (hasFixedSource ? sourceSum : header.sourceAddressSum)
@@ -88,9 +89,9 @@ public final class HeaderWriter {
     long ports = (long) sourcePort << 48 | (long) targetPort << 32;
     memory.set(Wire.LONG, payloadOffset - 8, ports | (long) udpLength << 16 | checksum);
     if (header.ipv4) {
-      writeIpv4(memory, payloadOffset - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      writeIpv4(memory, payloadOffset - IPV4_UDP_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     } else {
-      writeIpv6(memory, payloadOffset - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
+      writeIpv6(memory, payloadOffset - IPV6_UDP_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     }
   }
 

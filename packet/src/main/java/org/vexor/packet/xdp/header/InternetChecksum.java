@@ -24,9 +24,9 @@ final class InternetChecksum {
     long highSum = 0;
     int wholeLongBytes = length & -Long.BYTES;
     for (int i = 0; i < wholeLongBytes; i += Long.BYTES) {
-      long word = memory.get(LONG, offset + i);
-      lowSum += word & Wire.INT_MASK;
-      highSum += word >>> 32;
+      long chunk = memory.get(LONG, offset + i);
+      lowSum += chunk & Wire.INT_MASK;
+      highSum += chunk >>> 32;
     }
     if (wholeLongBytes < length) {
       // Read the last eight bytes, and shift out those that were already summed.

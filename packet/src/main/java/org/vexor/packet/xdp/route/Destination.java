@@ -19,8 +19,8 @@ public final class Destination {
   private long sourceLow;
   private int generation;
 
-  /// Whether AF_XDP can send to this destination: the route, the source address and the MAC
-  /// addresses are known.
+  /// Whether AF_XDP can send to this destination: it has a unicast route through the AF_XDP
+  /// interface, the source address is local, and both MAC addresses are known.
   private boolean canUseXdp;
 
   private int maxPayloadBytes;

@@ -14,9 +14,9 @@ import org.vexor.linux.xdp.ReceiveRing;
 import org.vexor.linux.xdp.RingOffsets;
 import org.vexor.linux.xdp.TransmitRing;
 
-/// Simulates the kernel's side of the four AF_XDP rings in plain memory, with a configurable
-/// initial index. Each step consumes or produces a random number of entries, and frames are
-/// returned in random order.
+/// Simulates the kernel's side of the four AF_XDP rings in plain memory. The producer and consumer
+/// indexes of all rings start at `initialIndex`. Each step consumes or produces a random number of
+/// entries, and frames are returned in random order.
 final class FakeKernel {
   /// The byte offsets of the producer index, consumer index, entries and flags in each ring.
   private static final RingOffsets OFFSETS = new RingOffsets(0, 128, 320, 196);
@@ -66,7 +66,7 @@ final class FakeKernel {
 
   private void consume(Ring ring, List<Long> heldFrames) {
     for (int remaining = random.nextInt(ring.entryCount() + 1); remaining > 0; remaining--) {
-      heldFrames.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer())));
+      heldFrames.add(ring.memory.get(JAVA_LONG, ring.offsetOf(ring.consumer())));
       ring.memory.set(JAVA_INT, OFFSETS.consumer(), ring.consumer() + 1);
     }
   }
@@ -83,7 +83,7 @@ final class FakeKernel {
     int maxCount = Math.min(ring.size - ring.entryCount(), heldFrames.size());
     for (int remaining = random.nextInt(maxCount + 1); remaining > 0; remaining--) {
       long address = heldFrames.remove(random.nextInt(heldFrames.size())) + headroom;
-      long entry = ring.entry(ring.producer());
+      long entry = ring.offsetOf(ring.producer());
       ring.memory.set(JAVA_LONG, entry, address);
       if (ring.entryBytes == DESCRIPTOR_BYTES) {
         // An RX descriptor has the packet length after the address. The value is arbitrary.
@@ -99,7 +99,7 @@ final class FakeKernel {
     all.addAll(transmitFrames);
     for (Ring ring : List.of(fill, receive, transmit, completion)) {
       for (int i = 0; i < ring.entryCount(); i++) {
-        all.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer() + i)));
+        all.add(ring.memory.get(JAVA_LONG, ring.offsetOf(ring.consumer() + i)));
       }
     }
     return all;
@@ -130,7 +130,7 @@ final class FakeKernel {
       return producer() - consumer();
     }
 
-    long entry(int index) {
+    long offsetOf(int index) {
       return OFFSETS.entries() + (long) (index & size - 1) * entryBytes;
     }
   }

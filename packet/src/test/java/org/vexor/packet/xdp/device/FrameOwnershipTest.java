@@ -29,13 +29,13 @@ final class FrameOwnershipTest {
     /// The kernel takes frames from the fill ring.
     KERNEL_TAKES,
     /// The kernel puts received packets on the RX ring.
-    PACKETS_COME,
+    KERNEL_RECEIVES,
     RECEIVE,
     RECEIVE_AND_RETAIN,
-    RECEIVE_AND_THROW,
-    USER_RELEASES,
+    RECEIVE_AND_MAYBE_THROW,
+    APPLICATION_RELEASES,
     /// The engine frees the frames that the application has released.
-    OWNER_RECLAIMS,
+    ENGINE_RECLAIMS,
     RESERVE_AND_COMMIT,
     SEND,
     KERNEL_SENDS,
@@ -52,6 +52,7 @@ final class FrameOwnershipTest {
   private FakeKernel kernel = new FakeKernel(RING_SIZE, 0, random);
   private QueueRings rings = kernel.rings(memory, TARGET_FILLED_FRAMES);
 
+  /// A negative `initialIndex` starts the unsigned ring indexes just before they wrap around.
   @Property(tries = 2000)
   void everyFrameHasExactlyOneOwner(
       @ForAll @Size(min = 1, max = 150) List<Step> steps,
@@ -86,7 +87,7 @@ final class FrameOwnershipTest {
     switch (step) {
       case REFILL -> rings.refill();
       case KERNEL_TAKES -> kernel.consumeFillRing();
-      case PACKETS_COME -> kernel.produceRx();
+      case KERNEL_RECEIVES -> kernel.produceRx();
       case RECEIVE -> receive((_, _, _) -> {});
       case RECEIVE_AND_RETAIN ->
           receive(
@@ -95,7 +96,7 @@ final class FrameOwnershipTest {
                   retainedFrames.add(frame);
                 }
               });
-      case RECEIVE_AND_THROW ->
+      case RECEIVE_AND_MAYBE_THROW ->
           receive(
               (frame, _, _) -> {
                 if (random.nextInt(3) == 0) {
@@ -105,14 +106,14 @@ final class FrameOwnershipTest {
                   throw new HandlerFailure();
                 }
               });
-      case USER_RELEASES -> {
+      case APPLICATION_RELEASES -> {
         if (!retainedFrames.isEmpty()) {
           memory
               .receive()
               .release(retainedFrames.remove(/* index */ random.nextInt(retainedFrames.size())));
         }
       }
-      case OWNER_RECLAIMS -> memory.receive().reclaim();
+      case ENGINE_RECLAIMS -> memory.receive().reclaim();
       case RESERVE_AND_COMMIT -> {
         int frame = memory.takeTransmit();
         if (frame != PacketMemory.NONE) {

@@ -69,6 +69,7 @@ final class ModePolicyTest {
     assertEquals(ModePlan.GENERIC_COPY, fallback.current());
     assertEquals(Errno.EOPNOTSUPP, fallback.preferredModeFailure().orElseThrow().errno());
     assertFalse(fallback.fallBack(bindError(Errno.ERANGE)), "no fallback mode remains");
+    // After the last mode, the selection wraps around to the first.
     assertEquals(ModePlan.NATIVE_COPY, fallback.current());
   }
 

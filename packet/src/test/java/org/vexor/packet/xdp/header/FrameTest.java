@@ -16,15 +16,14 @@ import org.vexor.packet.Endpoint;
 
 /// Tests [HeaderWriter] and [FrameParser] with round trips, a known packet and corrupted frames.
 final class FrameTest {
-  private static final long MAC_A = 0x0a1b_2c3d_4e5fL;
-  private static final long MAC_B = 0xf0e1_d2c3_b4a5L;
+  private static final long SRC_MAC = 0x0a1b_2c3d_4e5fL;
+  private static final long DST_MAC = 0xf0e1_d2c3_b4a5L;
   private static final int PAYLOAD_OFFSET = HeaderWriter.HEADROOM_BYTES;
 
   private final SplittableRandom random = new SplittableRandom(3);
   private final MemorySegment memory = Arena.ofAuto().allocate(2048, 64);
 
-  /// Returns a test endpoint whose address ends in the given host number. The last argument is the
-  /// port.
+  /// Returns a test endpoint whose address ends in `hostNumber`.
   private static Endpoint endpoint(boolean ipv4, int hostNumber, int port) {
     return Endpoint.parse(
         (ipv4 ? "10.1.2." + hostNumber : "[fd00::1:" + hostNumber + "]") + ":" + port);
@@ -42,7 +41,7 @@ final class FrameTest {
     var header = new FrameHeader();
     Endpoint decoySource = endpoint(from.isIpv4(), 99, 0);
     Endpoint templateSource = writerSuppliesSource ? decoySource : from;
-    header.set(MAC_B, MAC_A, to.high(), to.low(), templateSource.high(), templateSource.low());
+    header.set(DST_MAC, SRC_MAC, to.high(), to.low(), templateSource.high(), templateSource.low());
     Endpoint writerSource = writerSuppliesSource ? from : endpoint(from.isIpv4(), 98, from.port());
     var writer =
         new HeaderWriter(
@@ -75,9 +74,9 @@ final class FrameTest {
     }
   }
 
-  /// Checks that a flipped bit after the Ethernet header is detected. For IPv6, this is checked
-  /// only for the next header field and from the addresses on, because no checksum covers the other
-  /// fields.
+  /// Flips a random bit of the byte at `flippedOffset`, checks that the parser rejects the frame,
+  /// and restores the byte. The check is skipped for the IPv6 header fields that no checksum
+  /// covers, which are all except the next header (frame byte 20) and the addresses (from byte 22).
   private void assertBitFlipIsDetected(
       int flippedOffset, FrameParser parser, int frameOffset, int frameBytes) {
     byte originalByte = memory.get(ValueLayout.JAVA_BYTE, flippedOffset);
@@ -103,7 +102,7 @@ final class FrameTest {
     var header = new FrameHeader();
     Endpoint to = Endpoint.parse("10.0.0.2:22136");
     Endpoint from = Endpoint.parse("10.0.0.1:4660");
-    header.set(MAC_B, MAC_A, to.high(), to.low(), from.high(), from.low());
+    header.set(DST_MAC, SRC_MAC, to.high(), to.low(), from.high(), from.low());
     new HeaderWriter(false, 0, 0, from.port()).write(memory, PAYLOAD_OFFSET, 5, header, to.port());
     byte[] frame = memory.asSlice(PAYLOAD_OFFSET - 42, 47).toArray(ValueLayout.JAVA_BYTE);
     String expected =
@@ -137,6 +136,7 @@ final class FrameTest {
   @Test
   void skipsVlanTag() {
     int frameOffset = write(endpoint(true, 1, 5), endpoint(true, 2, 6), true, 40);
+    // Move the MAC addresses four bytes earlier, and put an 802.1Q tag for VLAN 5 in the gap.
     MemorySegment.copy(memory, frameOffset, memory, frameOffset - 4, 12);
     memory.set(Wire.INT, frameOffset + 8, 0x8100_0005);
     var parser = new FrameParser(true);

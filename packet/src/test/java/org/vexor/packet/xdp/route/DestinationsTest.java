@@ -48,6 +48,8 @@ final class DestinationsTest {
       assertTrue(canUseXdp(destinations, "203.0.113.7", 1472), "routed via the gateway");
       assertTrue(canUseXdp(destinations, "192.0.2.7", 972));
       assertFalse(canUseXdp(destinations, "192.0.2.7", 973), "exceeds the route's MTU");
+      // In order: local, loopback, two broadcast addresses, multicast, blackholed, unspecified, and
+      // an unresolved neighbor.
       String[] socketOnly = {
         hosts.left().ipv4(),
         "127.0.0.1",
