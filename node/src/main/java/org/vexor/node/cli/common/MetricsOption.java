@@ -28,7 +28,8 @@ public class MetricsOption implements Validated {
           "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
   private @Nullable String metricsListenAddress;
 
-  /// Returns the configured HTTP listen addresses, keyed by option name.
+  /// Returns the configured HTTP listen addresses, keyed by option name. This class has at most
+  /// one; a subclass may add more.
   public Map<String, String> listenAddresses() {
     return metricsListenAddress == null ? Map.of() : Map.of("--metrics", metricsListenAddress);
   }

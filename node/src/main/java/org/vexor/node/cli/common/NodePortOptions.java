@@ -97,10 +97,13 @@ public final class NodePortOptions {
     return firstFreePort(host, configuredGossipPort).orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
-  /// Returns `cluster` with the gossip bind address that `--gossip-port` or `--dynamic-port-range`
-  /// selects. An address that `cluster` already has is kept.
+  /// Returns `cluster` with a gossip bind address that consists of the IP address of `tvu` and a
+  /// port from `--gossip-port` or, failing that, from `--dynamic-port-range`. The configuration is
+  /// unchanged if it already has a gossip bind address, or if neither option is set.
   ///
-  /// @param tvu the TVU's bind address, whose IP address a newly selected gossip address shares
+  /// @param tvu the TVU's bind address
+  /// @throws UserException if an option is invalid, or `--gossip-port` is combined with
+  ///   `--gossip-bind`
   public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {

@@ -10,7 +10,7 @@ import org.vexor.solana.rpc.RpcUrl;
 public final class RpcUrls {
   private RpcUrls() {}
 
-  /// Creates a client that fails over between the URLs in the order in which they are listed.
+  /// Creates a client that fails over between the URLs, which are listed in order of preference.
   public static RpcClient client(List<String> urlStrings, Duration timeout) throws UserException {
     return new RpcClient(parse(urlStrings), timeout);
   }

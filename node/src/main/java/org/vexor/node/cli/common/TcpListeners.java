@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// Checks that no two options of a command would bind the same TCP port.
 public final class TcpListeners {
-  /// A TCP listen address, and the option that error messages name as its source.
+  /// A TCP listen address. `option` names the option that set it, for error messages.
   private record Listener(String option, InetSocketAddress address) {
     boolean conflictsWith(Listener other) {
       return address.getPort() == other.address.getPort()
@@ -21,7 +21,7 @@ public final class TcpListeners {
   private TcpListeners() {}
 
   /// Fails if two of the options would bind the same port on overlapping addresses. Options that
-  /// are not set or have port 0 are ignored.
+  /// are not set or have port 0 are ignored. `--rpc-bind` also occupies the next higher port.
   ///
   /// @param options the names of options whose values have the form `[ADDR:]PORT`
   public static void requireDistinct(CommandSpec command, String... options) throws UserException {

@@ -6,8 +6,8 @@ import org.vexor.runtime.status.ConfigException;
 /// A command or option group that `vexor config check` can validate. The option groups of a command
 /// are validated after the command itself.
 public interface Validated {
-  /// Runs the checks that the command runs at start-up, without connecting to a server or writing a
-  /// file. Host names may be resolved.
+  /// Checks the options without connecting to a server or writing a file. Host names may be
+  /// resolved. A command can still fail at start-up after these checks have passed.
   ///
   /// @return values that were parsed during the checks, such as the contents of the files that the
   ///   options name; may be empty. Tests compare these values to verify how the files are read.

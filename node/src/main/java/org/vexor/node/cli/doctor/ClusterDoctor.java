@@ -27,7 +27,8 @@ import org.vexor.solana.rpc.RpcUrl;
 
 /// Checks what `vexor run` needs from a cluster and from the network path to it: entrypoints, open
 /// ports, the clock, RPC methods, gossip, shreds, repair and finalization certificates. It joins
-/// the cluster with a temporary identity, and its report contains no secrets. Not thread-safe.
+/// the cluster with a temporary identity. Its report contains no secrets, such as an API key in an
+/// RPC URL. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -199,7 +200,7 @@ public final class ClusterDoctor {
   }
 
   /// Returns the result of an optional RPC query, or `unknown` with the error code if the query
-  /// fails. RPC providers may block methods that a node does not need.
+  /// fails. A failure is tolerated because RPC providers may block such methods.
   private static String orUnknown(RpcQuery query) {
     try {
       return query.run();

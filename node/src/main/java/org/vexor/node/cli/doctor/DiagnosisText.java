@@ -32,12 +32,14 @@ public final class DiagnosisText {
     out.println();
     out.println("backend selection");
     boolean hasChosenBackend = false;
-    // The backends come in order of preference. `Open` means available, and `Closed` not used.
+    // Each prospect describes one backend, in order of preference. It is `Open` if the backend is
+    // available, and `Closed` if it will not be used.
     for (Prospect candidate : diagnosis.prospects()) {
       String backend = candidate.backend().label();
       switch (candidate) {
         case Prospect.Open(var _, String description) -> {
-          // The first available backend is "chosen"; the later ones are fallbacks "behind" it.
+          // The first available backend is labeled "chosen". Later ones are fallbacks, which are
+          // labeled "behind".
           lines.printRow(hasChosenBackend ? "behind" : "chosen", backend, description);
           hasChosenBackend = true;
         }

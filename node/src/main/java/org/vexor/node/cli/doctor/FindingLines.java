@@ -9,7 +9,8 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.probe.AsRoot;
 
 /// Prints the findings of `vexor doctor` and their fixes in three columns: the state (such as `ok`
-/// or `problem`), the topic (the name of the check), and the text.
+/// or `problem`), the topic (the name of the check), and the text. In the row of a fix, the topic
+/// column holds the label `fix`, or `or` for an alternative fix.
 final class FindingLines {
   private static final int STATE_WIDTH = 9;
   private static final int TOPIC_WIDTH = 27;
@@ -24,11 +25,11 @@ final class FindingLines {
     this.asRoot = asRoot;
   }
 
-  /// Prints findings, and starts a new group whenever their subject, such as a network interface,
-  /// changes.
+  /// Prints `heading` and the findings. Whenever the subject of the findings (such as a network
+  /// interface) changes, prints a new heading that names the subject.
   ///
-  /// @param heading the heading of the first group, which holds the findings without a subject
-  /// @param subjectPrefix the text that precedes the subject in the headings of the other groups
+  /// @param heading the first heading, for the leading findings that have no subject
+  /// @param subjectPrefix the text that precedes the subject in each later heading
   void print(String heading, String subjectPrefix, List<Finding> findings) {
     Optional<String> subject = Optional.empty();
     out.println(heading);

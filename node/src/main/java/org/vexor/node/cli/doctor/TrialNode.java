@@ -106,26 +106,28 @@ final class TrialNode implements Service {
       mayHaveRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
       if (follower.isPresent() && repair.answered() == 0) {
         long slot = Math.max(1, follower.get().known().slot() - pollCount % PROBED_SLOTS);
-        // Index 0 with `true` requests the highest shred that the peer has for the slot.
+        // Request the highest shred that the peer has for the slot (index 0 or higher).
         boolean _ = repair.request(new MissingShred(slot, 0, true));
       }
       Thread.sleep(POLL_INTERVAL);
     }
   }
 
-  /// Whether nothing remains to wait for. A gossip peer is always awaited. If the leader schedule
-  /// is available, the following are awaited too: a shred; a certificate, if the validator set is
-  /// known; and a repair response, if a peer may serve repair.
+  /// Whether nothing remains to wait for. Without the leader schedule, only a gossip peer is
+  /// awaited. With it, all of the following are awaited:
   ///
-  /// The shred and the certificate are not awaited if another node advertises a TVU on this host's
-  /// public IP address ([Membership#sharedAddress]), which is reported as a problem instead.
+  /// - a gossip peer
+  /// - a repair response, unless [#mayHaveRepairPeers] is false
+  /// - a shred from turbine and, if the validator set is known, a valid certificate. Neither is
+  ///   awaited if another node advertises a TVU on this host's public IP address
+  ///   ([Membership#sharedAddress]), because turbine may then send the shreds to that node.
   private boolean isDone(Membership membership, RepairClient repair) {
-    boolean receiveChecksDone =
+    boolean shredChecksDone =
         (membership.sharedAddress().isPresent()
                 || (turbineShredCount.sum() > 0
                     && (certificateProbe.isVerified() || !hasValidatorSet)))
             && (repair.answered() > 0 || !mayHaveRepairPeers);
-    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receiveChecksDone);
+    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || shredChecksDone);
   }
 
   private void addResults(

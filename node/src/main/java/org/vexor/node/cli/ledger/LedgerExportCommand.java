@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
   /// The source and destination port of every packet in a pcap file. The ledger stores no
-  /// addresses, so the port on which a node receives shreds by default (its TVU port) is used.
+  /// addresses, so the export uses the default TVU port, on which a node receives shreds.
   private static final int TVU_PORT = 9004;
 
   @Spec private CommandSpec spec;

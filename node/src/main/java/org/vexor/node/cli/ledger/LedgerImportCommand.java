@@ -132,8 +132,8 @@ final class LedgerImportCommand implements Callable<Integer> {
     return keys;
   }
 
-  /// Returns a key that identifies a shred within its slot: the shred's index, with one more bit
-  /// that is set for data shreds.
+  /// Returns a key that identifies a shred within its slot. The lowest bit is 1 for a data shred
+  /// and 0 for a coding shred, and the other bits hold the shred's index.
   private static int shredKey(ShredView shred) {
     return shred.index() << 1 | (shred.isData() ? 1 : 0);
   }

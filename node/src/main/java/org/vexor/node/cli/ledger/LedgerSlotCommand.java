@@ -49,8 +49,8 @@ final class LedgerSlotCommand implements Callable<Integer> {
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
       for (long slot : slots) {
-        // `standing` returns the slot's shreds without duplicates. If two blocks were stored for
-        // the slot, it returns the shreds of the later one.
+        // StoreContent.standing() returns the slot's shreds without duplicates. If two blocks were
+        // stored for the slot, it returns the shreds of the later one.
         content.standing(slot).forEach(decoder::add);
       }
     } catch (IOException e) {

@@ -141,8 +141,8 @@ final class AccountMethods {
     byte[] data = applyDataSlice(account.data().bytes(), options.path("dataSlice"));
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     String encoding = options.path("encoding").asText("");
-    // Without an encoding, the data is a bare base58 string, as in Agave. Any encoding other than
-    // base58 is answered in base64.
+    // Without an encoding, the data is a bare base58 string, as in Agave. If the request names any
+    // encoding other than base58, the data is returned in base64.
     switch (encoding) {
       case "" -> json.put("data", Base58.encode(data));
       case "base58" -> json.putArray("data").add(Base58.encode(data)).add(encoding);
@@ -168,7 +168,7 @@ final class AccountMethods {
   /// signatures, which is the first byte of the message header.
   private JsonNode feeForMessage(JsonNode params) throws RpcException {
     byte[] message = decodeBase64(params.path(0));
-    // Skip the version prefix, if there is one; its high bit is set.
+    // A first byte whose high bit is set is a version prefix, which precedes the header.
     int headerOffset = message.length > 0 && message[0] < 0 ? 1 : 0;
     if (message.length <= headerOffset) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
@@ -199,7 +199,8 @@ final class AccountMethods {
     if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
       throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
     }
-    // `gift` builds the airdrop transaction. It is simulated first, to report errors to the caller.
+    // Localnet.gift() builds the airdrop transaction. Simulate it before submitting it, so that an
+    // error can be returned to the caller.
     Transaction airdrop = localnet.gift(parsePubkey(params.path(0)), lamports.asLong());
     Outcome outcome =
         banks.at(slotAtCommitment.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});

@@ -16,7 +16,7 @@ import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
 /// Prints each localnet event as one JSON object per line, with the event type in the `event`
-/// field. The events identify nodes by 0-based indexes, but the output numbers them from 1.
+/// field. Method arguments identify nodes by 0-based indexes, but the JSON numbers them from 1.
 final class JsonLinesOutput implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;
 
@@ -134,10 +134,14 @@ final class JsonLinesOutput implements LocalnetOutput {
             .put("dashboard", LocalnetText.httpUrl(address) + "/"));
   }
 
-  /// Prints the summary of the run. `by_quic` counts the transactions that were sent over QUIC:
-  /// `given_up` were abandoned, and `on_their_way` were still pending at the end. In `shreds`,
-  /// `kept` counts the accepted shreds, `after_complete` those that arrived for an already complete
-  /// slot, and `unexplained` those that no other counter accounts for.
+  /// Prints the summary of the run. The JSON fields whose names need explanation are:
+  ///
+  /// - `by_quic`: the transactions that were sent over QUIC
+  /// - `given_up`, `on_their_way`: such transactions that were abandoned, or are still pending
+  /// - `kept`, `refused`: shreds that the receivers accepted, or rejected
+  /// - `after_complete`: shreds that arrived for an already complete slot
+  /// - `lost_on_the_way`: shreds that the kernel or a port dropped
+  /// - `unexplained`: shreds that no other counter accounts for
   @Override
   public void end(LocalnetSummary summary) {
     ObjectNode json =

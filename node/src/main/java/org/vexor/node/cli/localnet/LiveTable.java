@@ -7,7 +7,7 @@ import org.vexor.localnet.SlotReport;
 /// The terminal output of a localnet: a table of the newest slots with a line of totals, which is
 /// redrawn in place with ANSI escape sequences.
 final class LiveTable extends TextOutput {
-  /// The number of rows that fit a 24-line terminal together with the header and the totals.
+  /// The maximum number of rows, small enough that the table fits a 24-line terminal.
   private static final int MAX_ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
@@ -17,7 +17,7 @@ final class LiveTable extends TextOutput {
 
   private long slotCount;
 
-  /// The number of slots whose block every reachable node has and, with Alpenglow, has finalized.
+  /// The number of slots whose block all reachable nodes received and, with Alpenglow, finalized.
   private long completeSlotCount;
 
   private long transactionCount;

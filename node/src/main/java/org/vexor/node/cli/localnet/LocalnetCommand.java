@@ -163,8 +163,8 @@ public final class LocalnetCommand implements Callable<Integer> {
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // Only Localnet.run() closes the nodes, so call it here too. After stop(), it produces no
-      // blocks.
+      // Localnet.run() closes the nodes when it ends, and has not been called yet. Call it after
+      // stop(), so that it ends without producing blocks.
       localnet.stop();
       LocalnetSummary _ = localnet.run();
       throw e;
@@ -174,8 +174,8 @@ public final class LocalnetCommand implements Callable<Integer> {
     return summary.isGood() ? 0 : 1;
   }
 
-  /// Warms up the JIT compiler on the shred receive path while the nodes discover each other, so
-  /// that the first slots do not run in the interpreter.
+  /// Warms up the JIT compiler on the shred receive path, so that the first slots do not run in the
+  /// interpreter.
   private static void warmUp() {
     long startNs = System.nanoTime();
     long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);

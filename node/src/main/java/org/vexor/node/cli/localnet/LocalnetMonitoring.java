@@ -28,7 +28,7 @@ final class LocalnetMonitoring {
     TvuReceiver receiver = localnet.receiver();
     var rates = new RateSampler(receiver.engine().counters(), System::nanoTime);
     var feed = HttpOptions.createFeed("localnet", components);
-    // The second argument of each feed.add call is the polling interval, in units of 500 ms.
+    // The second argument of feed.add() is the polling interval in ticks of 500 ms.
     feed.add(
         "slots",
         1,

@@ -144,8 +144,8 @@ public final class LocalnetRpc implements RpcSource {
         : Optional.empty();
   }
 
-  /// Returns the result of `getRecentPerformanceSamples`: one sample that covers the whole run, or
-  /// no sample until a second has passed and a block has been produced.
+  /// Returns the result of `getRecentPerformanceSamples`: one sample that covers the whole run. The
+  /// result is empty until the localnet has run for a second and has produced a block.
   private JsonNode performanceSamples() {
     ArrayNode samples = JsonNodeFactory.instance.arrayNode();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());

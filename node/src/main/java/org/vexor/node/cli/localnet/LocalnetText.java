@@ -36,9 +36,9 @@ final class LocalnetText {
         options.slotNs() / 1_000_000);
   }
 
-  /// Returns the lines that describe the stakes, the load and the gossip entrypoint.
+  /// Returns the lines that describe the stakes, the run's settings and the gossip entrypoint.
   static List<String> startLines(LocalnetOptions options, Localnet localnet) {
-    // 10^15 lamports are one million SOL.
+    // The stakes are shown in millions of SOL; one million SOL is 10^15 lamports.
     String stakes =
         localnet.cluster().members().stream()
             .map(
@@ -72,7 +72,7 @@ final class LocalnetText {
     return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
-  /// Returns the WebSocket URL, whose port follows that of the HTTP `address`.
+  /// Returns the WebSocket URL, whose port is one higher than that of the HTTP `address`.
   static String webSocketUrl(InetSocketAddress address) {
     return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
   }
@@ -86,9 +86,9 @@ final class LocalnetText {
         elapsedNs / NS_PER_MS);
   }
 
-  /// Returns the column headings for [#slotLine]. `ms` is the time from a block's first shred until
-  /// the last node completed the block. With Alpenglow, `final` and `last` are the median and the
-  /// maximum of the nodes' finalization times. All times are in milliseconds.
+  /// Returns the column headings for [#slotLine]. The time columns are in milliseconds since the
+  /// block's first shred: `ms` until the last node completed the block and, with Alpenglow, `final`
+  /// until half of the nodes finalized it and `last` until the last node did.
   static String header(Consensus consensus) {
     String header =
         String.format(
@@ -183,8 +183,8 @@ final class LocalnetText {
 
   /// Returns the lines of the final summary.
   ///
-  /// @param plannedSlots the number of slots that the run was to last, or
-  ///   [LocalnetOptions#MAX_SLOTS] if it was to run until stopped
+  /// @param plannedSlots the planned length of the run in slots (printed as "nominal"), or
+  ///   [LocalnetOptions#MAX_SLOTS] for a run that lasts until it is stopped
   static List<String> summaryLines(LocalnetSummary summary, long plannedSlots) {
     List<String> lines = new ArrayList<>();
     lines.add("");

@@ -131,6 +131,8 @@ final class RulesOptions {
       }
       return rules;
     }
+    // withRepair() also enables the turbine tree. If the rules contain a fault, the validators use
+    // repair even without withRepair().
     return repairEnabled ? rules.withRepair() : rules.withTree();
   }
 

@@ -35,8 +35,9 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     writerThread = Thread.ofPlatform().daemon().name("access-log").start(this::writeUntilClosed);
   }
 
-  /// Creates an access log that appends to `file`. If the file cannot be written fast enough, lines
-  /// are dropped and replaced by a JSON marker line with their count.
+  /// Creates an access log that appends to `file`. The file has a second bounded queue, for
+  /// formatted lines. If that queue overflows, a JSON marker line in the file gives the number of
+  /// lost lines, which [#dropped] does not include.
   public static AccessLogFile append(Path file) throws IOException {
     return new AccessLogFile(
         LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
@@ -77,8 +78,8 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
   }
 
-  /// Formats a record. `end` states how the tunnel ended or why the request was refused, and
-  /// `assigned` lists the addresses that the proxy assigned to the client.
+  /// Formats a record. `time` is the time of formatting, `end` states how the tunnel ended or why
+  /// the request was refused, and `assigned` lists the addresses assigned to the client.
   private static ObjectNode toJson(TunnelRecord record) {
     ObjectNode node =
         JsonNodeFactory.instance

@@ -62,9 +62,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class ProxyCommand implements Callable<Integer>, Validated {
 
-  /// The additional time that a shutdown may take to restore the host's network settings, if IP
-  /// tunnels are enabled. It is added to `config.drain()`, the time for which open tunnels may
-  /// continue.
+  /// The time allowed at shutdown for restoring the host's network settings, if IP tunnels are
+  /// enabled. It is added to the drain timeout (`config.drain()`), during which open tunnels may
+  /// finish.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
@@ -106,7 +106,6 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
                     print(
                         messages(), "warning: access log: " + file.dropped() + " records dropped"));
       } finally {
-
         upstream.ifPresent(ProxyClient::close);
         accessLogFile.ifPresent(AccessLogFile::close);
       }
@@ -205,7 +204,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
             components.status().stream()
                 .filter(componentStatus -> !componentStatus.component().equals(Uplink.COMPONENT))
                 .toList());
-    // The dashboard's traffic data is polled at an interval of 2, in units of 500 ms.
+    // The dashboard polls the traffic data every second (2 ticks of 500 ms).
     return new MonitoringSources(
         HttpOptions.createFeed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
@@ -290,15 +289,15 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
     var parsedValues = new ArrayList<Object>();
-    // Loading the credentials also loads --stakes. Skip it if --stakes is a URL, because validation
-    // must not query an RPC node.
+    // ProxySetup.settings() loads the credentials, including the stakes of --stakes. Skip the call
+    // if --stakes is a URL, because validation must not query an RPC node.
     if (!String.valueOf(stakes).contains("://")) {
       parsedValues.add(
           ProxySetup.settings(config, new CredentialLoader(proxyOptions.stakedNodes())));
     }
     parsedValues.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
-    // Check that the TCP listeners have different addresses. The listen address is passed
+    // Check that no two TCP listeners would bind the same port. The --listen address is passed
     // explicitly, because it may come from the configuration file.
     TcpListeners.requireDistinct(
         spec,

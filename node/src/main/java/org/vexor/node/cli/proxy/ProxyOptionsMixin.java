@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The options of `vexor proxy`. An option that has a corresponding key in the `[proxy]` table of
-/// the configuration file overrides that key.
-@SuppressWarnings("UnusedVariable") // config() reads most values through picocli instead
+/// the configuration file overrides that key. Most fields only declare their option: [#config] gets
+/// the values from picocli's command model, not from the fields.
+@SuppressWarnings("UnusedVariable") // Most fields are only read through picocli.
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 

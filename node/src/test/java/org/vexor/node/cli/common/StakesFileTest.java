@@ -30,6 +30,7 @@ final class StakesFileTest {
   @Test
   void skipsAHeaderAndRejectsConflictingDuplicates() {
     String line = Pubkey.ZERO + ",5\n";
+    // An identity may be repeated with the same stake, but not with a different one.
     assertEquals(Map.of(Pubkey.ZERO, 5L), StakesJson.parse("identity,stake\n" + line + line));
     var error =
         assertThrows(

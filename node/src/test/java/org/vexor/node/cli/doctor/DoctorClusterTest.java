@@ -85,7 +85,7 @@ final class DoctorClusterTest {
   }
 
   @Test
-  void aClusterThatSendsNoUdpFailsTheLiveChecks() throws IOException {
+  void anEntrypointWithoutGossipFailsTheChecksThatNeedPeers() throws IOException {
     // The entrypoint only answers IP echo requests, with the arbitrary shred version 7.
     try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
         var echo = IpEchoServer.start(Endpoint.loopback(0), 7)) {
@@ -97,7 +97,7 @@ final class DoctorClusterTest {
   }
 
   @Test
-  void checksThatCannotBeMadeAreNotReportedAsPassed() throws IOException {
+  void skippedChecksAreReportedAsUnknown() throws IOException {
     try (var nonListeningSocket = new Socket()) {
       nonListeningSocket.bind(Endpoint.loopback(0).toSocketAddress());
       Endpoint closedPort = Endpoint.loopback(nonListeningSocket.getLocalPort());

@@ -52,7 +52,7 @@ final class DoctorCommandTest {
   }
 
   @Test
-  void jsonHasEveryTopicAndAgreesWithTheText() throws Exception {
+  void jsonHasEveryTopicAndTheSameBackendAsTheTextOutput() throws Exception {
     CliRun run = CliRun.of("doctor", "--json", "--interface", "lo");
     assertEquals("", run.err());
     JsonNode json = new ObjectMapper().readTree(run.out());

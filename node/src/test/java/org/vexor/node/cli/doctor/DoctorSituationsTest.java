@@ -18,7 +18,7 @@ import org.vexor.testkit.net.RequiresRoot;
 /// Tests `vexor doctor --json` in processes that lack capabilities or run under a seccomp filter.
 @RequiresRoot
 final class DoctorSituationsTest {
-  /// Runs `vexor doctor --json` in a new process and returns its output.
+  /// Runs `vexor doctor --json --interface lo` in a new process and returns its parsed output.
   ///
   /// @param wrappers the command line that precedes `java`, such as `setpriv` with its options
   /// @param mainClass the name of the class to run
@@ -68,6 +68,8 @@ final class DoctorSituationsTest {
           doctor(
               List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + capability),
               Main.class.getName());
+      // Only CAP_IPC_LOCK lifts the 64 KiB memlock limit, so its absence is reported by the memlock
+      // check instead of the capabilities check.
       boolean isMemlockCase = capability.equals("ipc_lock");
       assertEquals(isMemlockCase ? "ok" : "problem", state(diagnosis, "capabilities"));
       assertEquals(isMemlockCase ? "problem" : "ok", state(diagnosis, "memlock"));
@@ -90,6 +92,7 @@ final class DoctorSituationsTest {
         "AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF",
         finding.path("meaning").asText());
     JsonNode remedy = finding.path("remedies").path(0);
+    // The fix grants the capabilities to a private copy of setpriv (mode 0500), not to `java`.
     assertEquals("command", remedy.path("kind").asText());
     assertTrue(remedy.path("paste").asText().contains("setcap "), remedy::toString);
     assertTrue(remedy.path("undo").asText().contains("rm -f "), remedy::toString);
@@ -113,7 +116,7 @@ final class DoctorSituationsTest {
   }
 
   @Test
-  void aFatalSeccompFilterIsDetectedInAChildProcess() throws Exception {
+  void aSeccompFilterThatKillsIsReportedWithoutKillingTheDoctor() throws Exception {
     JsonNode diagnosis =
         doctor(List.of(), SeccompLauncher.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
     String fact = fact(diagnosis, "seccomp");

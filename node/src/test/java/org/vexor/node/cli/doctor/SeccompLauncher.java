@@ -16,7 +16,7 @@ import org.vexor.node.Main;
 ///
 /// The first argument is a comma-separated list of rules, and the others are passed to `vexor`. The
 /// rule `CALL=ERRNO` makes a system call fail with that error number, and `CALL=kill` makes it kill
-/// the process.
+/// the process. `CALL` is the name of a [Syscall] constant, such as `BPF`.
 final class SeccompLauncher {
   private static final int SECCOMP_SET_MODE_FILTER = 1;
   private static final int SECCOMP_FILTER_FLAG_TSYNC = 1;

@@ -102,7 +102,7 @@ final class SpyCommandTest {
   }
 
   @Test
-  void anUnreachableEntrypointGivesOneErrorLine() {
+  void anEntrypointWithoutIpEchoGivesOneErrorLine() {
     echo.close();
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString());
     assertEquals(2, run.exitCode());

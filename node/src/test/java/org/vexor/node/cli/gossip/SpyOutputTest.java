@@ -46,7 +46,9 @@ final class SpyOutputTest {
 
   @Test
   void versionsAreSortedNumerically() {
-    int beta = 2 << 14; // The top two bits of the minor version are the pre-release stage.
+    // The top two bits of the minor version are the pre-release stage. In a pre-release, the patch
+    // field holds the pre-release number.
+    int beta = 2 << 14;
     List<KnownContact> contacts =
         List.of(
             contact(1, new ClientVersion(3, 9, 12, 0, 0, AGAVE_CLIENT_ID), 0),

@@ -73,6 +73,7 @@ final class KeygenCommandTest {
       CliRun run = CliRun.of(command.toArray(String[]::new));
       assertEquals(2, run.exitCode(), command + ": " + run.err());
       assertEquals(1, run.errLines().size(), run.err());
+      // An error must not quote the contents of a keypair file, such as those of `malformed`.
       assertTrue(!run.err().contains("secret"), run.err());
       assertEquals("", run.out());
     }

@@ -52,7 +52,7 @@ final class LocalnetCommandTest {
   }
 
   @Test
-  void valuesOutOfRangeGiveOneErrorLine() {
+  void invalidValuesGiveOneErrorLine() {
     for (String[] invalidOption :
         new String[][] {
           {"--nodes", "1"},

@@ -63,7 +63,7 @@ public final class RunningLocalnet implements AutoCloseable {
     rpcServer = startRpcServer();
   }
 
-  /// Starts a JSON-RPC server for this localnet on a free port. The caller must close it.
+  /// Starts a new JSON-RPC server for this localnet on a free port. The caller must close it.
   public RpcServer startRpcServer() {
     try {
       // The last argument is the version that getVersion reports.
