@@ -38,7 +38,8 @@ final class EventsOption {
       return () -> {};
     }
     try {
-      // The last argument formats the line that replaces lines dropped from a full output queue.
+      // If the output queue overflows, lines are dropped and a marker line reports how many. The
+      // last argument of `stdout` and of `file` formats that marker.
       LineOutput output =
           eventsDestination == null || eventsDestination.equals("-")
               ? LineOutput.stdout(

@@ -10,8 +10,8 @@ import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Option;
 
-/// The option that enables the node's JSON-RPC proxy, which is a front end for the RPC nodes given
-/// with `--rpc`.
+/// The `--rpc-bind` option, which enables the node's JSON-RPC proxy. The proxy is a front end for
+/// the RPC nodes given with `--rpc`.
 final class FrontOptions {
   @Option(
       names = {"--rpc-bind", "--rpc-port"},

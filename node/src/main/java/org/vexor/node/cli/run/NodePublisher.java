@@ -17,8 +17,9 @@ import org.vexor.serve.dashboard.RoutesJson;
 
 /// Serves a running node's metrics, dashboard and status on the configured HTTP ports and on the
 /// status socket that `vexor status` queries. It takes these addresses over from the
-/// [StartupMonitor], which serves them during start-up. If the node uses a MASQUE proxy, the
-/// proxy's status and route changes are published too.
+/// [StartupMonitor], which serves them during start-up. If the node uses a MASQUE proxy, this
+/// class also publishes the proxy's status, and the decisions on whether to reach each leader
+/// directly or through the proxy.
 final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions httpOptions;
   private final StatusOptions statusOptions;
@@ -61,8 +62,7 @@ final class NodePublisher implements MonitoringService.Publisher {
         .ifPresent(
             proxyUse -> {
               proxyUse.addStatusRows(proxyComponents);
-              // The dashboard feed polls the routes. Its interval is given in units of 500 ms, so 2
-              // is once per second.
+              // The dashboard feed polls the routing decisions every second (2 ticks of 500 ms).
               sources.feed().add("routes", 2, () -> RoutesJson.of(proxyUse.decisions()));
             });
     // Release the addresses that the start-up monitor has bound, so that they can be bound below.

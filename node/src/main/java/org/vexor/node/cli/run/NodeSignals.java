@@ -23,8 +23,8 @@ public final class NodeSignals implements AutoCloseable {
 
   /// Creates the signal handling for one node.
   ///
-  /// @param extraShutdownTime added to the default shutdown timeout, which runs from the signal
-  ///   until [#close]
+  /// @param extraShutdownTime extends the default shutdown timeout, which is how long the process
+  ///   waits for [#close] after a signal
   public NodeSignals(Duration extraShutdownTime) {
     this.extraShutdownTime = extraShutdownTime;
   }

@@ -61,14 +61,14 @@ record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
     return routes().engine(role, options);
   }
 
-  /// Whether the node's UDP port for `role`, which names the purpose of the port, uses a local
-  /// socket instead of the proxy.
+  /// Whether a UDP port of the node is opened locally instead of through the proxy. This depends on
+  /// `role`, the purpose of the port:
   ///
-  /// The `tvu` port, which receives shreds, uses the proxy only if the proxy binds public ports for
-  /// the node. The `votor` port, which receives Alpenglow votes, uses it in that case too, and also
-  /// if the proxy is required in order to hide the node's address. The `forward` ports, which send
-  /// copies of shreds to the addresses given with `--forward`, never use the proxy. All other ports
-  /// use it if it is enabled.
+  /// - `tvu` (receives shreds): direct unless the proxy binds public ports for the node.
+  /// - `votor` (receives Alpenglow votes): direct unless the proxy binds public ports for the node,
+  ///   or is required (`--masque-policy require`).
+  /// - `forward` (sends copies of shreds to the `--forward` addresses): always direct.
+  /// - Any other role: direct unless a proxy is enabled.
   @Override
   public boolean isDirect(String role) {
     ProxyUsage usage = proxyUsage();

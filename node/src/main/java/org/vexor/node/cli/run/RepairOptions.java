@@ -7,8 +7,8 @@ import org.vexor.runtime.finality.ChainLimits;
 import picocli.CommandLine.Option;
 
 /// The options of the repair client, which requests missing shreds from peers, and of the repair
-/// server, which answers such requests. Slots whose blocks the node gives up on are reported as a
-/// gap in the finalized chain.
+/// server, which answers such requests. If a finalized block cannot be repaired, the node reports
+/// its slot as a gap in the finalized chain.
 final class RepairOptions {
 
   /// True by default. The option is negatable: `--no-repair` sets it to false, and `--repair` to

@@ -54,10 +54,10 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Returns the HTTP handlers for start-up. They always serve the liveness check `/livez`, and
-  /// serve `/metrics` while a wait reason is set. All other requests get status 503 with the
-  /// reason, so that no client mistakes an empty dashboard or partial metrics for those of a
-  /// running node.
+  /// Returns the HTTP handlers for start-up. The liveness check `/livez` is always served.
+  /// `/metrics` is served only while a wait reason is set, so that a long wait can be monitored.
+  /// Every other request gets status 503, with the wait reason or [#STARTING] as its body, so that
+  /// no client mistakes the node for a running one.
   private HttpSite site(PageFeed feed) throws IOException {
     return new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()

@@ -49,8 +49,9 @@ final class UserOption implements Validated {
   }
 
   /// Removes the capabilities that AF_XDP needs from the effective set of the calling thread, and
-  /// therefore of the threads that it starts. They stay in the permitted set. Changes nothing on
-  /// systems other than Linux, and only logs a warning if the kernel refuses.
+  /// therefore of the threads that it starts. They stay in the permitted set, so the operations
+  /// that need them can raise them temporarily. Changes nothing on systems other than Linux, and
+  /// only logs a warning if the kernel refuses.
   ///
   /// @return a handle that restores the capabilities when it is closed
   static EffectiveCapabilities lowerCapabilities(NodeLog log) {

@@ -34,12 +34,12 @@ import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options that the commands for sending transactions and votes share, and the factory methods
-/// for their RPC client, cluster link and sender.
+/// The options shared by the commands that send transactions or votes. This class also creates the
+/// RPC client, cluster link and sender of those commands.
 ///
 /// A cluster link joins gossip, and can also receive blocks from turbine. The sender is a [Landing]
-/// if there is an RPC node, and otherwise a [Broadcast]; the nodes that it sends to are its
-/// targets. A transaction has "landed" when it is included in a block.
+/// (named after "landing" a transaction in a block) if there is an RPC node, and otherwise a
+/// [Broadcast]. A sender's targets are the nodes that it sends to.
 public final class LandingOptions {
   private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
@@ -201,6 +201,8 @@ public final class LandingOptions {
   /// Creates a cluster link that is not yet started. Returns empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity; it must not be in use by another gossip node
+  /// @throws UserException if `--gossip-bind` or `--tvu-bind` is set without `--entrypoint`, an
+  ///   address is invalid, or the query to the entrypoints fails
   public Optional<ClusterLink> createLink(Keypair identity, PrintWriter messages)
       throws UserException {
     return linkOptions.createLink(identity, localAddress(), messages);
@@ -341,7 +343,7 @@ public final class LandingOptions {
       throws UserException {
     try {
       InetSocketAddress bindAddress = localAddress().toSocketAddress();
-      // The sender uses 1 local UDP port.
+      // The argument 1 is the number of local UDP ports to send from.
       return new Landing(
           clusterRpc,
           clusterLink,

@@ -94,7 +94,8 @@ final class LinkOptions {
       tvuAddress = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBindAddress));
     }
     List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
-    // The empty arguments mean: no expected shred version, and no file that saves known peers.
+    // The empty argument of `learn` means that any shred version is accepted. The empty argument of
+    // `JoinPlan` means that the known peers are not saved to a file.
     return switch (Bootstrap.learn(entrypointAddresses, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Learned learned ->
           Optional.of(

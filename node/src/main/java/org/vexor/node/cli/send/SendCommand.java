@@ -73,13 +73,13 @@ public final class SendCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     List<TransactionView> parsedTransactions = new ArrayList<>();
-    for (String transaction : transactionSources) {
-      parsedTransactions.addAll(TransactionFiles.transactions(transaction, System.in));
+    for (String source : transactionSources) {
+      parsedTransactions.addAll(TransactionFiles.transactions(source, System.in));
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
     landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
-    // Each delivery step is printed only for a single transaction, and not with --json.
+    // Print the delivery steps only if there is exactly one transaction and --json is not set.
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1
             ? HistoryListener.NONE

@@ -16,7 +16,7 @@ import org.vexor.solana.transaction.TransactionView;
 public final class TransactionFiles {
 
   /// An argument of this length or more is treated as an encoded transaction, never as a path.
-  private static final int MAX_PATH_LENGTH = 1_024;
+  private static final int PATH_LENGTH_LIMIT = 1_024;
 
   /// The maximum number of characters of an argument that an error message quotes.
   private static final int MAX_EXCERPT_LENGTH = 60;
@@ -48,7 +48,7 @@ public final class TransactionFiles {
   /// @param source a file, `-` for standard input, or the encoded text itself
   static List<TransactionView> transactions(String source, InputStream standardInput)
       throws UserException {
-    boolean isFile = source.length() < MAX_PATH_LENGTH && Files.exists(Path.of(source));
+    boolean isFile = source.length() < PATH_LENGTH_LIMIT && Files.exists(Path.of(source));
     // The name is empty if the argument is the encoded text itself.
     String sourceName = source.equals("-") ? "standard input" : isFile ? source : "";
     try {
@@ -71,7 +71,7 @@ public final class TransactionFiles {
               : source.substring(0, MAX_EXCERPT_LENGTH) + "...";
       // An argument with a dot or a leading slash was probably meant as a path.
       throw new UserException(
-          (source.contains(".") || source.startsWith("/")) && source.length() < MAX_PATH_LENGTH
+          (source.contains(".") || source.startsWith("/")) && source.length() < PATH_LENGTH_LIMIT
               ? excerpt + ": no such file"
               : excerpt + ": " + e.getMessage(),
           e);

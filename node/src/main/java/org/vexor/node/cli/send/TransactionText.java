@@ -21,9 +21,9 @@ final class TransactionText {
   /// encoding, a JSON byte array, which takes up to five characters per byte.
   private static final int MAX_TEXT_LENGTH = 32 * 1024;
 
-  /// The usual maximum line length of base64 or hex text that is wrapped over several lines. Every
-  /// complete encoded transaction is longer, so the input is tried as a list with one transaction
-  /// per line only if its first line exceeds this length.
+  /// The longest line that is expected when one transaction is wrapped over several lines. A
+  /// complete encoded transaction is always longer. So only an input whose first line exceeds this
+  /// length can be a list with one transaction per line.
   private static final int MAX_WRAPPED_LENGTH = 128;
 
   /// Matches the start of a JSON array of strings.

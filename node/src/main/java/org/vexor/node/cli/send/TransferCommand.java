@@ -115,7 +115,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throw new UserException("--to: " + e.getMessage(), e);
     }
     PrintWriter out = spec.commandLine().getOut();
-    // Each delivery step is printed only for a single transfer, and not with --json.
+    // Print the delivery steps only if there is exactly one transfer and --json is not set.
     HistoryListener stepListener =
         transferCount == 1 && !json
             ? (signature, step, detail) -> {
@@ -267,8 +267,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     }
   }
 
-  /// Checks the options for `vexor config check`, without sending anything, and returns the keypair
-  /// if `--identity` is set.
+  /// Reads and returns the `--identity` keypair, if that option is set, for `vexor config check`.
+  /// `--to`, `--lamports`, `--count` and `--rate` are checked only when the command runs.
   @Override
   public List<?> validate() throws UserException {
     return identityFile == null

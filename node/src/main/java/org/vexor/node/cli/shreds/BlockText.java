@@ -117,7 +117,7 @@ public final class BlockText {
     return text.replaceAll("\\p{C}", "?");
   }
 
-  /// Returns the first characters of a Merkle root, or `nothing` if there is no root.
+  /// Returns the first characters of a Merkle root, or the word "nothing" if there is no root.
   private static String abbreviate(Optional<?> root) {
     return root.map(value -> value.toString().substring(0, ROOT_PREFIX_LENGTH)).orElse("nothing");
   }

@@ -134,6 +134,7 @@ public final class CaptureDecoder {
             dropCounts.put(DecodedBlock.lowerCaseName(outcome), count);
           }
         });
+    // Subtract the drops that the blocks report themselves.
     for (BlockSummary block : blocks) {
       block
           .rejected()

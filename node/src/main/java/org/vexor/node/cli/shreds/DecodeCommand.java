@@ -103,8 +103,8 @@ public final class DecodeCommand implements Callable<Integer> {
         .withSignatures(new Ed25519Verifier());
   }
 
-  /// Prints one line with the counts, by reason, of the rejected datagrams that no printed block
-  /// accounts for, or a line stating that the file has no datagrams. Prints nothing otherwise.
+  /// Prints the counts, by reason, of the rejected datagrams that are not included in any block's
+  /// own counts, if there are any. Also reports a file that contains no datagrams.
   private static void reportRejected(Path file, DecodedCapture decoded, PrintWriter err) {
     String reasons =
         Stream.of(

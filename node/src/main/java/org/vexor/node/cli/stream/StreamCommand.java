@@ -229,9 +229,9 @@ public final class StreamCommand implements Callable<Integer>, Validated {
     return line.toString();
   }
 
-  /// Formats the new status of a slot. In JSON, a dead slot (one whose block the server has given
-  /// up) is reported as the event `taken_back`, which tells the consumer to discard the
-  /// transactions of that slot.
+  /// Formats the new status of a slot. In JSON, a dead slot (one whose block the server has
+  /// abandoned) is reported as the event `taken_back`, which means that the consumer should discard
+  /// the transactions of that slot.
   private String formatSlotUpdate(SubscribeUpdateSlot update) {
     long slot = update.getSlot();
     if (update.getStatus() == SlotStatus.SLOT_DEAD) {

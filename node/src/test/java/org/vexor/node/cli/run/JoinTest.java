@@ -83,8 +83,8 @@ final class JoinTest {
         Files.deleteIfExists(contacts);
         node.await(() -> Files.exists(contacts));
       } finally {
-        // The try block has closed the node, which kills it with SIGKILL. Stop the entrypoint too,
-        // so that the restarted node can find its peer only in the contacts file.
+        // Leaving the try block has killed the node with SIGKILL. Stop the entrypoint too, so that
+        // the restarted node can learn of the remaining peer only from the contacts file.
         entrypoint.close();
       }
       arguments.addAll(List.of("--shred-version", Integer.toString(SHRED_VERSION)));

@@ -74,7 +74,8 @@ final class RunOnXdpTest {
       node.await(() -> receivedOrDroppedCount() == capture.shreds());
       node.terminate();
       long received = firstLoggedNumber("datagrams (\\d+) = .*", node).orElseThrow();
-      // This line of the shutdown summary counts the datagrams dropped before they were received.
+      // The "lost before that" line of the shutdown summary counts the datagrams that were dropped
+      // before they reached the TVU.
       long dropped = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
       assertEquals(capture.shreds(), received + dropped, node.err().toString());
     }
@@ -148,8 +149,8 @@ final class RunOnXdpTest {
                 Long.parseLong(
                         hosts.right().run("cat", "/sys/class/net/v0/statistics/tx_packets").strip())
                     >= capture.shreds() / 2);
-        // The fourth UDP counter is OutDatagrams. It has a single digit if the forwarded shreds
-        // bypassed the kernel's UDP stack.
+        // The pattern matches if OutDatagrams, the fourth UDP counter, is below 10. That is the
+        // case only if the forwarded shreds bypassed the kernel's UDP stack.
         boolean kernelSentFewDatagrams =
             Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
                 .matcher(hosts.right().run("cat", "/proc/net/snmp"))

@@ -57,7 +57,7 @@ final class RunPeerServicesTest {
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
       Shredder shredder = new Shredder(new Ed25519Signer(Keypair.generate())::sign, SHRED_VERSION);
       shredder.startSlot(SLOT, SLOT - 1, new byte[32]);
-      // The payload is arbitrary: 56 zero bytes, at tick 1, which do not end the slot.
+      // Shred an arbitrary 56-byte payload at reference tick 1, without ending the slot.
       shredder.shred(
           new byte[56],
           0,
@@ -65,6 +65,7 @@ final class RunPeerServicesTest {
           1,
           false,
           (bytes, offset, length) -> {
+            // Keep only the data shreds.
             if (length == shred.length) {
               System.arraycopy(bytes, offset, shred, 0, length);
               shreds.add(shred.clone());
@@ -148,7 +149,7 @@ final class RunPeerServicesTest {
             () -> {
               shredder.startSlot(slot[0], slot[0] - 1, new byte[32]);
               slot[0]++;
-              // The payload is arbitrary: 56 zero bytes, at tick 1, which do not end the slot.
+              // Shred an arbitrary 56-byte payload at reference tick 1, without ending the slot.
               shredder.shred(
                   new byte[56],
                   0,

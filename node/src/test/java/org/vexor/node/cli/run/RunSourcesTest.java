@@ -49,7 +49,7 @@ final class RunSourcesTest {
       // The node prints one line for each of the five blocks that the file source delivers.
       node.await(() -> node.out().size() == 5);
       JsonNode udpSourceRow = statusRow(socket, "source private+udp://127.0.0.1:0");
-      // The "why" field of the row reads "at ADDR:PORT", and "figures" holds its metrics.
+      // The "why" field of the row reads "at ADDR:PORT".
       String udpSourceAddress = udpSourceRow.path("why").asText().replace("at ", "");
       CliRun replay =
           CliRun.of(
@@ -61,6 +61,7 @@ final class RunSourcesTest {
               "--rate",
               "5000");
       assertEquals(0, replay.exitCode(), replay.err());
+      // The "figures" field of a status row holds the component's metrics.
       node.await(
           () ->
               statusRow(socket, udpSourceRow.path("component").asText())
@@ -78,7 +79,8 @@ final class RunSourcesTest {
       String summary =
           node.awaitErr(line -> line.startsWith("source file:"))
               .replaceAll("lead .* ms", "lead T ms");
-      // The replacement removes the thousands separator from the counts.
+      // "T" masks the measured lead time. Replacing ",0" with "0" below removes the thousands
+      // separator from the counts.
       assertEquals(
           "source file:%s: %d shreds, first %d times, median lead T ms"
               .formatted(capture.file(), capture.shreds(), capture.shreds()),

@@ -168,7 +168,7 @@ final class RunWithMasqueTest {
   }
 
   @Test
-  void sendersRefuseGossipWithARequiredProxy() throws Exception {
+  void transferRejectsAnEntrypointWithARequiredProxy() throws Exception {
     Path payer = directory.resolve("payer.json");
     String to = KeypairFile.generate(payer, false).publicKey().toString();
     CliRun run =
@@ -187,7 +187,7 @@ final class RunWithMasqueTest {
   }
 
   @Test
-  void aClusterOnLoopbackUsesSockets() throws Exception {
+  void defaultsToTheUdpBackendForAClusterOnLoopback() throws Exception {
     try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
         VexorProcess node =
             VexorProcess.start(

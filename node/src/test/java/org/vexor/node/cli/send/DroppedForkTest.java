@@ -36,10 +36,12 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// Tests [Landing], the transaction sender, with an RPC node whose validator repeatedly produces
-/// blocks that the cluster abandons (dead forks). The first node serves RPC. Every two seconds
-/// during the first minute, a fault is injected that isolates this node during its next leader
-/// window, which is its next run of consecutive leader slots.
+/// Tests [Landing], the transaction sender, against an RPC node that repeatedly follows a dead
+/// fork, which is a chain of blocks that the cluster abandons.
+///
+/// The first validator of the localnet serves RPC. Every two seconds during the first minute, a
+/// fault is injected that isolates this validator for its next leader window (its next run of
+/// consecutive leader slots). The blocks that it produces in that window form a dead fork.
 final class DroppedForkTest {
   private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int BATCH_SIZE = 20;
@@ -48,8 +50,8 @@ final class DroppedForkTest {
   private static final long BATCH_INTERVAL_NS = 100_000_000;
   private static final long TIMEOUT_NS = 400_000_000_000L;
 
-  /// The options of the cluster. Its stakes are derived from the seed; with seed 3, the first node
-  /// has a fifth of the stake, so the others can finalize blocks without it.
+  /// The options of the cluster. Its stakes are derived from the seed; with seed 3, the first
+  /// validator has a fifth of the stake, so the others can finalize blocks without it.
   private static final LocalnetOptions OPTIONS =
       LocalnetOptions.DEFAULT
           .withSeed(3)
@@ -63,7 +65,7 @@ final class DroppedForkTest {
                           .<Fault>mapToObj(i -> new Fault.Forked(0, i * 2_000_000_000L))
                           .toList()));
 
-  /// The blocks that the first node has seen, by slot, including those of dead forks.
+  /// The blocks that the first validator has seen, by slot, including those of dead forks.
   private final Map<Long, SeenBlock> blocksBySlot = new ConcurrentHashMap<>();
 
   @Test
@@ -97,7 +99,7 @@ final class DroppedForkTest {
     }
   }
 
-  /// Returns the block of `lastSlot` and all its ancestors, newest first.
+  /// Returns the block of `lastSlot` and its ancestors in [#blocksBySlot], newest first.
   private List<SeenBlock> chain(long lastSlot) {
     List<SeenBlock> chain = new ArrayList<>();
     for (SeenBlock block = blocksBySlot.get(lastSlot);
@@ -140,9 +142,12 @@ final class DroppedForkTest {
     return signatures;
   }
 
-  /// Asserts that each transfer either landed (stage `SEEN`) in exactly the one block of `chain`
-  /// that its history names, or expired and is in none. A history's `dropped()` lists the slots of
-  /// the dead forks that included the transfer.
+  /// Asserts that each transfer either landed (stage `SEEN`) in exactly one block of `chain`, at
+  /// the recorded slot, or expired and is in no block of `chain`. Also asserts that at least one
+  /// transfer was in a dead fork.
+  ///
+  /// @param stories the delivery history of each transfer; `dropped()` lists the slots of the dead
+  ///   forks that included the transfer
   private static void assertOutcomes(List<TransactionStory> stories, List<SeenBlock> chain) {
     int deadForkTransferCount = 0;
     for (TransactionStory story : stories) {

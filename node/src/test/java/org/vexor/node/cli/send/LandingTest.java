@@ -112,6 +112,8 @@ final class LandingTest {
     }
   }
 
+  /// Creates a report with two entries for one landed transaction. Both entries must count as
+  /// duplicates: the first because it has landed, the second because it is repeated.
   private void assertDuplicatesAreReported(Signature landedSignature) throws Exception {
     try (Landing landing = startLanding()) {
       landing.landedBefore(
@@ -131,8 +133,8 @@ final class LandingTest {
       Signature landedSignature = submitTransfers(landing, rpc).getFirst();
       await(() -> landing.unconfirmedCount() == 0);
       var status = rpc.signatureStatuses(List.of(landedSignature)).getFirst().orElseThrow();
-      // Record twice as many transactions as the history keeps (DEFAULT_STORIES), to evict the
-      // first.
+      // The history keeps DEFAULT_STORIES transactions. Record more than twice as many as already
+      // landed, so that number 0 is evicted.
       int lastNumber = 2 * TransactionHistory.DEFAULT_STORIES;
       for (int i = 0; i <= lastNumber; i++) {
         landing.landedBefore(numberedSignature(i), status);

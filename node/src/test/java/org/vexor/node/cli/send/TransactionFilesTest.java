@@ -158,8 +158,10 @@ final class TransactionFilesTest {
     assertTrue(errorMessage(damaged.toString()).contains("transaction 2 of 2: not a valid"));
   }
 
+  /// If the configuration file sets `keypair_path`, the result is that path or an error, in any
+  /// encoding or syntax. It is never the default `id.json`.
   @Test
-  void neverFallsBackToTheDefaultFeePayer() throws Exception {
+  void usesTheConfiguredKeypairPathOrFails() throws Exception {
     Files.writeString(directory.resolve("id.json"), "[]");
     Path payer = Files.writeString(directory.resolve("payer.json"), "[]");
     var config = new SolanaConfig(directory);

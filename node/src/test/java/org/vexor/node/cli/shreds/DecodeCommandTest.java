@@ -97,6 +97,7 @@ final class DecodeCommandTest {
     JsonNode actual = decodeJson(Fixtures.solana(capture).toString());
     int blockIndex = 0;
     for (JsonNode expected : JSON.readTree(Fixtures.solanaBytes(expectedJsonFile))) {
+      // Entries with an "event" field do not describe a block.
       if (expected.has("event")) {
         continue;
       }
@@ -208,8 +209,8 @@ final class DecodeCommandTest {
   @Test
   void malformedShredsAndOtherPacketsGiveAtMostOneErrorLine() throws IOException {
     // The lengths are those of a common shred header, a gossip ping, a minimal transaction and a
-    // data shred. In each packet, byte 0 is set to 4, the message type of a ping, and byte 64,
-    // which holds a shred's variant (its type), is set to valid and invalid values.
+    // data shred. Byte 0 is always 4, the message type of a gossip ping. Byte 64, the variant
+    // (type) field of a shred, takes both valid and invalid values.
     for (int length : new int[] {83, 132, 134, 1203}) {
       for (int variant : new int[] {0x00, 0x66, 0x80, 0x90, 0x96, 0xa5}) {
         byte[] packet = new byte[length];

@@ -17,8 +17,8 @@ final class ReplayPlanTest {
   private static final List<byte[]> CAPTURE =
       IntStream.range(0, 1000).mapToObj(i -> new byte[] {(byte) i, (byte) (i >> 8)}).toList();
 
-  /// Returns the original position in the capture of each datagram, which is its 16-bit
-  /// little-endian payload.
+  /// Returns each datagram's index in [#CAPTURE]. A datagram's payload is that index, as a 16-bit
+  /// little-endian number.
   private static List<Integer> indexes(List<byte[]> datagrams) {
     return datagrams.stream()
         .map(datagram -> (datagram[0] & 0xff) | (datagram[1] & 0xff) << 8)
