@@ -50,9 +50,8 @@ public final class LineOutput implements AutoCloseable {
   /// All open outputs. They are reopened for log rotation and flushed when the process exits.
   private static final List<LineOutput> OPEN_OUTPUTS = new CopyOnWriteArrayList<>();
 
-  /// The log that receives warnings about failed writes and dropped lines. The output that carries
-  /// the process's log itself has the name `log`, and writes its own warnings to standard error
-  /// instead.
+  /// Receives the warnings about failed writes and dropped lines. The output named `log` is the
+  /// process's log itself, so its warnings go directly to standard error instead.
   static volatile NodeLog errorLog = NodeLog.system().named("output");
 
   /// A file or standard stream to write to. Opening a standard stream returns the same channel
@@ -64,8 +63,8 @@ public final class LineOutput implements AutoCloseable {
   private final String name;
   private final Destination destination;
 
-  /// Whether the destination is treated as a regular file. Only then does the `flush` of a
-  /// [#flushingWriter] wait for the lines to be written.
+  /// Whether the destination is a regular file; always false for standard error. The `flush` of a
+  /// [#flushingWriter] waits only if this is true.
   private final boolean isRegularFile;
 
   private final LongFunction<String> markerFormatter;

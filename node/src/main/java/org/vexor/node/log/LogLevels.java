@@ -23,7 +23,7 @@ public record LogLevels(Level base, Map<String, Level> components) {
           "serve.dashboard");
 
   /// Parses a comma-separated list. Each item is either `LEVEL`, which sets the base level (info by
-  /// default), or `COMPONENT=LEVEL`.
+  /// default), or `COMPONENT=LEVEL`. Case is ignored, and `-` in a component name is read as `_`.
   ///
   /// @throws IllegalArgumentException if a level is unknown
   public static LogLevels parse(String text) {

@@ -23,7 +23,8 @@ import org.vexor.runtime.status.NodeLog;
 /// [#install].
 ///
 /// The configured levels apply to all three, with one exception: if the base (default) level is
-/// info, the libraries' loggers keep their previous level, which in `vexor` is normally warning.
+/// info, a library's logger for which no level is configured keeps its previous level, which in
+/// `vexor` is normally warning.
 public final class ProcessLog extends Handler {
   private static final String BASE_PACKAGE = "org.vexor";
 
@@ -105,6 +106,7 @@ public final class ProcessLog extends Handler {
   private record ComponentLog(ProcessLog log, String name) implements NodeLog {
     @Override
     public void log(System.Logger.Level level, String message) {
+      // The text formats omit the component, so prefix debug messages with its name.
       String prefix = level.compareTo(System.Logger.Level.INFO) < 0 ? name + ": " : "";
       log.write(toJulLevel(level), name, prefix + message, null);
     }

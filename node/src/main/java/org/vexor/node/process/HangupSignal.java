@@ -7,8 +7,8 @@ import org.vexor.node.log.LineOutput;
 public final class HangupSignal {
   private HangupSignal() {}
 
-  /// Installs the SIGHUP handler. On each signal, it reopens the output files and then runs
-  /// `reload`, on a thread of the JVM.
+  /// Installs the SIGHUP handler. On each signal, it requests that the output files be reopened,
+  /// and runs `reload` on a signal handler thread.
   public static void on(Runnable reload) {
     SystemSignal.on(
         "HUP",

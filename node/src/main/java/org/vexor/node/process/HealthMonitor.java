@@ -105,8 +105,8 @@ public final class HealthMonitor {
 
   private void notifySystemd() {
     List<ComponentStatus> supervisorStatus = supervisor.status();
-    // obstacle() describes a stalled or failed thread, if there is one. The supervisor's status
-    // entry "threads" counts the stalled threads in its metric "stalled".
+    // The supervisor reports a failure or stall through obstacle(). It also counts the stalled
+    // threads in the metric "stalled" of its component "threads".
     boolean isStalledOrFailed =
         supervisor.obstacle().isPresent()
             || supervisorStatus.stream()

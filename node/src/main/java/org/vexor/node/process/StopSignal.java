@@ -58,6 +58,7 @@ public final class StopSignal {
     SystemSignal.on(
         "TERM",
         () -> {
+          // Exit if the command had finished before the signal, or does not finish in time.
           if (signal.finishedLatch.getCount() == 0 || !signal.stopAndAwait(wakeup)) {
             System.exit(SIGTERM_EXIT_STATUS);
           }

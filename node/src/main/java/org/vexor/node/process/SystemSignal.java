@@ -10,8 +10,8 @@ public final class SystemSignal {
 
   private SystemSignal() {}
 
-  /// Runs `action` on a JVM thread whenever the signal arrives. If the JVM cannot catch the signal,
-  /// a warning is logged and the default action remains.
+  /// Runs `action` on a signal handler thread whenever the signal arrives. If the JVM cannot catch
+  /// the signal, a warning is logged and the default action remains.
   ///
   /// @param name the signal name without `SIG`, such as `HUP`
   public static void on(String name, Runnable action) {

@@ -2,7 +2,7 @@
 /// [HangupSignal]), systemd's watchdog ([HealthMonitor]), progress lines and the trust store. Start
 /// with [StopSignal].
 ///
-/// Signal actions and shutdown hooks run on threads of the JVM, concurrently with the command.
+/// Signal actions and shutdown hooks run on their own threads, concurrently with the command.
 @NullMarked
 package org.vexor.node.process;
 

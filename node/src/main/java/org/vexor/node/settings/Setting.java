@@ -41,8 +41,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   }
 
   /// Returns the value as a TOML value: a list for a repeatable option, a `Boolean` for a flag, a
-  /// `Long` for an option of type `Integer` (but not `int`), and otherwise a string. Call this only
-  /// after picocli has validated the value.
+  /// `Long` for an option that is declared with the boxed type `Integer`, and otherwise a string.
+  /// Call this only after picocli has validated the value.
   Object tomlValue() {
     if (option.isMultiValue()) {
       return values;

@@ -93,7 +93,7 @@ public final class Settings {
     Map<String, OptionSpec> variables = optionTable.optionsByVariable();
     for (Map.Entry<String, String> entry : environment.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
-      if (option != null && !isServiceUrl(entry)) {
+      if (option != null && !isPortUrlLink(entry)) {
         settings.addVariable(option, entry.getKey(), entry.getValue());
       } else if (entry.getKey().startsWith(optionTable.variablePrefix()) && !isServiceLink(entry)) {
         throw new ConfigException(
@@ -109,7 +109,7 @@ public final class Settings {
   /// for each Service. For a Service with a name such as `vexor-proxy`, they have the same prefix
   /// as Vexor's own variables.
   private static boolean isServiceLink(Map.Entry<String, String> variable) {
-    return isServiceUrl(variable)
+    return isPortUrlLink(variable)
         || variable
             .getKey()
             .matches(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.+)?)");
@@ -117,7 +117,7 @@ public final class Settings {
 
   /// Whether `variable` is a Kubernetes service link of the form `NAME_PORT=tcp://HOST:PORT`. Its
   /// name may equal that of a real Vexor variable, so only the value tells them apart.
-  private static boolean isServiceUrl(Map.Entry<String, String> variable) {
+  private static boolean isPortUrlLink(Map.Entry<String, String> variable) {
     return variable.getKey().endsWith("_PORT")
         && variable.getValue().matches("(tcp|udp|sctp)://.*");
   }
@@ -145,9 +145,11 @@ public final class Settings {
       String keyInFile = accepted.getKey();
       String key = OptionTable.key(accepted.getValue());
       Optional<List<String>> values = commandTable.arguments(keyInFile);
-      // Skip an option's alias if [proxy] has a key of its own (a "reloadable" key) with that
-      // spelling: the key "name" is unrelated to --name, which is an alias of --cert-name.
-      if (values.isPresent() && (keyInFile.equals(key) || !optionTable.isReloadable(keyInFile))) {
+      // In the [proxy] table, an option's alias can collide with a ProxyConfig key, which takes
+      // precedence. For example, "name" is a ProxyConfig key, so it does not set --cert-name (alias
+      // --name). isReloadable is true for exactly the ProxyConfig keys of that table.
+      boolean isShadowedAlias = !keyInFile.equals(key) && optionTable.isReloadable(keyInFile);
+      if (values.isPresent() && !isShadowedAlias) {
         String source = tomlRoot.file() + ": " + optionTable.name() + "." + keyInFile;
         if (entries.containsKey(key)) {
           throw new ConfigException(

@@ -43,6 +43,8 @@ public final class VexorToml {
   ///
   /// @throws ConfigException if the file has an unknown table or key
   public static TomlTable masque(TomlTable root) throws ConfigException {
+    // Check for stray top-level keys here, because table() would suggest adding [masque] above them
+    // even if they belong to a command.
     for (String key : root.keys()) {
       if (!root.isTable(key) && !TABLES.contains(key) && !MasqueConfig.KEYS.contains(key)) {
         throw new ConfigException(

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// The private directory of a user's status sockets, the Unix sockets that `vexor status` queries.
-/// Each running Vexor process has one there, named `PID.sock`. The directory is `/run/vexor` for
+/// By default, a process creates its socket there as `PID.sock`. The directory is `/run/vexor` for
 /// root, and otherwise `$XDG_RUNTIME_DIR/vexor` or, without that variable, `/tmp/vexor-UID`.
 final class StatusDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =

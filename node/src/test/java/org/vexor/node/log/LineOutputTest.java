@@ -68,6 +68,7 @@ final class LineOutputTest {
       assertEquals(0, output.awaitWritten(TIMEOUT));
       // The queue of 4 characters held the lines "0" and "1"; the other 998 were dropped.
       assertEquals("first\n0\n1\nlost 998\nlast\n", disk.content.toString(UTF_8));
+      // Writing works again, but the status stays degraded for a minute after a dropped line.
       assertEquals(State.DEGRADED, output.status().state());
     }
   }

@@ -124,7 +124,7 @@ final class BackendRowsTest {
   }
 
   @Test
-  void jsonAndTableAgree() throws Exception {
+  void jsonAndTableAgreeAndLongValuesAreWrapped() throws Exception {
     EngineStatus status =
         engineStatus(
             Backend.IO_URING,

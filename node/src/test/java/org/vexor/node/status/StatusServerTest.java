@@ -77,7 +77,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void rejectsADirectoryThatOthersCanAccess() throws Exception {
+  void rejectsADirectoryThatOthersCanAccessOrThatIsASymbolicLink() throws Exception {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     StatusException error =
         assertThrows(
@@ -90,7 +90,7 @@ final class StatusServerTest {
   }
 
   @Test
-  void findsTheRunningNodeAndDeletesNothing() throws Exception {
+  void findIgnoresStaleSocketsAndCleanupRemovesThoseOfExitedProcesses() throws Exception {
     var statusDirectory = new StatusDirectory(directory);
     String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
     assertTrue(noNodeMessage.contains("no node of this user is running"), noNodeMessage);

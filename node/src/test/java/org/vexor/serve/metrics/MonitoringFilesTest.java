@@ -71,6 +71,7 @@ final class MonitoringFilesTest {
     // whose sources this test does not scan.
     unmatchedMetrics.remove("vexor_component_finality_behind_slots");
     unmatchedMetrics.remove("vexor_component_ledger_blocks_lost");
+    // The only other queried component metrics are those of "streams" and "nats".
     for (String metric : findNames(COMPONENT_METRIC, readServeSources())) {
       Stream.of("streams", "nats")
           .forEach(

@@ -93,6 +93,7 @@ final class FakeBlockEngine
         .setValue("token")
         .getExpiresAtUtcBuilder()
         .setSeconds(Instant.now().getEpochSecond() + 1800);
+    // The client must sign its public key, a hyphen and the challenge ("riddle").
     respond(
         request.getChallenge().equals(approvedKey + "-riddle")
             && approvedKey.matches(request.getClientPubkey().toByteArray(), 0)

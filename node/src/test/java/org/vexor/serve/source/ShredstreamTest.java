@@ -40,6 +40,7 @@ final class ShredstreamTest {
       String heartbeat = engine.heartbeats.getFirst();
       assertTrue(heartbeat.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), heartbeat);
       int port = Integer.parseInt(heartbeat.replaceAll(".*:(\\d+) .*", "$1"));
+      // Send a datagram that is not a valid shred to the UDP port that the heartbeat advertises.
       sender.send(new DatagramPacket(new byte[9], 9, InetAddress.getLoopbackAddress(), port));
       assertEquals(0, node.terminate());
       assertTrue(

@@ -24,22 +24,22 @@ public final class SendMeter implements SendListener {
   }
 
   @Override
-  public void sent(Signature signature, TpuTarget target, long waitedNs) {
-    record(queueingTimes, waitedNs);
+  public void sent(Signature signature, TpuTarget target, long queueTimeNs) {
+    record(queueingTimes, queueTimeNs);
   }
 
   @Override
-  public void acknowledged(Signature signature, TpuTarget target, long elapsedNs) {
-    record(acknowledgementTimes, elapsedNs);
+  public void acknowledged(Signature signature, TpuTarget target, long latencyNs) {
+    record(acknowledgementTimes, latencyNs);
   }
 
-  /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.
+  /// Returns the times from queueing a transaction to writing it to a QUIC stream, in nanoseconds.
   public Histogram queueingTimes() {
     return queueingTimes;
   }
 
-  /// Returns the times from when QUIC accepted the transaction until the server acknowledged it, in
-  /// nanoseconds.
+  /// Returns the times from writing a transaction to a QUIC stream to the server's acknowledgement,
+  /// in nanoseconds.
   public Histogram acknowledgementTimes() {
     return acknowledgementTimes;
   }

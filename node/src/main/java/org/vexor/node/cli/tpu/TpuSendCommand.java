@@ -208,9 +208,9 @@ final class TpuSendCommand implements Callable<Integer> {
   }
 
   /// Returns the sender's options. Resending is disabled, so that losses appear in the report. All
-  /// transactions may be pending at once, and each target's queue holds at least one second of
-  /// them. A target that was given without `KEY@` has the identity [Pubkey#ZERO], and may present
-  /// any certificate.
+  /// transactions may be pending at once, and each target's queue holds at least `--rate`
+  /// transactions. A target that was given without `KEY@` has the identity [Pubkey#ZERO], and may
+  /// present any certificate.
   private SenderOptions senderOptions() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)

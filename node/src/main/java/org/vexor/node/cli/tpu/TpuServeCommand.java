@@ -137,9 +137,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// Validates `--cores` and selects the packet I/O backend; `selection.wanted()` is the value of
-  /// `--backend`. AF_XDP can serve QUIC on only one core, so with several cores `auto` selects UDP
-  /// sockets.
+  /// Validates `--cores` and selects the packet I/O backend. AF_XDP can serve QUIC on only one
+  /// core, so with several cores it is rejected, and `--backend auto` selects UDP sockets.
   private Selection selectBackend(Endpoint listenAddress) throws UserException {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
@@ -208,8 +207,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     stop.markFinished();
   }
 
-  /// Checks the options for `vexor config check`, without starting the server, and returns the
-  /// parsed stakes.
+  /// Reads the `--stakes` file for `vexor config check` and returns the stakes. This method checks
+  /// no other option.
   @Override
   public List<?> validate() throws UserException {
     return List.of(readStakes());

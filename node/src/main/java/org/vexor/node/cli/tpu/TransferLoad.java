@@ -57,8 +57,8 @@ public final class TransferLoad {
   ///
   /// @param bytes the transaction size, rounded down to the nearest size that can be encoded; 0 for
   ///   a transfer without a memo
-  /// @throws IllegalArgumentException if `bytes` is below the size of a plain transfer or above the
-  ///   maximum
+  /// @throws IllegalArgumentException if `bytes` is neither 0 nor between the size of a transfer
+  ///   without a memo and 4,096
   public TransferLoad(Keypair from, Hash blockhash, int bytes) {
     this.payer = new Payer(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();

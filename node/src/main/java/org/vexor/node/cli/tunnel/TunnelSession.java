@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 /// supplies a [TunnelMode], which feeds one kind of local traffic (UDP ports, SOCKS, transparent
 /// proxy or IP) into the MASQUE proxy client.
 final class TunnelSession {
-  /// The additional time that a shutdown may take to restore the host's network settings.
+  /// The time added to the default shutdown timeout for restoring the host's network settings.
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   @Spec(Spec.Target.MIXEE)
@@ -124,8 +124,8 @@ final class TunnelSession {
 
   private static MonitoringSources monitoringSources(
       Components components, Supplier<Map<String, Number>> metrics) throws UserException {
-    // The dashboard's traffic data is polled at an interval of 2, in units of 500 ms. The tunnel
-    // counts as ready unless a component's state is worse than DEGRADED.
+    // The dashboard's traffic data is polled every second (2 ticks of 500 ms). The tunnel counts as
+    // ready unless a component is OFF, the only state that is worse than DEGRADED.
     return new MonitoringSources(
         MetricsOption.createFeed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
@@ -133,9 +133,8 @@ final class TunnelSession {
         () -> components.worse(State.DEGRADED));
   }
 
-  /// Prints an event as a JSON line if `--json` is set, and passes the event's text to
-  /// [#printText]. As an exception, without `--json` the text of an event about an oversized
-  /// datagram goes to [#log] instead.
+  /// Reports an event as text and, with `--json`, as a JSON line. The text of an oversized-datagram
+  /// warning never goes to standard output.
   private synchronized void print(TunnelEvents.Event event) {
     if (json) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event.name());

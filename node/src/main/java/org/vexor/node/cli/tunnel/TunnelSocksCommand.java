@@ -92,8 +92,8 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
     };
   }
 
-  /// Checks the options for `vexor config check`, without connecting, and returns the parsed
-  /// credentials.
+  /// Parses `--socks-auth` for `vexor config check` and returns the credentials. `--listen` and
+  /// `--tunnels` are checked only at start-up.
   @Override
   public List<?> validate() throws ConfigException {
     return List.of(login());

@@ -27,6 +27,8 @@ import org.vexor.votor.voter.VoteHistory;
 /// other validators. (In the older Tower consensus, votes are transactions.) This class opens the
 /// vote history (the record of sent votes, which prevents double votes), fetches the validator set,
 /// joins gossip, sends the vote with [AlpenglowVoteSender] and prints the outcome.
+///
+/// [VoteSendCommand] calls the static methods before it sends a Tower vote.
 final class AlpenglowVoteRunner {
   private final LandingOptions clusterOptions;
   private final PrintWriter out;

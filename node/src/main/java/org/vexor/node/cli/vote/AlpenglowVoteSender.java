@@ -32,7 +32,8 @@ import org.vexor.votor.voter.VoteHistory;
 ///
 /// Votor is Alpenglow's voting protocol, and a [VotorDialler] maintains the outbound QUIC
 /// connections for it. A validator counts as "reached" if it keeps its connection open for
-/// [#REJECTION_WAIT_NS] after the last copy of the vote.
+/// [#REJECTION_WAIT_NS] after the last copy of the vote. The dialler's term "reachable" only means
+/// that a validator is connected.
 public final class AlpenglowVoteSender {
   /// The interval between copies of the vote. While the copies are being sent, gossip and the
   /// connections are checked at the same interval.
@@ -42,16 +43,16 @@ public final class AlpenglowVoteSender {
   /// is harmless.
   private static final int COPIES_PER_VALIDATOR = 3;
 
-  /// How long the connection must stay open after the last copy for the vote to count as received.
-  /// A validator that rejects a vote is expected to close the connection within this time.
+  /// How long the connection must stay open after the last copy for a validator to count as
+  /// reached. A validator that rejects a vote is expected to disconnect within this time.
   private static final long REJECTION_WAIT_NS = 1_000_000_000L;
 
   /// The share of stake that a notarization or skip certificate needs. The sender's own stake
   /// counts.
   private static final int QUORUM_PERCENT = 60;
 
-  /// How long to wait for the remaining validators after validators with a quorum of the stake have
-  /// received the vote.
+  /// How long to wait for the remaining validators once the stake of the reached validators and
+  /// the sender amounts to [#QUORUM_PERCENT].
   private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;
@@ -109,8 +110,8 @@ public final class AlpenglowVoteSender {
   }
 
   /// Sends the vote, unless it is refused. After sending has begun, returns when every other
-  /// validator has received the vote or has banned the sender, three seconds after a quorum has
-  /// received the vote, or shortly after the timeout, whichever comes first.
+  /// validator has been reached or has banned the sender, three seconds after a quorum has been
+  /// reached, or shortly after the timeout, whichever comes first.
   ///
   /// @param addresses supplies the validators' Alpenglow addresses that are currently known from
   ///   gossip

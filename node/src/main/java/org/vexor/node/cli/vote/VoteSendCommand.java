@@ -279,8 +279,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     return false;
   }
 
-  /// Checks the options for `vexor config check`, without sending anything, and returns the
-  /// keypairs that they name.
+  /// Reads the files of `--identity` and `--authorized-voter` for `vexor config check` and returns
+  /// the keypairs. This method checks no other option.
   @Override
   public List<?> validate() throws UserException {
     var keypairs = new ArrayList<Keypair>();

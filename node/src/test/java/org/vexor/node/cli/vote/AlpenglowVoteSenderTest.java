@@ -131,6 +131,7 @@ final class AlpenglowVoteSenderTest {
             .send(
                 NOTARIZE_VOTE,
                 () -> {
+                  // The sender polls for addresses. Ban it once its first datagram has arrived.
                   if (!receivedDatagrams.isEmpty()) {
                     peerServer.ban(senderIdentity.publicKey());
                   }
@@ -166,6 +167,7 @@ final class AlpenglowVoteSenderTest {
   @Test
   void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
+    // The BLS key is derived from the identity here, but the registered one is from `voter`.
     assertInstanceOf(
         AlpenglowVoteSender.Outcome.Refused.class, send(senderIdentity, history, NOTARIZE_VOTE));
     var unstakedSender =

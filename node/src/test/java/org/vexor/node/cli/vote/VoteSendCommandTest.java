@@ -103,7 +103,7 @@ final class VoteSendCommandTest {
   }
 
   @Test
-  void requiresExactlyOneVote() {
+  void requiresExactlyOneWellFormedVoteAndAnEntrypoint() {
     assertEquals(2, send().exitCode());
     assertEquals(2, send("--skip", "5", "--finalize", "5").exitCode());
     CliRun run = send("--notarize", "5");
