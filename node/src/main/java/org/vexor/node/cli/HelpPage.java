@@ -53,7 +53,7 @@ final class HelpPage extends Help {
           Map.entry("StreamOptions", "Streaming"),
           Map.entry("LookupTableOptions", "Streaming"),
           Map.entry("LedgerOptions", "Ledger"),
-          Map.entry("FrontOptions", "RPC proxy"),
+          Map.entry("RpcProxyOptions", "RPC proxy"),
           Map.entry("MasqueOptions", "MASQUE proxy"),
           Map.entry("ProxyAccessOptions", "MASQUE proxy"),
           Map.entry("EventsOption", "Monitoring"),

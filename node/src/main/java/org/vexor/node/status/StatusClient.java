@@ -48,10 +48,9 @@ public final class StatusClient {
     return find(directory, List.of());
   }
 
-  /// Returns the socket of the only running node in `directory`, or else in `alternatives`.
-  /// Sockets are named `PID.sock` by default, and every socket is a candidate unless it is named
-  /// after a process that has exited. A single candidate in `directory` is returned without being
-  /// queried.
+  /// Returns the socket of the only running node in `directory`, or else in `alternatives`. Sockets
+  /// are named `PID.sock` by default, and every socket is a candidate unless it is named after a
+  /// process that has exited. A single candidate in `directory` is returned without being queried.
   ///
   /// @param alternatives searched only if `directory` has no candidate
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)

@@ -190,7 +190,7 @@ final class Receiver {
           receiveBatch.sourceHigh(message), receiveBatch.sourceLow(message))) {
         continue;
       }
-      int frame = cursor.isCoalesced() ? copyToFrame() : takeFrame(message);
+      int frame = cursor.isGroBatch() ? copyToFrame() : takeFrame(message);
       try {
         receivingPort.counters().received(length);
         datagram.payload(frame, (long) frame * frameBytes, length, receivedNs);

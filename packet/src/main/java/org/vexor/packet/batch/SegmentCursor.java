@@ -7,7 +7,7 @@ import org.vexor.linux.socket.ReceiveBatch;
 /// several datagrams, called segments. They have equal length, except that the last may be shorter.
 final class SegmentCursor {
   private ReceiveBatch batch;
-  private boolean isCoalesced;
+  private boolean isGroBatch;
   private int messageCount;
 
   /// The index of the message that holds the current datagram, or -1 before the first call of
@@ -38,7 +38,7 @@ final class SegmentCursor {
   void reset(ReceiveBatch received, int count, boolean gro) {
     batch = received;
     messageCount = count;
-    isCoalesced = gro;
+    isGroBatch = gro;
     message = -1;
     messageBytes = 0;
     offsetInMessage = 0;
@@ -57,7 +57,7 @@ final class SegmentCursor {
       offsetInMessage = 0;
       messageBytes = batch.length(message);
       // A segment size of 0 means that the message is a single datagram.
-      int groSegmentBytes = isCoalesced ? batch.segmentBytes(message) : 0;
+      int groSegmentBytes = isGroBatch ? batch.segmentBytes(message) : 0;
       segmentBytes = groSegmentBytes == 0 ? messageBytes : groSegmentBytes;
     }
     length = Math.min(segmentBytes, messageBytes - offsetInMessage);
@@ -78,8 +78,8 @@ final class SegmentCursor {
   }
 
   /// Returns whether the batch came from a socket with UDP_GRO.
-  boolean isCoalesced() {
-    return isCoalesced;
+  boolean isGroBatch() {
+    return isGroBatch;
   }
 
   /// Returns the index of the message that holds the current datagram.

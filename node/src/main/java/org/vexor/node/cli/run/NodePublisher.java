@@ -17,9 +17,9 @@ import org.vexor.serve.dashboard.RoutesJson;
 
 /// Serves a running node's metrics, dashboard and status on the configured HTTP ports and on the
 /// status socket that `vexor status` queries. It takes these addresses over from the
-/// [StartupMonitor], which serves them during start-up. If the node uses a MASQUE proxy, this
-/// class also publishes the proxy's status, and the decisions on whether to reach each leader
-/// directly or through the proxy.
+/// [StartupMonitor], which serves them during start-up. If the node uses a MASQUE proxy, this class
+/// also publishes the proxy's status, and the decisions on whether to reach each leader directly or
+/// through the proxy.
 final class NodePublisher implements MonitoringService.Publisher {
   private final HttpOptions httpOptions;
   private final StatusOptions statusOptions;

@@ -53,7 +53,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
   @Mixin private HttpOptions httpOptions = new HttpOptions();
   @Mixin private StatusOptions statusOptions = new StatusOptions();
   @Mixin private MasqueOptions masqueOptions = new MasqueOptions();
-  @Mixin private FrontOptions rpcProxyOptions = new FrontOptions();
+  @Mixin private RpcProxyOptions rpcProxyOptions = new RpcProxyOptions();
   @Spec private CommandSpec spec;
 
   @Override

@@ -111,9 +111,9 @@ public final class DecodeCommand implements Callable<Integer> {
                 decoded.refused().entrySet().stream()
                     .map(e -> e.getKey().name().toLowerCase(Locale.ROOT) + " " + e.getValue())
                     .sorted(),
-                decoded.legacy() == 0
+                decoded.legacyShredCount() == 0
                     ? Stream.<String>empty()
-                    : Stream.of("legacy (no Merkle root) " + decoded.legacy()),
+                    : Stream.of("legacy (no Merkle root) " + decoded.legacyShredCount()),
                 decoded.withoutBlock().entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .map(e -> e.getKey() + " " + e.getValue()))
@@ -121,8 +121,8 @@ public final class DecodeCommand implements Callable<Integer> {
             .collect(Collectors.joining(", "));
     if (!reasons.isEmpty()) {
       err.printf(
-          "vexor: %s: read %d datagrams; rejected: %s%n", file, decoded.datagrams(), reasons);
-    } else if (decoded.datagrams() == 0) {
+          "vexor: %s: read %d datagrams; rejected: %s%n", file, decoded.datagramCount(), reasons);
+    } else if (decoded.datagramCount() == 0) {
       err.printf("vexor: %s: contains no datagrams%n", file);
     }
   }

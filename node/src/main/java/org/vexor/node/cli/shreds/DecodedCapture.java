@@ -7,16 +7,16 @@ import org.vexor.turbine.shred.ShredRefusal;
 /// The result of decoding a shred capture.
 ///
 /// @param blocks one block for each slot with an accepted shred, in slot order
-/// @param datagrams the number of datagrams in the capture
+/// @param datagramCount the number of datagrams in the capture
 /// @param refused the counts of datagrams that could not be parsed as shreds, by reason
-/// @param legacy the number of legacy shreds, which have no Merkle root
+/// @param legacyShredCount the number of legacy shreds, which have no Merkle root
 /// @param withoutBlock the counts of other dropped shreds that are not counted in any of the
 ///   blocks, by reason
 public record DecodedCapture(
     List<DecodedBlock> blocks,
-    int datagrams,
+    int datagramCount,
     Map<ShredRefusal, Integer> refused,
-    int legacy,
+    int legacyShredCount,
     Map<String, Integer> withoutBlock) {
   public DecodedCapture {
     blocks = List.copyOf(blocks);

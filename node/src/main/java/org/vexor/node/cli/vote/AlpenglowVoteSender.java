@@ -51,8 +51,8 @@ public final class AlpenglowVoteSender {
   /// counts.
   private static final int QUORUM_PERCENT = 60;
 
-  /// How long to wait for the remaining validators once the stake of the reached validators and
-  /// the sender amounts to [#QUORUM_PERCENT].
+  /// How long to wait for the remaining validators once the stake of the reached validators and the
+  /// sender amounts to [#QUORUM_PERCENT].
   private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;

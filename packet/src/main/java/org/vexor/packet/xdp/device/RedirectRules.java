@@ -77,7 +77,7 @@ final class RedirectRules {
   }
 
   /// Rescans for sockets that have bound a shared port on a specific address.
-  synchronized void rescanForeignBindings() {
+  synchronized void rescanSpecificBindings() {
     if (updateSpecificBindings()) {
       sync();
     }

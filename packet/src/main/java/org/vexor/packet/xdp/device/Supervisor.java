@@ -272,7 +272,7 @@ final class Supervisor implements AutoCloseable {
       members.forEach(member -> member.activeQueues(activeQueueCount).forEach(XdpQueue::sample));
       attachment.ifPresent(program -> program.reportDrops(members));
       neighbourRefresher.refresh(state.link().index(), tickCount);
-      redirectRules.rescanForeignBindings();
+      redirectRules.rescanSpecificBindings();
       int newCount = queueCounter.of(state.link());
       if (newCount != activeQueueCount) {
         activeQueueCount = newCount;

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /// The `--rpc-bind` option, which enables the node's JSON-RPC proxy. The proxy is a front end for
 /// the RPC nodes given with `--rpc`.
-final class FrontOptions {
+final class RpcProxyOptions {
   @Option(
       names = {"--rpc-bind", "--rpc-port"},
       paramLabel = "[ADDR:]PORT",
