@@ -108,13 +108,13 @@ public final class DecodeCommand implements Callable<Integer> {
   private static void reportRejected(Path file, DecodedCapture decoded, PrintWriter err) {
     String reasons =
         Stream.of(
-                decoded.refused().entrySet().stream()
+                decoded.parseErrorCounts().entrySet().stream()
                     .map(e -> e.getKey().name().toLowerCase(Locale.ROOT) + " " + e.getValue())
                     .sorted(),
                 decoded.legacyShredCount() == 0
                     ? Stream.<String>empty()
                     : Stream.of("legacy (no Merkle root) " + decoded.legacyShredCount()),
-                decoded.withoutBlock().entrySet().stream()
+                decoded.otherDropCounts().entrySet().stream()
                     .sorted(Map.Entry.comparingByKey())
                     .map(e -> e.getKey() + " " + e.getValue()))
             .flatMap(reason -> reason)

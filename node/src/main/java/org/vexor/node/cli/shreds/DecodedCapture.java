@@ -8,19 +8,19 @@ import org.vexor.turbine.shred.ShredRefusal;
 ///
 /// @param blocks one block for each slot with an accepted shred, in slot order
 /// @param datagramCount the number of datagrams in the capture
-/// @param refused the counts of datagrams that could not be parsed as shreds, by reason
+/// @param parseErrorCounts the counts of datagrams that could not be parsed as shreds, by reason
 /// @param legacyShredCount the number of legacy shreds, which have no Merkle root
-/// @param withoutBlock the counts of other dropped shreds that are not counted in any of the
+/// @param otherDropCounts the counts of other dropped shreds that are not counted in any of the
 ///   blocks, by reason
 public record DecodedCapture(
     List<DecodedBlock> blocks,
     int datagramCount,
-    Map<ShredRefusal, Integer> refused,
+    Map<ShredRefusal, Integer> parseErrorCounts,
     int legacyShredCount,
-    Map<String, Integer> withoutBlock) {
+    Map<String, Integer> otherDropCounts) {
   public DecodedCapture {
     blocks = List.copyOf(blocks);
-    refused = Map.copyOf(refused);
-    withoutBlock = Map.copyOf(withoutBlock);
+    parseErrorCounts = Map.copyOf(parseErrorCounts);
+    otherDropCounts = Map.copyOf(otherDropCounts);
   }
 }
