@@ -95,7 +95,7 @@ final class ConfigCommand implements Runnable {
   @Command(
       name = "check",
       description = {
-        "Validate a configuration file as at start-up, without starting anything.",
+        "Validate a configuration file and the files that it names, without starting anything.",
         "Example: vexor config check vexor.toml"
       },
       mixinStandardHelpOptions = true)

@@ -175,7 +175,7 @@ final class AccountMethods {
     }
     return withContext(
         requestedSlot(params.path(1)),
-        numberNode(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
+        numberNode(Byte.toUnsignedInt(message[headerOffset]) * Bank.LAMPORTS_PER_SIGNATURE));
   }
 
   private static byte[] decodeBase64(JsonNode text) throws RpcException {

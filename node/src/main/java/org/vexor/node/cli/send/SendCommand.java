@@ -173,15 +173,19 @@ public final class SendCommand implements Callable<Integer> {
     List<Signature> signatures = firstSignatures(parsedTransactions);
     Map<Signature, SignatureStatus> landedStatuses = findLandedStatuses(rpc, signatures);
     LandingRules rules = landingOptions.rules();
+    // Simulate all transactions first, so that none has been sent if one of them is refused.
+    for (int i = 0; i < parsedTransactions.size(); i++) {
+      if (!landedStatuses.containsKey(signatures.get(i))) {
+        landingOptions.preflight(rpc, parsedTransactions.get(i).bytes());
+      }
+    }
     // The age of the transactions' blockhashes is unknown, so assume that they stay valid as long
     // as the latest blockhash.
     long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
     for (int i = 0; i < parsedTransactions.size(); i++) {
       Signature signature = signatures.get(i);
       SignatureStatus status = landedStatuses.get(signature);
-      if (status == null) {
-        landingOptions.preflight(rpc, parsedTransactions.get(i).bytes());
-      }
+
       if (status != null && rules.isSatisfiedBy(status.commitment())) {
         landing.landedBefore(signature, status);
       } else {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,38 @@ final class SendCommandTest {
       assertTrue(run.err().contains("cannot confirm the transactions"), run.err());
       cluster.awaitBlockWith(signature);
     }
+  }
+
+  @Test
+  void sendsNothingIfALaterTransactionFailsPreflight() throws Exception {
+    try (RunningLocalnet cluster = new RunningLocalnet()) {
+      cluster.awaitBlock();
+      Hash blockhash = blockhash(cluster);
+      Transaction valid = transfer(blockhash);
+      TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+      Transaction overdraft =
+          Transaction.sign(
+              new MessageBuilder(payer.pubkey())
+                  .add(
+                      SystemProgram.transfer(
+                          payer.pubkey(), Keypair.generate().publicKey(), Long.MAX_VALUE))
+                  .buildLegacy(blockhash),
+              List.of(payer));
+      CliRun refused = send(cluster, valid, overdraft);
+      assertEquals(2, refused.exitCode(), () -> refused.out() + refused.err());
+      assertTrue(refused.err().contains("not sent, because the preflight"), refused.err());
+      // If the valid transaction had been sent, it would be in a block before this one.
+      assertEquals(0, send(cluster, transfer(blockhash)).exitCode());
+      assertTrue(cluster.localnet().view().slotOf(valid.signatures().getFirst()).isEmpty());
+    }
+  }
+
+  private static CliRun send(RunningLocalnet cluster, Transaction... transactions) {
+    var arguments = new ArrayList<>(List.of("send", "--rpc", cluster.url().toString()));
+    for (Transaction transaction : transactions) {
+      arguments.add(Base64.getEncoder().encodeToString(transaction.toByteArray()));
+    }
+    return CliRun.of(arguments.toArray(String[]::new));
   }
 
   @Test
