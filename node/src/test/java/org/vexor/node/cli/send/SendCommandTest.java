@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.solana.Hash;
@@ -26,10 +27,13 @@ import org.vexor.solana.transaction.TransactionSigner;
 /// Tests `vexor send` against a localnet.
 final class SendCommandTest {
   private static Transaction transfer(Hash blockhash) {
-    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    return transfer(TransactionSigner.of(Keypair.generate()), 1, blockhash);
+  }
+
+  private static Transaction transfer(TransactionSigner payer, long lamports, Hash blockhash) {
     return Transaction.sign(
         new MessageBuilder(payer.pubkey())
-            .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), 1))
+            .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), lamports))
             .buildLegacy(blockhash),
         List.of(payer));
   }
@@ -68,24 +72,22 @@ final class SendCommandTest {
 
   @Test
   void sendsNothingIfALaterTransactionFailsPreflight() throws Exception {
-    try (RunningLocalnet cluster = new RunningLocalnet()) {
+    try (RunningLocalnet cluster = new RunningLocalnet(LocalnetRules.DEFAULT.withAccounts());
+        RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
       cluster.awaitBlock();
-      Hash blockhash = blockhash(cluster);
-      Transaction valid = transfer(blockhash);
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
-      Transaction overdraft =
-          Transaction.sign(
-              new MessageBuilder(payer.pubkey())
-                  .add(
-                      SystemProgram.transfer(
-                          payer.pubkey(), Keypair.generate().publicKey(), Long.MAX_VALUE))
-                  .buildLegacy(blockhash),
-              List.of(payer));
-      CliRun refused = send(cluster, valid, overdraft);
+      String airdrop =
+          client.call("requestAirdrop", payer.pubkey().toString(), 1_000_000_000).asText();
+      cluster.awaitBlockWith(Signature.fromBase58(airdrop));
+      Hash blockhash = blockhash(cluster);
+      Transaction valid = transfer(payer, 1, blockhash);
+      // The payer of the second transaction has no funds.
+      CliRun refused = send(cluster, valid, transfer(blockhash));
       assertEquals(2, refused.exitCode(), () -> refused.out() + refused.err());
       assertTrue(refused.err().contains("not sent, because the preflight"), refused.err());
       // If the valid transaction had been sent, it would be in a block before this one.
-      assertEquals(0, send(cluster, transfer(blockhash)).exitCode());
+      CliRun later = send(cluster, transfer(payer, 2, blockhash));
+      assertEquals(0, later.exitCode(), () -> later.out() + later.err());
       assertTrue(cluster.localnet().view().slotOf(valid.signatures().getFirst()).isEmpty());
     }
   }
