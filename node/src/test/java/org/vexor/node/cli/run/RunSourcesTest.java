@@ -79,12 +79,11 @@ final class RunSourcesTest {
       String summary =
           node.awaitErr(line -> line.startsWith("source file:"))
               .replaceAll("lead .* ms", "lead T ms");
-      // "T" masks the measured lead time. Replacing ",0" with "0" below removes the thousands
-      // separator from the counts.
+      // "T" masks the measured lead time. The counts are compared without thousands separators.
       assertEquals(
           "source file:%s: %d shreds, first %d times, median lead T ms"
               .formatted(capture.file(), capture.shreds(), capture.shreds()),
-          summary.replace(",0", "0"));
+          summary.replaceAll("(?<=\\d),(?=\\d{3})", ""));
     }
   }
 

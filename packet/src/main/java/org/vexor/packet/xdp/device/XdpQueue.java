@@ -68,7 +68,9 @@ public final class XdpQueue {
   }
 
   boolean isInState(QueueSession.State expectedState) {
-    return session.isPresent() && session.get().state() == expectedState;
+    // The field is read once, because the engine thread may clear it at any time.
+    Optional<QueueSession> current = session;
+    return current.isPresent() && current.get().state() == expectedState;
   }
 
   /// Opens a session, populates its fill ring and binds it in one step. This is for an engine that
@@ -165,9 +167,10 @@ public final class XdpQueue {
 
   /// Closes the session's socket, if it is open. The engine must then reclaim the frames.
   synchronized void close() {
-    if (session.isPresent() && !isInState(QueueSession.State.CLOSED)) {
-      closedSessionsTotal = sum(closedSessionsTotal, session.get().statistics());
-      session.get().close();
+    Optional<QueueSession> current = session;
+    if (current.isPresent() && current.get().state() != QueueSession.State.CLOSED) {
+      closedSessionsTotal = sum(closedSessionsTotal, current.get().statistics());
+      current.get().close();
     }
   }
 
