@@ -4,11 +4,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the memory of all [Outbox] queues together. While they use more than half of the limit, a
-/// queue has room only when it is empty. While they exceed the limit, [StreamingCalls] ends the
-/// call with the longest queue. Thread-safe.
+/// queue has room only when it is nearly empty. While they exceed the limit, [StreamingCalls] ends
+/// the call with the longest queue. Thread-safe.
 final class QueueBudget {
   /// The heap memory that a queued message takes in addition to its contents.
   private static final int OVERHEAD_BYTES = 32;
+
+  /// A queue is nearly empty below the limit divided by this number. A compressed call is written
+  /// by another thread, so its queue is often not quite empty even though its client keeps up.
+  private static final int NEARLY_EMPTY_DIVISOR = 1_024;
 
   private final long maxBytesPerCall;
   private final long maxBytes;
@@ -44,7 +48,8 @@ final class QueueBudget {
 
   /// Whether a queue that holds `queuedBytes` has room for more messages.
   boolean hasRoom(long queuedBytes) {
-    return queuedBytes == 0 || (queuedBytes < maxBytesPerCall && usedBytes.get() <= maxBytes / 2);
+    return queuedBytes < maxBytesPerCall
+        && (queuedBytes <= maxBytes / NEARLY_EMPTY_DIVISOR || usedBytes.get() <= maxBytes / 2);
   }
 
   boolean isExceeded() {
