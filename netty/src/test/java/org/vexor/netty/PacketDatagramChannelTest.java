@@ -71,6 +71,11 @@ final class PacketDatagramChannelTest {
     PacketDatagramChannel other = sender();
     PacketDatagramChannel receiver = loops.bind(inbox);
     receiver.connect(TestLoops.addressOf(peer)).syncUninterruptibly();
+    // Like an AF_XDP port, the simulated port now leaves the filtering to the channel.
+    receiver
+        .eventLoop()
+        .submit(() -> receiver.port().orElseThrow().disconnect())
+        .syncUninterruptibly();
     other.writeAndFlush(TestLoops.packet(1, TestLoops.addressOf(receiver))).syncUninterruptibly();
     TestLoops.await(() -> receiver.droppedFromOthers() == 1);
     peer.writeAndFlush(TestLoops.packet(2, TestLoops.addressOf(receiver))).syncUninterruptibly();

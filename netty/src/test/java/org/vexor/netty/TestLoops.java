@@ -80,8 +80,7 @@ final class TestLoops implements AutoCloseable {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       assertTrue(
-          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
-          "waited in vain");
+          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), "timed out");
       Thread.onSpinWait();
     }
   }
