@@ -74,11 +74,11 @@ sealed interface TemplatePart {
   /// A query expression, `{?a,b}` or `{&a,b}`, which expands to `?a=1&b=2` or `&a=1&b=2` and omits
   /// undefined variables. A match accepts the variables in any order, each at most once.
   ///
-  /// @param operator the operator, `?` or `&`
-  record Query(char operator, List<String> variables) implements TemplatePart {
+  /// @param first the first character of the expansion: the operator `?` or `&`
+  record Query(char first, List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {
-      char separator = operator;
+      char separator = first;
       for (String name : variables) {
         if (values.containsKey(name)) {
           path.append(separator).append(name).append('=');
@@ -94,7 +94,7 @@ sealed interface TemplatePart {
       for (int i = 0; i < variables.size(); i++) {
         int equalsIndex = path.indexOf('=', position);
         boolean hasSeparator =
-            position < path.length() && path.charAt(position) == (i == 0 ? operator : '&');
+            position < path.length() && path.charAt(position) == (i == 0 ? first : '&');
         if (!hasSeparator
             || equalsIndex < 0
             || !variables.contains(path.substring(position + 1, equalsIndex))) {
