@@ -2,6 +2,7 @@ package org.vexor.tpu.landing;
 
 import java.util.List;
 import org.vexor.tpu.leader.FanOut;
+import org.vexor.tpu.leader.LeaderFilter;
 
 /// The rules for sending transactions and for deciding that they have landed.
 ///
@@ -12,8 +13,13 @@ import org.vexor.tpu.leader.FanOut;
 ///   `confirmed` or `finalized`
 /// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
 ///   an RPC node would do. Otherwise it is resent until its nonce is used, for up to seven days.
+/// @param leaderFilter selects the leaders that may receive transactions
 public record LandingRules(
-    FanOut fanOut, boolean strictKeys, String commitment, boolean limitsNonceRetries) {
+    FanOut fanOut,
+    boolean strictKeys,
+    String commitment,
+    boolean limitsNonceRetries,
+    LeaderFilter leaderFilter) {
   private static final List<String> COMMITMENTS = List.of("processed", "confirmed", "finalized");
 
   /// Sends to two leaders, accepts any TLS key, and waits for `confirmed` commitment.
@@ -29,13 +35,24 @@ public record LandingRules(
     }
   }
 
+  /// Creates rules that allow every leader.
+  public LandingRules(
+      FanOut fanOut, boolean strictKeys, String commitment, boolean limitsNonceRetries) {
+    this(fanOut, strictKeys, commitment, limitsNonceRetries, LeaderFilter.ALL);
+  }
+
   /// Creates rules under which a durable-nonce transaction is resent until its nonce is used.
   public LandingRules(FanOut fanOut, boolean strictKeys, String commitment) {
     this(fanOut, strictKeys, commitment, false);
   }
 
   public LandingRules withFanOut(FanOut newFanOut) {
-    return new LandingRules(newFanOut, strictKeys, commitment, limitsNonceRetries);
+    return new LandingRules(newFanOut, strictKeys, commitment, limitsNonceRetries, leaderFilter);
+  }
+
+  /// Returns a copy that sends only to the leaders that `filter` allows.
+  public LandingRules withLeaderFilter(LeaderFilter filter) {
+    return new LandingRules(fanOut, strictKeys, commitment, limitsNonceRetries, filter);
   }
 
   /// Returns whether `reachedCommitment` is at least the commitment level that these rules require;

@@ -22,6 +22,7 @@ public final class LeaderTracker {
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final LeaderContacts contacts;
   private final FanOut fanOut;
+  private final LeaderFilter filter;
 
   /// Creates a tracker that looks up leaders in a [ScheduleBook].
   public LeaderTracker(
@@ -37,6 +38,19 @@ public final class LeaderTracker {
       LongFunction<Optional<Pubkey>> leaderOfSlot,
       LeaderContacts contacts,
       FanOut fanOut) {
+    this(clock, leaderOfSlot, contacts, fanOut, LeaderFilter.ALL);
+  }
+
+  /// Creates a tracker that selects only the leaders that `filter` allows.
+  ///
+  /// @param leaderOfSlot returns the leader of a slot; must be thread-safe and must not block
+  public LeaderTracker(
+      SlotClock clock,
+      LongFunction<Optional<Pubkey>> leaderOfSlot,
+      LeaderContacts contacts,
+      FanOut fanOut,
+      LeaderFilter filter) {
+    this.filter = filter;
     this.clock = clock;
     this.leaderOfSlot = leaderOfSlot;
     this.contacts = contacts;
@@ -120,7 +134,7 @@ public final class LeaderTracker {
         return;
       }
       Pubkey identity = leader.get();
-      if (targets.containsKey(identity) || warm.containsKey(identity)) {
+      if (targets.containsKey(identity) || warm.containsKey(identity) || !filter.allows(identity)) {
         return;
       }
       contacts

@@ -27,5 +27,8 @@ public enum LossReason {
   NO_LONGER_WANTED,
 
   /// The sender was closed.
-  CLOSED
+  CLOSED,
+
+  /// The leader filter excludes the target, so nothing was sent to it.
+  EXCLUDED
 }

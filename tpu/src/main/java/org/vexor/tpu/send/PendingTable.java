@@ -111,9 +111,7 @@ final class PendingTable {
     if (!transaction.hasEnded()) {
       listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
-    transaction
-        .completeAttempt(attempt.target(), true)
-        .ifPresent(ending -> end(transaction, ending));
+    transaction.completeAttempt(attempt, true).ifPresent(ending -> end(transaction, ending));
   }
 
   void onLost(Attempt attempt, LossReason reason, String detail) {
@@ -122,9 +120,7 @@ final class PendingTable {
     if (!transaction.isEndedOrPaused()) {
       listener.lost(transaction.signature(), attempt.target(), reason, detail);
     }
-    transaction
-        .completeAttempt(attempt.target(), false)
-        .ifPresent(ending -> end(transaction, ending));
+    transaction.completeAttempt(attempt, false).ifPresent(ending -> end(transaction, ending));
   }
 
   /// Records that an attempt was queued again after its connection closed.

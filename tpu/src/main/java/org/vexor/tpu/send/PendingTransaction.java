@@ -1,8 +1,10 @@
 package org.vexor.tpu.send;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Signature;
 
 /// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
@@ -12,9 +14,10 @@ final class PendingTransaction {
   private final long submittedNs;
   private final boolean isOneShot;
 
-  /// Targets with an attempt that has no outcome yet.
-  private final List<TpuTarget> outstandingTargets = new ArrayList<>(2);
+  /// The attempts that have no outcome yet.
+  private final List<Attempt> outstanding = new ArrayList<>(2);
 
+  private byte[] bytes;
   private boolean acknowledged;
   private boolean isLastRound;
   private boolean ended;
@@ -28,6 +31,7 @@ final class PendingTransaction {
   PendingTransaction(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;
+    this.bytes = request.transaction();
     this.submittedNs = nowNs;
     this.retriesLeft = request.retries();
   }
@@ -40,8 +44,9 @@ final class PendingTransaction {
     return request.signature();
   }
 
-  byte[] bytes() {
-    return request.transaction();
+  /// Sets the bytes of later attempts.
+  synchronized void replace(byte[] transaction) {
+    bytes = transaction;
   }
 
   /// Returns whether the transaction was submitted with [TransactionSender#submitOnce]. It is then
@@ -75,10 +80,25 @@ final class PendingTransaction {
     return true;
   }
 
-  /// Registers an attempt to `target`. Returns false if the transaction has ended, or an attempt to
-  /// this target is already outstanding.
-  synchronized boolean beginAttempt(TpuTarget target) {
-    return !ended && !outstandingTargets.contains(target) && outstandingTargets.add(target);
+  /// Registers an attempt to `target`. Returns null if the transaction has ended, or an attempt to
+  /// send the same bytes to this target is already outstanding.
+  synchronized @Nullable Attempt beginAttempt(TpuTarget target, long nowNs) {
+    if (ended || indexOfOutstanding(target, bytes) >= 0) {
+      return null;
+    }
+    var attempt = new Attempt(this, target, bytes, nowNs, 0);
+    outstanding.add(attempt);
+    return attempt;
+  }
+
+  private int indexOfOutstanding(TpuTarget target, byte[] sentBytes) {
+    for (int i = 0; i < outstanding.size(); i++) {
+      Attempt attempt = outstanding.get(i);
+      if (attempt.target().equals(target) && Arrays.equals(attempt.bytes(), sentBytes)) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /// Records that all attempts of a round have started. After the last round, the transaction ends
@@ -93,15 +113,18 @@ final class PendingTransaction {
   /// Records the outcome of an attempt.
   ///
   /// @return how the transaction ends, if it ends now
-  synchronized Optional<Ending> completeAttempt(TpuTarget target, boolean delivered) {
-    outstandingTargets.remove(target);
+  synchronized Optional<Ending> completeAttempt(Attempt attempt, boolean delivered) {
+    int index = indexOfOutstanding(attempt.target(), attempt.bytes());
+    if (index >= 0) {
+      outstanding.remove(index);
+    }
     acknowledged |= delivered;
     return endingIfComplete();
   }
 
   /// Returns how the transaction ends if its last round has just completed; otherwise empty.
   private Optional<Ending> endingIfComplete() {
-    if (!isLastRound || ended || !outstandingTargets.isEmpty()) {
+    if (!isLastRound || ended || !outstanding.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);

@@ -140,8 +140,9 @@ public final class QuicSender implements TransactionSender {
 
   private void startAttempts(PendingTransaction pending, List<TpuTarget> targets, long nowNs) {
     for (TpuTarget target : targets) {
-      if (pending.beginAttempt(target)) {
-        targetQueues.queueFor(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
+      Attempt attempt = pending.beginAttempt(target, nowNs);
+      if (attempt != null) {
+        targetQueues.queueFor(target).put(attempt, cache, nowNs);
       }
     }
   }
@@ -219,6 +220,16 @@ public final class QuicSender implements TransactionSender {
         transaction ->
             startAttempts(
                 transaction, currentLeadersOr(transaction.request().targets()), timer.nowNs()));
+    return pending.isPresent();
+  }
+
+  @Override
+  public boolean replace(Signature signature, byte[] transaction) {
+    if (transaction.length == 0 || transaction.length > MAX_TRANSACTION_BYTES) {
+      return false;
+    }
+    Optional<PendingTransaction> pending = pendingTable.find(signature);
+    pending.ifPresent(found -> found.replace(transaction));
     return pending.isPresent();
   }
 

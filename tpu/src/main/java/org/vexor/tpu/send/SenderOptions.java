@@ -3,6 +3,7 @@ package org.vexor.tpu.send;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.vexor.quic.cache.CacheOptions;
+import org.vexor.tpu.leader.LeaderFilter;
 
 /// The limits and timeouts of a transaction sender. A target is a leader to which it sends.
 ///
@@ -17,6 +18,9 @@ import org.vexor.quic.cache.CacheOptions;
 /// @param anyCertificate selects the targets whose TLS key need not be their identity key.
 ///   Firedancer generates a new key at each start, so its leaders are reachable only this way.
 /// @param cache the options of the connection cache
+/// @param leaderFilter selects the targets that may receive transactions. It is checked immediately
+///   before a stream is written, so it also applies to queued attempts and to a request's own
+///   targets.
 public record SenderOptions(
     int pending,
     int waiting,
@@ -26,7 +30,8 @@ public record SenderOptions(
     Duration patience,
     Duration silence,
     Predicate<TpuTarget> anyCertificate,
-    CacheOptions cache) {
+    CacheOptions cache,
+    LeaderFilter leaderFilter) {
   /// The default options. The retry interval is 2 s, as in Agave's send-transaction-service. The
   /// transaction timeout is 60 s, about the lifetime of a blockhash (150 slots of 0.4 s). The
   /// unreachable timeout is 5 s, and the acknowledgement timeout is 3 s. Any TLS key is accepted.
@@ -58,6 +63,45 @@ public record SenderOptions(
     }
   }
 
+  /// Creates options that allow every leader.
+  public SenderOptions(
+      int pending,
+      int waiting,
+      int underWay,
+      Duration resendEvery,
+      Duration giveUpAfter,
+      Duration patience,
+      Duration silence,
+      Predicate<TpuTarget> anyCertificate,
+      CacheOptions cache) {
+    this(
+        pending,
+        waiting,
+        underWay,
+        resendEvery,
+        giveUpAfter,
+        patience,
+        silence,
+        anyCertificate,
+        cache,
+        LeaderFilter.ALL);
+  }
+
+  /// Returns a copy that sends only to the leaders that `filter` allows.
+  public SenderOptions withLeaderFilter(LeaderFilter filter) {
+    return new SenderOptions(
+        pending,
+        waiting,
+        underWay,
+        resendEvery,
+        giveUpAfter,
+        patience,
+        silence,
+        anyCertificate,
+        cache,
+        filter);
+  }
+
   /// Returns a copy with this maximum number of pending transactions.
   public SenderOptions withPending(int maxTransactions) {
     return new SenderOptions(
@@ -69,7 +113,8 @@ public record SenderOptions(
         patience,
         silence,
         anyCertificate,
-        cache);
+        cache,
+        leaderFilter);
   }
 
   /// Returns a copy with this queue capacity per target.
@@ -83,7 +128,8 @@ public record SenderOptions(
         patience,
         silence,
         anyCertificate,
-        cache);
+        cache,
+        leaderFilter);
   }
 
   /// Returns a copy with this retry interval; zero disables retries.
@@ -97,13 +143,23 @@ public record SenderOptions(
         patience,
         silence,
         anyCertificate,
-        cache);
+        cache,
+        leaderFilter);
   }
 
   /// Returns a copy with this transaction timeout.
   public SenderOptions withGiveUpAfter(Duration timeout) {
     return new SenderOptions(
-        pending, waiting, underWay, resendEvery, timeout, patience, silence, anyCertificate, cache);
+        pending,
+        waiting,
+        underWay,
+        resendEvery,
+        timeout,
+        patience,
+        silence,
+        anyCertificate,
+        cache,
+        leaderFilter);
   }
 
   /// Calls [#withUnreachableTimeout].
@@ -126,7 +182,8 @@ public record SenderOptions(
         timeout,
         silence,
         anyCertificate,
-        cache);
+        cache,
+        leaderFilter);
   }
 
   /// Calls [#withAckTimeout].
@@ -149,13 +206,23 @@ public record SenderOptions(
         patience,
         timeout,
         anyCertificate,
-        cache);
+        cache,
+        leaderFilter);
   }
 
   /// Returns a copy that accepts any TLS key from the targets that match the predicate.
   public SenderOptions withAnyCertificate(Predicate<TpuTarget> predicate) {
     return new SenderOptions(
-        pending, waiting, underWay, resendEvery, giveUpAfter, patience, silence, predicate, cache);
+        pending,
+        waiting,
+        underWay,
+        resendEvery,
+        giveUpAfter,
+        patience,
+        silence,
+        predicate,
+        cache,
+        leaderFilter);
   }
 
   public SenderOptions withCache(CacheOptions cacheOptions) {
@@ -168,6 +235,7 @@ public record SenderOptions(
         patience,
         silence,
         anyCertificate,
-        cacheOptions);
+        cacheOptions,
+        leaderFilter);
   }
 }

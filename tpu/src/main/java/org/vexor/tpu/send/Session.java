@@ -186,7 +186,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
         return;
       }
       if (checkSendable(next)) {
-        byte[] bytes = next.pending().bytes();
+        byte[] bytes = next.bytes();
         if (!pacerAllows(nowNs) || messageSender.offer(next, bytes, nowNs) != Taken.YES) {
           return;
         }
@@ -207,6 +207,10 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
     if (pendingTable.isStale(attempt.pending().request())) {
       pendingTable.onLost(attempt, LossReason.STALE, "");
+      return false;
+    }
+    if (!queue.options().leaderFilter().allows(attempt.target().identity())) {
+      pendingTable.onLost(attempt, LossReason.EXCLUDED, "");
       return false;
     }
     return true;

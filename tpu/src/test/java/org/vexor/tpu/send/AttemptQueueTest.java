@@ -23,7 +23,8 @@ final class AttemptQueueTest {
         SendRequest.of(Signature.of(new byte[Signature.LENGTH]), new byte[1], 1)
             .withPriority(priority)
             .withTargets(List.of(TARGET));
-    return new Attempt(new PendingTransaction(request, queuedNs), TARGET, queuedNs, 0);
+    return new Attempt(
+        new PendingTransaction(request, queuedNs), TARGET, request.transaction(), queuedNs, 0);
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.vexor.tpu.send;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.DatagramSocket;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.TpuLab;
 import org.vexor.tpu.server.ServerLimits;
@@ -114,6 +116,26 @@ final class QuicSenderTest {
     assertTrue(sender.landed(request.signature()));
     assertEquals(Ending.LANDED, lab.events.ended.get(request.signature()));
     assertCountersBalance(sender);
+  }
+
+  @Test
+  void sendsReplacedBytesWhileAnEarlierAttemptIsOutstanding() {
+    TpuServer server = lab.server();
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    SendRequest request = lab.transfer(lab.target(server));
+    byte[] replacement = lab.transfer().transaction();
+    assertFalse(sender.replace(request.signature(), replacement));
+    // The first attempt is outstanding until the handshake and the probation period are over.
+    assertEquals(Submission.ACCEPTED, sender.submit(request));
+    assertTrue(sender.replace(request.signature(), request.transaction().clone()));
+    assertTrue(sender.again(request.signature()));
+    assertFalse(sender.replace(request.signature(), new byte[0]));
+    assertTrue(sender.replace(request.signature(), replacement));
+    assertTrue(sender.again(request.signature()));
+    assertCountersBalance(sender);
+    TpuLab.await("both versions", () -> lab.received.transactions.size() == 2);
+    assertEquals(2, sender.counters().sent());
+    assertArrayEquals(replacement, lab.received.transactions.get(Signature.of(replacement, 1)));
   }
 
   @Test
