@@ -22,17 +22,19 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.Signature;
 
 /// Manages the JSON-RPC subscriptions of WebSocket clients. Signature and slot subscriptions are
-/// served here; the [RpcSource] relays all others to the upstream RPC node. Thread-safe.
+/// served here; the [SubscriptionSource] relays all others to the upstream RPC node. Thread-safe.
 final class PubSub implements SocketListener, Subscribers {
   /// The maximum number of subscriptions of all clients together.
   static final int MAX_SUBSCRIPTIONS = 20_000;
 
+  private static final int MAX_SIGNATURES_PER_CALL = 256;
+
   /// The maximum number of signatures whose status one call of [#pollSignatures] fetches. If there
   /// are more subscriptions, successive polls take them in round-robin order.
-  private static final int MAX_SIGNATURES_PER_POLL = 8 * RpcMethods.MAX_SIGNATURES;
+  private static final int MAX_SIGNATURES_PER_POLL = 8 * MAX_SIGNATURES_PER_CALL;
 
-  private final RpcSource source;
-  private final RpcMethods methods;
+  private final SubscriptionSource source;
+  private final RpcDispatcher.Methods methods;
   private final RpcDispatcher dispatcher;
   private final Refusals refusals;
   private final AtomicLong lastSubscriptionId = new AtomicLong();
@@ -53,7 +55,11 @@ final class PubSub implements SocketListener, Subscribers {
   private record SignatureSubscription(
       long id, PubSubClient client, Signature signature, Commitment commitment) {}
 
-  PubSub(RpcSource source, RpcMethods methods, RpcDispatcher dispatcher, Refusals refusals) {
+  PubSub(
+      SubscriptionSource source,
+      RpcDispatcher.Methods methods,
+      RpcDispatcher dispatcher,
+      Refusals refusals) {
     this.source = source;
     this.methods = methods;
     this.dispatcher = dispatcher;
@@ -136,7 +142,7 @@ final class PubSub implements SocketListener, Subscribers {
         new SignatureSubscription(
             id,
             client,
-            RpcMethods.signature(params.text(0, "signature")),
+            signature(params.text(0, "signature")),
             params.commitment(1, Commitment.FINALIZED));
     synchronized (signatureSubscriptions) {
       signatureSubscriptions.put(id, subscription);
@@ -160,8 +166,16 @@ final class PubSub implements SocketListener, Subscribers {
     return answer;
   }
 
-  /// Relays a subscription to the upstream RPC node through the [RpcSource], and registers the
-  /// subscription if that succeeds.
+  private static Signature signature(String text) throws RpcParams.Invalid {
+    try {
+      return Signature.fromBase58(text);
+    } catch (IllegalArgumentException e) {
+      throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
+    }
+  }
+
+  /// Relays a subscription to the upstream RPC node through the [SubscriptionSource], and registers
+  /// the subscription if that succeeds.
   private RpcOutcome relay(PubSubClient client, long id, String method, RpcParams params)
       throws IOException {
     client.throttle();
@@ -218,13 +232,11 @@ final class PubSub implements SocketListener, Subscribers {
       toPoll.forEach(
           subscription -> signatureSubscriptions.putLast(subscription.id(), subscription));
     }
-    for (int from = 0; from < toPoll.size(); from += RpcMethods.MAX_SIGNATURES) {
+    for (int from = 0; from < toPoll.size(); from += MAX_SIGNATURES_PER_CALL) {
       List<SignatureSubscription> batch =
-          toPoll.subList(from, Math.min(toPoll.size(), from + RpcMethods.MAX_SIGNATURES));
+          toPoll.subList(from, Math.min(toPoll.size(), from + MAX_SIGNATURES_PER_CALL));
       List<Optional<TransactionStatus>> statuses =
-          source
-              .statuses(batch.stream().map(SignatureSubscription::signature).toList(), false)
-              .statuses();
+          source.currentStatuses(batch.stream().map(SignatureSubscription::signature).toList());
       for (int i = 0; i < batch.size(); i++) {
         SignatureSubscription subscription = batch.get(i);
         statuses.get(i).ifPresent(status -> onStatus(subscription, status));

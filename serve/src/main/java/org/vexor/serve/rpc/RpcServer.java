@@ -22,12 +22,17 @@ public final class RpcServer implements AutoCloseable {
   private final RpcMethods methods;
   private final HttpPort port;
 
-  private RpcServer(RpcSource source, InetSocketAddress bindAddress, String version, HttpSite site)
+  private RpcServer(
+      RpcSource source,
+      SubscriptionSource subscriptions,
+      InetSocketAddress bindAddress,
+      String version,
+      HttpSite site)
       throws IOException {
     methods = new RpcMethods(source, version);
     refusals = site.refusals();
     dispatcher = new RpcDispatcher(refusals);
-    var pubSub = new PubSub(source, methods, dispatcher, refusals);
+    var pubSub = new PubSub(subscriptions, methods, dispatcher, refusals);
     site.on("POST", "/", this::handlePost)
         .on("OPTIONS", "/", RpcServer::corsPreflight)
         .get("/health", _ -> withCors(ServerResponse.of("text/plain", health())))
@@ -40,7 +45,7 @@ public final class RpcServer implements AutoCloseable {
                     new InetSocketAddress(bindAddress.getAddress(), bindAddress.getPort() + 1))
                 .limit(bindAddress.getPort() == 0 ? 1 : 2)
                 .toArray(InetSocketAddress[]::new));
-    source.attach(pubSub);
+    subscriptions.attach(pubSub);
   }
 
   /// Starts the server.
@@ -49,22 +54,30 @@ public final class RpcServer implements AutoCloseable {
   ///   reach it can send transactions. Port 0 selects a single free port.
   /// @param version this program's version, for `getVersion`
   /// @throws IOException if an address cannot be bound
-  public static RpcServer start(RpcSource source, InetSocketAddress bindAddress, String version)
+  public static RpcServer start(
+      RpcSource source,
+      SubscriptionSource subscriptions,
+      InetSocketAddress bindAddress,
+      String version)
       throws IOException {
-    return start(source, bindAddress, version, new HttpSite());
+    return start(source, subscriptions, bindAddress, version, new HttpSite());
   }
 
-  /// Starts the server with additional HTTP routes. See [#start(RpcSource, InetSocketAddress,
-  /// String)] for the other parameters.
+  /// Starts the server with additional HTTP routes. See [#start(RpcSource, SubscriptionSource,
+  /// InetSocketAddress, String)] for the other parameters.
   ///
   /// @param site the caller's routes, to which this server adds GET on `/health`, and POST, OPTIONS
   ///   and WebSocket on `/`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
-      RpcSource source, InetSocketAddress bindAddress, String version, HttpSite site)
+      RpcSource source,
+      SubscriptionSource subscriptions,
+      InetSocketAddress bindAddress,
+      String version,
+      HttpSite site)
       throws IOException {
     try {
-      return new RpcServer(source, bindAddress, version, site);
+      return new RpcServer(source, subscriptions, bindAddress, version, site);
     } catch (IOException e) {
       throw new IOException("JSON-RPC " + e.getMessage(), e);
     }

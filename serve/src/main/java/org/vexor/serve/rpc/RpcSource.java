@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -69,22 +67,6 @@ public interface RpcSource {
     return new Statuses(slot, signatures.stream().map(this::cachedStatus).toList());
   }
 
-  /// Relays a subscription to the upstream node.
-  ///
-  /// @param method the subscription method, such as `accountSubscribe`
-  /// @param listener receives the `method` and `result` of each notification; must not block
-  /// @param onFailure receives the reason if the subscription is lost permanently; must not block
-  /// @return a task that cancels the subscription; empty if there is no upstream node
-  /// @throws IOException if the upstream node refuses the subscription
-  default Optional<Runnable> subscribe(
-      String method,
-      JsonNode params,
-      BiConsumer<String, JsonNode> listener,
-      Consumer<String> onFailure)
-      throws IOException {
-    return Optional.empty();
-  }
-
   /// Calls a JSON-RPC method of the upstream node or of the source itself.
   ///
   /// @param params the method's positional parameters
@@ -119,7 +101,4 @@ public interface RpcSource {
 
   /// The cluster's epoch schedule.
   Epochs epochs() throws IOException;
-
-  /// Registers the subscribers, which the source then notifies from its own threads. Called once.
-  void attach(Subscribers subscribers);
 }

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import org.vexor.solana.Signature;
 
-/// The interface through which an [RpcSource] notifies the WebSocket subscribers. Thread-safe.
+/// The interface through which a [SubscriptionSource] notifies the WebSocket subscribers.
+/// Thread-safe.
 public interface Subscribers {
   /// Notifies the `slotSubscribe` subscriptions, unless this slot or a higher one was reported
   /// before. Does not block.
@@ -18,9 +19,9 @@ public interface Subscribers {
   /// `receivedSignature` notification. Does not block.
   void onReceived(long slot, List<Signature> signatures);
 
-  /// Fetches the statuses of subscribed signatures with [RpcSource#statuses], and notifies each
-  /// subscription whose transaction has reached the requested commitment. If there are very many
-  /// subscriptions, one call covers only some of them, and the next call continues with the others.
-  /// Blocks during the fetch.
+  /// Fetches the statuses of subscribed signatures with [SubscriptionSource#currentStatuses], and
+  /// notifies each subscription whose transaction has reached the requested commitment. If there
+  /// are very many subscriptions, one call covers only some of them, and the next call continues
+  /// with the others. Blocks during the fetch.
   void pollSignatures() throws IOException;
 }

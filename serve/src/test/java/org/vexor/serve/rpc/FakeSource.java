@@ -2,16 +2,12 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -29,23 +25,11 @@ final class FakeSource implements RpcSource {
 
   final Map<Signature, TransactionStatus> statusBySignature = new ConcurrentHashMap<>();
   final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
-  final AtomicInteger cancelledSubscriptions = new AtomicInteger();
   volatile SubmitResult submitResult = new SubmitResult.Accepted();
   volatile Optional<String> unhealthyReason = Optional.empty();
 
   /// The result of every [#call]; a missing node to simulate a source without an upstream node.
   volatile JsonNode upstreamResult = MissingNode.getInstance();
-
-  /// The failure callback of the latest relayed subscription.
-  volatile Consumer<String> failSubscription = _ -> {};
-
-  private volatile Optional<Subscribers> subscribers = Optional.empty();
-
-  /// Reports a new slot to the subscribers, and makes them poll the signature statuses.
-  void notifySubscribers(long slot) throws IOException {
-    subscribers.orElseThrow().onSlot(new SlotNotification(slot, slot - 1, slot - 32));
-    subscribers.orElseThrow().pollSignatures();
-  }
 
   @Override
   public OptionalLong slot(Commitment commitment) {
@@ -76,18 +60,6 @@ final class FakeSource implements RpcSource {
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
     return Optional.ofNullable(statusBySignature.get(signature));
-  }
-
-  @Override
-  public Optional<Runnable> subscribe(
-      String method,
-      JsonNode params,
-      BiConsumer<String, JsonNode> listener,
-      Consumer<String> onFailure) {
-    // Notify at once, before the client has received its subscription ID.
-    failSubscription = onFailure;
-    listener.accept("rootNotification", params);
-    return Optional.of(cancelledSubscriptions::incrementAndGet);
   }
 
   @Override
@@ -123,10 +95,5 @@ final class FakeSource implements RpcSource {
   @Override
   public Epochs epochs() {
     return Epochs.PUBLIC_CLUSTERS;
-  }
-
-  @Override
-  public void attach(Subscribers newSubscribers) {
-    subscribers = Optional.of(newSubscribers);
   }
 }

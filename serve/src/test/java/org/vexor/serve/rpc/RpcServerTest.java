@@ -31,6 +31,7 @@ final class RpcServerTest {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final FakeSource source = new FakeSource();
+  private final FakeSubscriptions subscriptions = new FakeSubscriptions();
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> closeFrames = new LinkedBlockingQueue<>();
@@ -41,7 +42,10 @@ final class RpcServerTest {
   void start() throws IOException {
     server =
         RpcServer.start(
-            source, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "1.2.3");
+            source,
+            subscriptions,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            "1.2.3");
     address = "127.0.0.1:" + server.address().getPort();
   }
 
@@ -114,18 +118,18 @@ final class RpcServerTest {
             true)
         .join();
     long id = nextMessage().path("result").asLong();
-    source.statusBySignature.put(
+    subscriptions.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.PROCESSED, 0, Optional.empty()));
-    source.notifySubscribers(40);
-    source.statusBySignature.put(
+    subscriptions.notifySubscribers(40);
+    subscriptions.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.CONFIRMED, 1, Optional.empty()));
-    source.notifySubscribers(41);
+    subscriptions.notifySubscribers(41);
     JsonNode notification = nextMessage();
     assertEquals("signatureNotification", notification.path("method").asText());
     assertEquals(id, notification.at("/params/subscription").asLong());
     assertEquals(40, notification.at("/params/result/context/slot").asLong());
     assertTrue(notification.at("/params/result/value/err").isNull());
-    source.notifySubscribers(42);
+    subscriptions.notifySubscribers(42);
     socket
         .sendText(
             "{\"jsonrpc\":\"2.0\",\"id\":2,\"method\":\"signatureUnsubscribe\",\"params\":[%d]}"
@@ -155,7 +159,7 @@ final class RpcServerTest {
             true)
         .join();
     assertTrue(nextMessage().path("result").asBoolean());
-    assertEquals(1, source.cancelledSubscriptions.get());
+    assertEquals(1, subscriptions.cancelledSubscriptions.get());
     socket.abort();
   }
 
@@ -179,7 +183,7 @@ final class RpcServerTest {
   @Test
   void notifiesImmediatelyIfTheStatusIsCached() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
-    source.statusBySignature.put(
+    subscriptions.statusBySignature.put(
         signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
     WebSocket socket = connect();
     socket
@@ -198,7 +202,7 @@ final class RpcServerTest {
     WebSocket socket = connect();
     socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}", true).join();
     long id = nextMessage().path("result").asLong();
-    source.notifySubscribers(40);
+    subscriptions.notifySubscribers(40);
     assertEquals(40, nextMessage().at("/params/result/slot").asLong());
     socket
         .sendText(
@@ -214,7 +218,8 @@ final class RpcServerTest {
   void bindErrorIncludesThePortInUse() {
     InetSocketAddress boundAddress = server.address();
     IOException failure =
-        assertThrows(IOException.class, () -> RpcServer.start(source, boundAddress, "1.2.3"));
+        assertThrows(
+            IOException.class, () -> RpcServer.start(source, subscriptions, boundAddress, "1.2.3"));
     assertTrue(
         String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());
@@ -228,7 +233,7 @@ final class RpcServerTest {
             "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true)
         .join();
     assertTrue(nextMessage().has("result"));
-    source.failSubscription.accept("refused");
+    subscriptions.failSubscription.accept("refused");
     assertEquals("1011 refused", closeFrames.poll(2, TimeUnit.MINUTES));
   }
 }

@@ -155,7 +155,7 @@ public final class LocalnetCommand implements Callable<Integer> {
         OptionalRpcServer rpcServer =
             OptionalRpcServer.open(
                 rpcPort == null ? OptionalRpcServer.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
-                () -> new LocalnetRpc(localnet),
+                localnet,
                 monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {
       output.start(options, localnet);

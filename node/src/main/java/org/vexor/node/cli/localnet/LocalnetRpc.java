@@ -3,8 +3,6 @@ package org.vexor.node.cli.localnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +17,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
-import org.vexor.serve.rpc.SlotNotification;
 import org.vexor.serve.rpc.SubmitResult;
-import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
@@ -216,26 +212,5 @@ public final class LocalnetRpc implements RpcSource {
   @Override
   public Epochs epochs() {
     return Epochs.PUBLIC_CLUSTERS;
-  }
-
-  @Override
-  public void attach(Subscribers subscribers) {
-    chainView.onBlock(_ -> publish(subscribers));
-    chainView.onFinal(() -> publish(subscribers));
-  }
-
-  /// Notifies subscribers of the latest slot and of signature statuses. It locks `subscribers`,
-  /// because blocks and votes arrive on several threads.
-  private void publish(Subscribers subscribers) {
-    synchronized (subscribers) {
-      RecentBlocks.Block latest = chainView.blocks().latest();
-      subscribers.onSlot(
-          new SlotNotification(latest.slot(), latest.parent(), chainView.rootedSlot()));
-      try {
-        subscribers.pollSignatures();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e); // unreachable: the statuses are in memory
-      }
-    }
   }
 }

@@ -5,12 +5,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
-import java.util.function.Supplier;
+import org.vexor.localnet.Localnet;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
-import org.vexor.serve.rpc.RpcSource;
 
 /// The JSON-RPC server of a localnet, or a placeholder that does nothing if JSON-RPC is disabled.
 final class OptionalRpcServer implements AutoCloseable {
@@ -26,9 +25,8 @@ final class OptionalRpcServer implements AutoCloseable {
   ///
   /// @param port the TCP port for HTTP, or 0 to start no server. The server also binds the next
   ///   higher port, for WebSocket, so the maximum is 65534.
-  /// @param source creates the implementation of the RPC methods; it is not called if `port` is 0
   /// @param monitoring provides the dashboard, which is served on the same port
-  static OptionalRpcServer open(int port, Supplier<RpcSource> source, MonitoringSources monitoring)
+  static OptionalRpcServer open(int port, Localnet localnet, MonitoringSources monitoring)
       throws UserException {
     if (port == 0) {
       return new OptionalRpcServer(Optional.empty());
@@ -41,7 +39,8 @@ final class OptionalRpcServer implements AutoCloseable {
       return new OptionalRpcServer(
           Optional.of(
               RpcServer.start(
-                  source.get(),
+                  new LocalnetRpc(localnet),
+                  new LocalnetSubscriptions(localnet),
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                   BuildVersion.version(),
                   monitoring.site())));

@@ -69,6 +69,7 @@ public final class RunningLocalnet implements AutoCloseable {
       // The last argument is the version that getVersion reports.
       return RpcServer.start(
           new LocalnetRpc(localnet),
+          new LocalnetSubscriptions(localnet),
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
           "0");
     } catch (IOException e) {

@@ -10,19 +10,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.sending.SendingService;
-import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
-import org.vexor.serve.rpc.SlotNotification;
 import org.vexor.serve.rpc.SubmitResult;
-import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
@@ -42,9 +36,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// The [RpcSource] of the JSON-RPC proxy, backed by a running node and its upstream RPC node.
 /// Execution results come only from the upstream node. The blocks that the local node receives are
-/// used to report new slots sooner than the upstream node does, and to send `receivedSignature`
-/// notifications. Thread-safe.
-final class ProxySource implements RpcSource, AutoCloseable {
+/// used to report new slots sooner than the upstream node does. Thread-safe.
+final class ProxySource implements RpcSource {
   /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
   private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
 
@@ -52,29 +45,19 @@ final class ProxySource implements RpcSource, AutoCloseable {
   /// from the upstream node instead.
   private static final long BLOCK_TIMEOUT_SLOTS = 6;
 
-  private static final System.Logger LOG = System.getLogger(ProxySource.class.getName());
-  private static final long IDLE_PARK_NS = 50_000_000;
-  private static final long ROOT_POLL_INTERVAL_NS = 1_000_000_000L;
-
   private final NodeContext node;
   private final SendingService sending;
   private final SendTransactionService transactions;
   private final Supplier<List<RpcNode>> nodes;
   private final ClusterRpc rpc;
   private final RankMapRpc rankMaps;
-  private final UpstreamFeed upstreamFeed;
 
   /// The latest slot that the upstream node has reported, as its processed slot or as the context
   /// slot of a blockhash. A client may send this slot back as `minContextSlot`, so a processed slot
   /// that is served without an upstream request is never below it.
   private final AtomicLong reportedSlot = new AtomicLong(-1);
 
-  private volatile Optional<Subscribers> subscribers = Optional.empty();
   private volatile ReceivedBlock newestBlock = new ReceivedBlock(-1, 0);
-  private volatile long upstreamRoot;
-  private long nextPollNs;
-  private long nextRootPollNs;
-  private long upstreamSlot = -1;
 
   private record ReceivedBlock(long slot, long receivedNs) {}
 
@@ -86,29 +69,19 @@ final class ProxySource implements RpcSource, AutoCloseable {
     // Do not wait when the upstream node limits the request rate; pass its error on to the client.
     rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
     rankMaps = new RankMapRpc(rpc.client());
-    upstreamFeed = new UpstreamFeed(rpc.client().address());
-    nextPollNs = nowNs();
-    nextRootPollNs = nextPollNs;
-    sending.onBlock(this::onBlock);
   }
 
   private long nowNs() {
     return node.environment().nanoTime();
   }
 
-  private void onBlock(long slot, long parentSlot, List<Signature> signatures) {
+  /// Records a block that the local node has completed.
+  void onBlock(long slot) {
     // A leader can send a block long before its slot. Such a block must not set the current slot.
     boolean isPremature = slot > node.receiver().newestSlot();
     if (!isPremature && (slot > newestBlock.slot() || !hasRecentBlock())) {
       newestBlock = new ReceivedBlock(slot, nowNs());
     }
-    subscribers.ifPresent(
-        attached -> {
-          if (!isPremature) {
-            attached.onSlot(new SlotNotification(slot, parentSlot, rootFor(slot)));
-          }
-          attached.onReceived(slot, signatures);
-        });
   }
 
   /// Whether the node has completed a block within the last [#BLOCK_TIMEOUT_SLOTS] slot durations.
@@ -117,56 +90,6 @@ final class ProxySource implements RpcSource, AutoCloseable {
     long nowNs = nowNs();
     return newest.slot() >= 0
         && nowNs - newest.receivedNs() < BLOCK_TIMEOUT_SLOTS * sending.clock().slotNs(nowNs);
-  }
-
-  /// The highest known finalized slot, capped at `slot`.
-  private long rootFor(long slot) {
-    return Math.min(slot, Math.max(upstreamRoot, sending.finalizedSlot().orElse(0)));
-  }
-
-  /// Creates the worker that polls the upstream node once per slot, for the signature and slot
-  /// subscriptions.
-  Worker worker() {
-    return Worker.parking(
-            Worker.agent("rpc-subscriptions", this::poll),
-            () -> LockSupport.parkNanos(IDLE_PARK_NS))
-        .with(Worker.Policy.BLOCKING);
-  }
-
-  private int poll() {
-    long nowNs = nowNs();
-    Optional<Subscribers> attached = subscribers;
-    if (nowNs - nextPollNs < 0 || attached.isEmpty()) {
-      return 0;
-    }
-    nextPollNs = nowNs + sending.clock().slotNs(nowNs);
-    try {
-      attached.get().pollSignatures();
-      if (attached.get().hasSlotSubscriptions()) {
-        pollSlots(attached.get(), nowNs);
-      }
-    } catch (IOException e) {
-      // The poll is repeated in the next slot. Log at debug level only, because getHealth and the
-      // node's status already report an upstream outage.
-      LOG.log(System.Logger.Level.DEBUG, "cannot poll for subscriptions: {0}", e.getMessage());
-    }
-    return 0;
-  }
-
-  /// Notifies the slot subscriptions of the upstream node's slot while the local node receives no
-  /// blocks, and refreshes the upstream root at most once per second.
-  private void pollSlots(Subscribers attached, long nowNs) throws RpcException {
-    if (!hasRecentBlock()) {
-      long previousSlot = Math.max(upstreamSlot, newestBlock.slot());
-      upstreamSlot = rpc.slot();
-      if (upstreamSlot > previousSlot && previousSlot >= 0) {
-        attached.onSlot(new SlotNotification(upstreamSlot, previousSlot, rootFor(upstreamSlot)));
-      }
-    }
-    if (nowNs - nextRootPollNs >= 0) {
-      nextRootPollNs = nowNs + ROOT_POLL_INTERVAL_NS;
-      upstreamRoot = rpc.slot(Commitment.FINALIZED.text());
-    }
   }
 
   @Override
@@ -270,16 +193,6 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<Runnable> subscribe(
-      String method,
-      JsonNode params,
-      BiConsumer<String, JsonNode> listener,
-      Consumer<String> onFailure)
-      throws IOException {
-    return Optional.of(upstreamFeed.subscribe(method, params, listener, onFailure));
-  }
-
-  @Override
   public Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.of(
         isRankMap(method)
@@ -341,15 +254,5 @@ final class ProxySource implements RpcSource, AutoCloseable {
   @Override
   public Epochs epochs() {
     return node.epochs().orElseThrow().epochs();
-  }
-
-  @Override
-  public void attach(Subscribers newSubscribers) {
-    subscribers = Optional.of(newSubscribers);
-  }
-
-  @Override
-  public void close() {
-    upstreamFeed.close();
   }
 }

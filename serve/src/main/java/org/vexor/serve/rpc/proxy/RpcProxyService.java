@@ -21,7 +21,7 @@ public final class RpcProxyService implements Service {
   private final InetSocketAddress address;
   private final String version;
   private final SendingService sending;
-  private Optional<ProxySource> source = Optional.empty();
+  private Optional<ProxySubscriptions> subscriptions = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
 
   /// Creates a service that sends transactions over QUIC.
@@ -59,15 +59,21 @@ public final class RpcProxyService implements Service {
             node.shredVersion(),
             () -> gossip.node().contacts());
     var proxySource = new ProxySource(node, sending, nodes);
-    source = Optional.of(proxySource);
+    var proxySubscriptions = new ProxySubscriptions(node, sending);
+    subscriptions = Optional.of(proxySubscriptions);
+    sending.onBlock(
+        (slot, parentSlot, signatures) -> {
+          proxySource.onBlock(slot);
+          proxySubscriptions.onBlock(slot, parentSlot, signatures);
+        });
     RpcServer rpcServer;
     try {
-      rpcServer = RpcServer.start(proxySource, address, version);
+      rpcServer = RpcServer.start(proxySource, proxySubscriptions, address, version);
     } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     server = Optional.of(rpcServer);
-    node.supervisor().add(proxySource.worker());
+    node.supervisor().add(proxySubscriptions.worker());
     node.supervisor().watch("rpc", rpcServer.executor());
     Endpoint endpoint = Endpoint.of(rpcServer.address());
     node.log()
@@ -102,7 +108,7 @@ public final class RpcProxyService implements Service {
   @Override
   public void close() {
     server.ifPresent(RpcServer::close);
-    source.ifPresent(ProxySource::close);
+    subscriptions.ifPresent(ProxySubscriptions::close);
     sending.close();
   }
 }

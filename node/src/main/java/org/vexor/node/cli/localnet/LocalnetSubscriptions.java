@@ -1,0 +1,50 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.chain.ChainView;
+import org.vexor.localnet.chain.RecentBlocks;
+import org.vexor.serve.rpc.SlotNotification;
+import org.vexor.serve.rpc.Subscribers;
+import org.vexor.serve.rpc.SubscriptionSource;
+import org.vexor.serve.rpc.TransactionStatus;
+import org.vexor.solana.Signature;
+
+/// Serves slot and signature subscriptions from the state of the first node of a localnet.
+final class LocalnetSubscriptions implements SubscriptionSource {
+  private final ChainView chainView;
+  private final LocalnetRpc rpc;
+
+  LocalnetSubscriptions(Localnet localnet) {
+    chainView = localnet.view();
+    rpc = new LocalnetRpc(localnet);
+  }
+
+  @Override
+  public Optional<TransactionStatus> cachedStatus(Signature signature) {
+    return rpc.cachedStatus(signature);
+  }
+
+  @Override
+  public void attach(Subscribers subscribers) {
+    chainView.onBlock(_ -> publish(subscribers));
+    chainView.onFinal(() -> publish(subscribers));
+  }
+
+  /// Notifies subscribers of the latest slot and of signature statuses. It locks `subscribers`,
+  /// because blocks and votes arrive on several threads.
+  private void publish(Subscribers subscribers) {
+    synchronized (subscribers) {
+      RecentBlocks.Block latest = chainView.blocks().latest();
+      subscribers.onSlot(
+          new SlotNotification(latest.slot(), latest.parent(), chainView.rootedSlot()));
+      try {
+        subscribers.pollSignatures();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // unreachable: the statuses are in memory
+      }
+    }
+  }
+}
