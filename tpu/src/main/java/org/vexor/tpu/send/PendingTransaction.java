@@ -44,9 +44,10 @@ final class PendingTransaction {
     return request.signature();
   }
 
-  /// Sets the bytes of later attempts.
-  synchronized void replace(byte[] transaction) {
-    bytes = transaction;
+  /// Sets the bytes of later attempts, and raises the remaining retries.
+  synchronized void replace(SendRequest replacement) {
+    bytes = replacement.transaction();
+    retriesLeft = Math.max(retriesLeft, replacement.retries());
   }
 
   /// Returns whether the transaction was submitted with [TransactionSender#submitOnce]. It is then

@@ -224,12 +224,13 @@ public final class QuicSender implements TransactionSender {
   }
 
   @Override
-  public boolean replace(Signature signature, byte[] transaction) {
-    if (transaction.length == 0 || transaction.length > MAX_TRANSACTION_BYTES) {
+  public boolean replace(SendRequest request) {
+    int length = request.transaction().length;
+    if (length == 0 || length > MAX_TRANSACTION_BYTES) {
       return false;
     }
-    Optional<PendingTransaction> pending = pendingTable.find(signature);
-    pending.ifPresent(found -> found.replace(transaction));
+    Optional<PendingTransaction> pending = pendingTable.find(request.signature());
+    pending.ifPresent(transaction -> transaction.replace(request));
     return pending.isPresent();
   }
 

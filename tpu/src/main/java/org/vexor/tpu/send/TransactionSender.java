@@ -51,14 +51,14 @@ public interface TransactionSender extends AutoCloseable {
     return false;
   }
 
-  /// Replaces the bytes of a pending transaction, such as with a copy that has further signatures.
-  /// Attempts that start later send the new bytes, even to a leader for which an earlier attempt is
-  /// outstanding. Earlier attempts keep their bytes. Call [#again] to send the new bytes at once.
+  /// Replaces the bytes of a pending transaction, such as with a copy that has further signatures,
+  /// and raises its remaining retries to those of `request`. Attempts that start later send the new
+  /// bytes, even to a leader for which an earlier attempt is outstanding. Earlier attempts keep
+  /// their bytes. Call [#again] to send the new bytes at once.
   ///
-  /// @param transaction the signed wire bytes; not copied, so they must not be modified
   /// @return false if it is not pending, the bytes are empty or too large, or this sender does not
   ///   support replacing
-  default boolean replace(Signature signature, byte[] transaction) {
+  default boolean replace(SendRequest request) {
     return false;
   }
 

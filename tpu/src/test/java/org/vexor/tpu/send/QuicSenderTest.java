@@ -124,13 +124,19 @@ final class QuicSenderTest {
     QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest request = lab.transfer(lab.target(server));
     byte[] replacement = lab.transfer().transaction();
-    assertFalse(sender.replace(request.signature(), replacement));
+    assertFalse(
+        sender.replace(SendRequest.of(request.signature(), replacement, SendRequest.NO_LIMIT)));
     // The first attempt is outstanding until the handshake and the probation period are over.
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    assertTrue(sender.replace(request.signature(), request.transaction().clone()));
+    assertTrue(
+        sender.replace(
+            SendRequest.of(
+                request.signature(), request.transaction().clone(), SendRequest.NO_LIMIT)));
     assertTrue(sender.again(request.signature()));
-    assertFalse(sender.replace(request.signature(), new byte[0]));
-    assertTrue(sender.replace(request.signature(), replacement));
+    assertFalse(
+        sender.replace(SendRequest.of(request.signature(), new byte[0], SendRequest.NO_LIMIT)));
+    assertTrue(
+        sender.replace(SendRequest.of(request.signature(), replacement, SendRequest.NO_LIMIT)));
     assertTrue(sender.again(request.signature()));
     assertCountersBalance(sender);
     TpuLab.await("both versions", () -> lab.received.transactions.size() == 2);
