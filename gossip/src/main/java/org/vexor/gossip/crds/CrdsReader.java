@@ -146,9 +146,13 @@ public final class CrdsReader {
   }
 
   /// Returns whether gossip accepts a vote transaction with this sanitize result. Duplicate
-  /// accounts are accepted: gossip relays such a vote, and only the runtime rejects it.
+  /// accounts and exceeded runtime limits are accepted: gossip relays such a vote, and only the
+  /// runtime rejects it.
   private static boolean isAcceptable(TransactionRefusal refusal) {
-    return refusal == TransactionRefusal.NONE || refusal == TransactionRefusal.DUPLICATE_ACCOUNT;
+    return switch (refusal) {
+      case NONE, DUPLICATE_ACCOUNT, TOO_MANY_INSTRUCTIONS, TOO_MANY_INSTRUCTION_ACCOUNTS -> true;
+      default -> false;
+    };
   }
 
   /// Decodes a `LowestSlot`, whose deprecated fields must be zero or empty.

@@ -24,7 +24,7 @@ public enum TransactionRefusal {
   NO_WRITABLE_SIGNER,
   /// There are more than 256 accounts, or more than 96 in version 1.
   TOO_MANY_ACCOUNTS,
-  /// There are more than 64 instructions in version 1.
+  /// There are more than 64 instructions.
   TOO_MANY_INSTRUCTIONS,
   /// An instruction's program is the fee payer, comes from a lookup table, or does not exist.
   PROGRAM_INDEX,
@@ -35,5 +35,9 @@ public enum TransactionRefusal {
   /// An account key appears twice.
   DUPLICATE_ACCOUNT,
   /// Version 1's configuration has an unknown bit or only half of the priority fee.
-  CONFIG_MASK
+  CONFIG_MASK,
+  /// An instruction refers to more than 255 accounts.
+  TOO_MANY_INSTRUCTION_ACCOUNTS,
+  /// Version 1's heap size is not a multiple of 1 KiB between 32 and 256 KiB.
+  HEAP_SIZE
 }

@@ -2,12 +2,18 @@ package org.vexor.solana.transaction;
 
 import java.util.Arrays;
 
-/// Applies solana-sdk's message sanitization rules, and those of SIMD-0385 for version 1, to a
-/// parsed view.
+/// Applies solana-sdk's message sanitization rules, those of SIMD-0385 for version 1, and the
+/// limits of Agave's runtime (runtime-transaction/src/transaction_limits.rs) to a parsed view.
 ///
 /// It allocates its cursors: the cost is negligible next to signature verification.
 final class TransactionSanitizer {
   private static final int MAX_ACCOUNTS = 256; // an account index is one byte
+  private static final int MAX_INSTRUCTIONS = 64;
+  private static final int MAX_INSTRUCTION_ACCOUNTS = 255;
+  private static final int HEAP_MASK_BIT = 1 << 4;
+  private static final int HEAP_UNIT_BYTES = 1 << 10;
+  private static final int MIN_HEAP_BYTES = 32 << 10;
+  private static final int MAX_HEAP_BYTES = 256 << 10;
 
   private TransactionSanitizer() {}
 
@@ -44,8 +50,12 @@ final class TransactionSanitizer {
     if (accounts > MAX_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
     }
-    TransactionRefusal indexes = checkIndexes(view, accounts);
-    return indexes != TransactionRefusal.NONE ? indexes : checkDistinct(view);
+    TransactionRefusal refusal = checkIndexes(view, accounts);
+    // The runtime's rules come last, so that gossip, which does not apply them, can ignore them.
+    if (refusal == TransactionRefusal.NONE) {
+      refusal = checkRuntimeLimits(view);
+    }
+    return refusal == TransactionRefusal.NONE ? checkDistinct(view) : refusal;
   }
 
   private static TransactionRefusal checkV1(TransactionView view) {
@@ -54,9 +64,6 @@ final class TransactionSanitizer {
     }
     if (view.accountCount() > TransactionView.V1_MAX_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
-    }
-    if (view.instructionCount() > TransactionView.V1_MAX_INSTRUCTIONS) {
-      return TransactionRefusal.TOO_MANY_INSTRUCTIONS;
     }
     int mask = view.configMask();
     int fee = mask & 0b11; // the priority fee is a u64, so it needs both words or neither
@@ -76,6 +83,27 @@ final class TransactionSanitizer {
         if ((bytes[at] & 0xff) >= accounts) {
           return TransactionRefusal.ACCOUNT_INDEX;
         }
+      }
+    }
+    return TransactionRefusal.NONE;
+  }
+
+  private static TransactionRefusal checkRuntimeLimits(TransactionView view) {
+    if (view.instructionCount() > MAX_INSTRUCTIONS) {
+      return TransactionRefusal.TOO_MANY_INSTRUCTIONS;
+    }
+    InstructionCursor instruction = new InstructionCursor().wrap(view);
+    while (instruction.next()) {
+      if (instruction.accountCount() > MAX_INSTRUCTION_ACCOUNTS) {
+        return TransactionRefusal.TOO_MANY_INSTRUCTION_ACCOUNTS;
+      }
+    }
+    if ((view.configMask() & HEAP_MASK_BIT) != 0) {
+      int heapBytes = view.configWords().getLast(); // the highest known bit
+      if (heapBytes < MIN_HEAP_BYTES
+          || heapBytes > MAX_HEAP_BYTES
+          || heapBytes % HEAP_UNIT_BYTES != 0) {
+        return TransactionRefusal.HEAP_SIZE;
       }
     }
     return TransactionRefusal.NONE;
