@@ -1,5 +1,6 @@
 package org.vexor.solana.rpc;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -53,6 +54,11 @@ final class Failover {
   /// @param endpoints in order of preference
   Failover(List<RpcEndpoint> endpoints) {
     this.endpoints = endpoints;
+  }
+
+  /// See [RpcClient#forProxy].
+  Failover forProxy(Duration timeout) {
+    return new Failover(endpoints.stream().map(endpoint -> endpoint.forProxy(timeout)).toList());
   }
 
   /// Tries the nodes until one gives a conclusive result. Otherwise returns the first result, or

@@ -16,11 +16,20 @@ final class RateLimiter {
   private static final long BYTE_WINDOW_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long MAX_BYTES = 100_000_000;
 
-  /// The share of each limit that ordinary callers may use.
-  private static final int ORDINARY_PERCENT = 80;
+  /// A class of callers, and the share of each public limit up to which it gets permits.
+  enum Caller {
+    /// The clients of a proxy, who must not starve the node's own calls.
+    PROXY(60),
+    ORDINARY(80),
+    /// The remaining 5 % are a margin for jitter.
+    PRIORITY(95);
 
-  /// The share of each limit that priority callers may use; the rest is a margin for jitter.
-  private static final int PRIORITY_PERCENT = 95;
+    private final int percent;
+
+    Caller(int percent) {
+      this.percent = percent;
+    }
+  }
 
   private record Call(long atNs, String method) {}
 
@@ -50,14 +59,14 @@ final class RateLimiter {
   }
 
   /// Takes a permit and returns zero, or returns how long to wait before trying again.
-  synchronized Duration tryAcquire(String method, boolean hasPriority) {
+  synchronized Duration tryAcquire(String method, Caller caller) {
     if (!isPublic) {
       return Duration.ZERO;
     }
     long nowNs = clockNs.getAsLong();
     calls.removeIf(call -> nowNs - call.atNs() >= CALL_WINDOW_NS);
     responses.removeIf(response -> nowNs - response.atNs() >= BYTE_WINDOW_NS);
-    int percent = hasPriority ? PRIORITY_PERCENT : ORDINARY_PERCENT;
+    int percent = caller.percent;
     List<Call> ofMethod = calls.stream().filter(call -> call.method().equals(method)).toList();
     if (ofMethod.size() >= MAX_CALLS_PER_METHOD * percent / 100) {
       return Duration.ofNanos(ofMethod.getFirst().atNs() + CALL_WINDOW_NS - nowNs);

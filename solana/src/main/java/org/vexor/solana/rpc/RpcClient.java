@@ -53,10 +53,12 @@ public final class RpcClient implements AutoCloseable {
   /// @param urls at least one, in order of preference
   /// @param timeout for a whole call to one URL, from connecting to the last byte
   public RpcClient(List<RpcUrl> urls, Duration timeout) {
-    this(new RpcClients(urls, timeout, Optional.empty(), InstantSource.system()), false);
+    this(
+        new RpcClients(urls, timeout, Optional.empty(), InstantSource.system()),
+        RateLimiter.Caller.ORDINARY);
   }
 
-  RpcClient(RpcClients shared, boolean hasPriority) {
+  RpcClient(RpcClients shared, RateLimiter.Caller caller) {
     Duration timeout = shared.timeout();
     maxWait = MAX_WAIT;
     mapper = new JsonMapper();
@@ -67,7 +69,7 @@ public final class RpcClient implements AutoCloseable {
     failover =
         new Failover(
             shared.targets().stream()
-                .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))
+                .map(target -> new RpcEndpoint(target, caller, timeout, client, mapper))
                 .toList());
     http = Optional.of(client);
     local = Optional.empty();
@@ -99,20 +101,32 @@ public final class RpcClient implements AutoCloseable {
     ids = new AtomicLong();
   }
 
-  private RpcClient(RpcClient original, Duration maxWait) {
-    this.maxWait = maxWait;
+  private RpcClient(RpcClient original, Failover failover) {
+    this.failover = failover;
+    maxWait = Duration.ZERO;
     mapper = original.mapper;
     ids = original.ids;
     http = original.http;
     local = original.local;
     address = original.address;
-    failover = original.failover;
   }
 
   /// Returns a view of this client that fails at once while rate-limited, with
   /// [RpcException#retryAfter], instead of waiting. Closing either closes both.
   public RpcClient withoutWaiting() {
-    return new RpcClient(this, Duration.ZERO);
+    return new RpcClient(this, failover);
+  }
+
+  /// Returns a view of this client for calls on behalf of the clients of a proxy, which must not
+  /// affect each other or the node's own calls. Like [#withoutWaiting], it fails at once while
+  /// rate-limited. A rate limit, error or response timeout fails only the call that met it, and
+  /// neither pauses nor demotes the URL. The view follows the pauses and the failover order of the
+  /// other clients of its [RpcClients], and leaves them a share of a public endpoint's rate limit.
+  /// Closing either closes both.
+  ///
+  /// @param timeout for the response of one URL; the connect timeout is unchanged
+  public RpcClient forProxy(Duration timeout) {
+    return new RpcClient(this, failover.forProxy(timeout));
   }
 
   /// Returns the first URL, including API keys. Do not log it.
@@ -157,7 +171,7 @@ public final class RpcClient implements AutoCloseable {
   public RpcResponse forward(String method, JsonNode parameters, JsonNode id) throws RpcException {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("jsonrpc", "2.0").put("method", method).set("id", id);
-    request.set("params", parameters.isContainerNode() ? parameters : request.arrayNode());
+    request.set("params", parameters.isMissingNode() ? request.arrayNode() : parameters);
     if (local.isPresent()) {
       return new RpcResponse.Result(local.get().call(method, request.path("params")));
     }

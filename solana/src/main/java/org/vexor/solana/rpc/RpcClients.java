@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
@@ -14,12 +15,14 @@ public final class RpcClients {
   /// What the clients share about one URL.
   ///
   /// @param lag describes how far the node is behind another one; null if it is not
+  /// @param isFailing whether the latest call failed, not counting those for the clients of a proxy
   record Target(
       RpcUrl url,
       RateLimiter limiter,
       Optional<Hash> genesis,
       InstantSource clock,
-      AtomicReference<@Nullable String> lag) {}
+      AtomicReference<@Nullable String> lag,
+      AtomicBoolean isFailing) {}
 
   private final List<Target> targets;
   private final Duration timeout;
@@ -43,18 +46,19 @@ public final class RpcClients {
                         new RateLimiter(url.isPublicEndpoint(), System::nanoTime),
                         genesis,
                         clock,
-                        new AtomicReference<>()))
+                        new AtomicReference<>(),
+                        new AtomicBoolean()))
             .toList();
   }
 
   /// A new client, which the caller closes.
   public RpcClient open() {
-    return new RpcClient(this, false);
+    return new RpcClient(this, RateLimiter.Caller.ORDINARY);
   }
 
   /// A new client that may use a share of the rate limit that other clients cannot exhaust.
   public RpcClient openWithPriority() {
-    return new RpcClient(this, true);
+    return new RpcClient(this, RateLimiter.Caller.PRIORITY);
   }
 
   List<Target> targets() {

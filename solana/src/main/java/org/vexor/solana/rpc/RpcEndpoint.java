@@ -10,16 +10,12 @@ import java.io.SequenceInputStream;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -60,7 +56,7 @@ final class RpcEndpoint {
       "{\"jsonrpc\":\"2.0\",\"id\":0,\"method\":\"getGenesisHash\",\"params\":[]}";
 
   private final RpcClients.Target target;
-  private final boolean hasPriority;
+  private final RateLimiter.Caller caller;
   private final RpcUrl url;
   private final Duration timeout;
   private final HttpClient http;
@@ -73,16 +69,25 @@ final class RpcEndpoint {
 
   RpcEndpoint(
       RpcClients.Target target,
-      boolean hasPriority,
+      RateLimiter.Caller caller,
       Duration timeout,
       HttpClient http,
       JsonMapper mapper) {
     this.target = target;
-    this.hasPriority = hasPriority;
+    this.caller = caller;
     this.url = target.url();
     this.timeout = timeout;
     this.http = http;
     this.mapper = mapper;
+  }
+
+  /// See [RpcClient#forProxy].
+  RpcEndpoint forProxy(Duration responseTimeout) {
+    return new RpcEndpoint(target, RateLimiter.Caller.PROXY, responseTimeout, http, mapper);
+  }
+
+  private boolean isProxy() {
+    return caller == RateLimiter.Caller.PROXY;
   }
 
   RpcUrl url() {
@@ -95,7 +100,7 @@ final class RpcEndpoint {
 
   /// Returns whether the node failed recently, so that others should be tried first.
   boolean isDown() {
-    return downUntilNs - System.nanoTime() > 0;
+    return downUntilNs - System.nanoTime() > 0 || (isProxy() && target.isFailing().get());
   }
 
   /// Whether the node is far behind another one. Shared by all clients of the URL.
@@ -126,6 +131,11 @@ final class RpcEndpoint {
 
   /// Records the outcome of a request.
   void recordOutcome(Optional<RpcException> failure) {
+    if (!isProxy()) {
+      target.isFailing().set(failure.isPresent());
+    } else if (failure.isPresent() && !isIndependentOfRequest(failure.get())) {
+      return;
+    }
     failureReason = failure.map(e -> String.valueOf(e.getMessage()));
     downUntilNs =
         System.nanoTime()
@@ -136,6 +146,12 @@ final class RpcEndpoint {
                             ? DOWN_AFTER_TIMEOUT_NS
                             : DOWN_NS)
                 .orElse(0L);
+  }
+
+  private static boolean isIndependentOfRequest(RpcException failure) {
+    return failure.code() == RpcException.WRONG_CLUSTER
+        || failure.getCause() instanceof ConnectException
+        || failure.getCause() instanceof HttpConnectTimeoutException;
   }
 
   JsonNode ask(String method, String request) throws RpcException {
@@ -207,7 +223,7 @@ final class RpcEndpoint {
     if (!pause.isZero()) {
       throw rateLimited(method, pause);
     }
-    Duration wait = target.limiter().tryAcquire(method, hasPriority);
+    Duration wait = target.limiter().tryAcquire(method, caller);
     if (!wait.isZero()) {
       throw new RpcException(
           "%s of %s: deferred to stay within the public endpoint's rate limit"
@@ -248,7 +264,7 @@ final class RpcEndpoint {
             head -> {
               // The header is truncated to seconds: assume the middle of that second.
               clockOffset =
-                  date(head.headers(), "Date")
+                  ResponseHeaders.date(head.headers())
                       .map(
                           date -> Duration.between(date.plusMillis(500), target.clock().instant()));
               return body.apply(head);
@@ -267,22 +283,14 @@ final class RpcEndpoint {
     }
   }
 
-  private static Optional<Instant> date(HttpHeaders headers, String name) {
-    try {
-      return headers
-          .firstValue(name)
-          .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-    } catch (DateTimeParseException _) {
-      return Optional.empty(); // an invalid date counts as absent
-    }
-  }
-
   private JsonNode result(String method, HttpResponse<?> response, String body)
       throws RpcException {
     int status = response.statusCode();
-    if (status == TOO_MANY_REQUESTS
-        || (status == UNAVAILABLE && retryAfter(response).isPresent())) {
-      throw backOff(method, retryAfter(response).orElse(DEFAULT_PAUSE));
+    if (status == TOO_MANY_REQUESTS || status == UNAVAILABLE) {
+      Optional<Duration> pause = ResponseHeaders.retryAfter(response.headers(), target.clock());
+      if (status == TOO_MANY_REQUESTS || pause.isPresent()) {
+        throw backOff(method, pause.orElse(DEFAULT_PAUSE));
+      }
     }
     if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
       throw noResponse(method, Connector.PROXY_AUTHENTICATION_FAILED, null);
@@ -330,7 +338,9 @@ final class RpcEndpoint {
 
   private RpcException backOff(String method, Duration pause) {
     Duration capped = pause.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause;
-    target.limiter().pause(capped);
+    if (!isProxy()) {
+      target.limiter().pause(capped);
+    }
     return rateLimited(method, capped);
   }
 
@@ -339,26 +349,6 @@ final class RpcEndpoint {
         "%s of %s: rate limited (HTTP status 429); retrying in %d ms"
             .formatted(method, url, pause.toMillis()),
         pause);
-  }
-
-  /// Parses `Retry-After`, which is in seconds or a date (RFC 9110 §10.2.3).
-  private Optional<Duration> retryAfter(HttpResponse<?> response) {
-    return response
-        .headers()
-        .firstValue("Retry-After")
-        .filter(text -> text.matches("[0-9]{1,6}"))
-        .map(Long::parseLong)
-        .or(
-            () ->
-                date(response.headers(), "Retry-After")
-                    .map(
-                        until ->
-                            Duration.between(
-                                    date(response.headers(), "Date")
-                                        .orElseGet(target.clock()::instant),
-                                    until)
-                                .toSeconds()))
-        .map(seconds -> Duration.ofSeconds(Math.max(1, seconds)));
   }
 
   private String start(String quoted) {
@@ -379,7 +369,8 @@ final class RpcEndpoint {
       }
     }
     return switch (e) {
-      case HttpConnectTimeoutException _ -> "connect timeout after " + timeout.toSeconds() + " s";
+      case HttpConnectTimeoutException _ ->
+          "connect timeout after " + http.connectTimeout().orElse(timeout).toSeconds() + " s";
       case HttpTimeoutException _ -> "response timeout after " + timeout.toSeconds() + " s";
       case ConnectException _ when e.getMessage() == null -> "connection refused";
       default ->

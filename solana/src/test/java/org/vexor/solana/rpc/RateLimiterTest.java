@@ -7,33 +7,38 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.vexor.solana.rpc.RateLimiter.Caller;
 
 final class RateLimiterTest {
   private long nowNs;
   private final RateLimiter limiter = new RateLimiter(true, () -> nowNs);
 
-  private long permits(String method, boolean hasPriority) {
-    return IntStream.range(0, 200)
-        .filter(_ -> limiter.tryAcquire(method, hasPriority).isZero())
-        .count();
+  private long permits(String method, Caller caller) {
+    return IntStream.range(0, 200).filter(_ -> limiter.tryAcquire(method, caller).isZero()).count();
+  }
+
+  @Test
+  void theClientsOfAProxyLeavePermitsForTheNode() {
+    assertEquals(24, permits("a", Caller.PROXY));
+    assertEquals(8, permits("a", Caller.ORDINARY));
   }
 
   @Test
   void limitsCallsPerMethodAndInTotalWithAReserve() {
-    assertEquals(32, permits("a", false));
-    assertEquals(6, permits("a", true));
-    assertEquals(32, permits("b", false));
-    assertEquals(10, permits("c", false));
-    assertEquals(15, permits("d", true));
-    nowNs += limiter.tryAcquire("a", false).toNanos();
-    assertEquals(32, permits("a", false));
+    assertEquals(32, permits("a", Caller.ORDINARY));
+    assertEquals(6, permits("a", Caller.PRIORITY));
+    assertEquals(32, permits("b", Caller.ORDINARY));
+    assertEquals(10, permits("c", Caller.ORDINARY));
+    assertEquals(15, permits("d", Caller.PRIORITY));
+    nowNs += limiter.tryAcquire("a", Caller.ORDINARY).toNanos();
+    assertEquals(32, permits("a", Caller.ORDINARY));
   }
 
   @Test
   void limitsBytes() {
     limiter.received(90_000_000);
-    assertEquals(Duration.ofSeconds(30), limiter.tryAcquire("a", false));
-    assertEquals(Duration.ZERO, limiter.tryAcquire("a", true));
+    assertEquals(Duration.ofSeconds(30), limiter.tryAcquire("a", Caller.ORDINARY));
+    assertEquals(Duration.ZERO, limiter.tryAcquire("a", Caller.PRIORITY));
   }
 
   @Test

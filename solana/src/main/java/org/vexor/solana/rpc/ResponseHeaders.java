@@ -1,0 +1,43 @@
+package org.vexor.solana.rpc;
+
+import java.net.http.HttpHeaders;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+
+/// Parses the `Date` and `Retry-After` headers. An invalid value counts as absent.
+final class ResponseHeaders {
+  private ResponseHeaders() {}
+
+  static Optional<Instant> date(HttpHeaders headers) {
+    return headers.firstValue("Date").flatMap(ResponseHeaders::parseDate);
+  }
+
+  /// Returns `Retry-After`, which is in seconds or a date (RFC 9110 §10.2.3); at least one second.
+  ///
+  /// @param clock replaces a missing `Date` header
+  static Optional<Duration> retryAfter(HttpHeaders headers, InstantSource clock) {
+    Optional<String> value = headers.firstValue("Retry-After");
+    return value
+        .filter(text -> text.matches("[0-9]{1,6}"))
+        .map(Long::parseLong)
+        .or(
+            () ->
+                value
+                    .flatMap(ResponseHeaders::parseDate)
+                    .map(until -> Duration.between(date(headers).orElseGet(clock::instant), until))
+                    .map(Duration::toSeconds))
+        .map(seconds -> Duration.ofSeconds(Math.max(1, seconds)));
+  }
+
+  private static Optional<Instant> parseDate(String text) {
+    try {
+      return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+    } catch (DateTimeParseException _) {
+      return Optional.empty();
+    }
+  }
+}
