@@ -18,6 +18,9 @@ public final class LeaderTracker {
   /// reachable leaders.
   private static final int MAX_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
+  /// A slot that stands still for longer than this is reported. Skipped slots explain less.
+  private static final long STALL_NS = 10_000_000_000L;
+
   private final SlotClock clock;
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final LeaderContacts contacts;
@@ -73,6 +76,8 @@ public final class LeaderTracker {
     var builder = new PlanBuilder(estimate.latest() + (long) windowCount * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING) {
       builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
+    } else if (estimate.ageNs() > STALL_NS) {
+      builder.troubles.add(new Trouble.Stalled(estimate.slot(), estimate.ageNs()));
     }
     // Add the leaders that may be current, most likely first: forwards from the estimated slot,
     // then backwards.

@@ -21,12 +21,17 @@ public final class RpcFollower implements LeaderContacts {
   /// How long a slot notification from another source suspends slot polling.
   private static final long POLL_SUSPENSION_NS = 2_000_000_000L;
 
-  private static final long MAX_BACKOFF_NS = 15_000_000_000L;
+  /// Short, because the slot must be known again soon after an outage.
+  private static final long MAX_SLOT_BACKOFF_NS = 1_000_000_000L;
+
+  private static final long MAX_CONTACTS_BACKOFF_NS = 15_000_000_000L;
 
   private final ClusterRpc rpc;
   private final SlotClock clock;
   private final Optional<Epochs> epochs;
   private long pollIntervalNs = SlotClock.DEFAULT_SLOT_NS;
+  private long contactsBackoffNs = SlotClock.DEFAULT_SLOT_NS;
+  private Optional<String> contactsFailure = Optional.empty();
   private long nextSlotPollNs;
   private long nextContactsPollNs;
   private boolean started;
@@ -92,25 +97,39 @@ public final class RpcFollower implements LeaderContacts {
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
       int pollCount = 1;
       if (nowNs - nextContactsPollNs >= 0) {
-        contacts = fetchContacts();
-        nextContactsPollNs = nowNs + CONTACTS_POLL_INTERVAL_NS;
-        pollCount++;
+        pollCount = pollContacts(clockNs) ? 2 : 0;
       } else if (!isSlotDurationRequested) {
         // The slot duration is fetched in a later poll than the contacts, so that it does not delay
         // the first transaction.
         isSlotDurationRequested = true;
         fetchSlotDuration(slot);
       }
-      trouble = Optional.empty();
+      trouble = contactsFailure;
       pollIntervalNs = clock.slotNs(nowNs); // poll once per slot
       nextSlotPollNs = nowNs + pollIntervalNs;
       return pollCount;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
-      pollIntervalNs = ExponentialBackoff.next(pollIntervalNs, MAX_BACKOFF_NS);
+      pollIntervalNs = ExponentialBackoff.next(pollIntervalNs, MAX_SLOT_BACKOFF_NS);
       nextSlotPollNs = clockNs.getAsLong() + pollIntervalNs;
       return 0;
     }
+  }
+
+  /// Fetches the contacts, and returns whether that succeeded. A failure does not delay slot polls.
+  private boolean pollContacts(LongSupplier clockNs) {
+    long startNs = clockNs.getAsLong();
+    try {
+      contacts = fetchContacts();
+      contactsFailure = Optional.empty();
+      contactsBackoffNs = SlotClock.DEFAULT_SLOT_NS;
+      nextContactsPollNs = startNs + CONTACTS_POLL_INTERVAL_NS;
+    } catch (RpcException e) {
+      contactsFailure = Optional.of(String.valueOf(e.getMessage()));
+      contactsBackoffNs = ExponentialBackoff.next(contactsBackoffNs, MAX_CONTACTS_BACKOFF_NS);
+      nextContactsPollNs = clockNs.getAsLong() + contactsBackoffNs;
+    }
+    return contactsFailure.isEmpty();
   }
 
   /// Fetches the slot duration and passes it to the clock, which would otherwise have to measure it

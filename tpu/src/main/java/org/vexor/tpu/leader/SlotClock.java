@@ -3,10 +3,14 @@ package org.vexor.tpu.leader;
 import java.util.Optional;
 import org.vexor.tpu.leader.SlotEstimate.Basis;
 
-/// Estimates the current slot from two sources, received shreds and an RPC node, and extrapolates
-/// from elapsed time when neither reports a new slot. Shreds take precedence, because an RPC node
-/// reports only what it has replayed. Thread-safe; [#observe] takes a lock, so call it per slot and
-/// not per shred.
+/// Estimates the current slot from two sources, received shreds and an RPC node. Shreds take
+/// precedence, because an RPC node reports only what it has replayed. Thread-safe; [#observe] takes
+/// a lock, so call it per slot and not per shred.
+///
+/// Between reports the slot is extrapolated from elapsed time, except while the RPC node answers
+/// with an unchanged slot. The cluster may then have stalled, so the estimate stands still, and
+/// only its upper bound allows for skipped slots. An unchanged shred slot alone is no such
+/// evidence, because the shreds may have been lost.
 public final class SlotClock {
   /// The slot duration assumed until another is known.
   public static final long DEFAULT_SLOT_NS = 250_000_000L;
@@ -31,6 +35,13 @@ public final class SlotClock {
   /// be useless for selecting leaders.
   private static final long MAX_UNCERTAINTY_SLOTS = 64;
 
+  /// How long an unchanged answer of the RPC node suspends extrapolation. It exceeds the longest
+  /// polling interval.
+  private static final long REPEAT_TIMEOUT_NS = 2_000_000_000L;
+
+  /// Higher slots are ignored, so that arithmetic on slots cannot overflow.
+  private static final long MAX_SLOT = 1L << 60;
+
   private final SlotTrack shredTrack;
   private final SlotTrack rpcTrack;
 
@@ -48,30 +59,33 @@ public final class SlotClock {
     rpcTrack.assume(slotNs);
   }
 
-  /// Reports that a source has seen `slot` begin. A slot far from the expected one is ignored until
-  /// further reports agree with it, and is then accepted as a correction.
+  /// Reports a source's newest slot, even if it is unchanged. A jump forwards or a step backwards
+  /// is ignored until further reports continue from it, and is then accepted as a correction.
   ///
   /// @return true if this was the source's first slot or a correction; false if the slot advanced
   ///   normally or was ignored
   public synchronized boolean observe(SlotSource source, long slot, long nowNs) {
-    return track(source).observe(slot, nowNs) == SlotTrack.Change.SET;
+    return slot >= 0 && slot <= MAX_SLOT && track(source).observe(slot, nowNs);
   }
 
   /// The current slot; empty until a source has reported one.
   public synchronized Optional<SlotEstimate> estimate(long nowNs) {
-    boolean areShredsActive = isActive(shredTrack, nowNs);
     boolean isRpcActive = isActive(rpcTrack, nowNs);
-    if (areShredsActive) {
+    if (isActive(shredTrack, nowNs)) {
       SlotEstimate shredEstimate = estimate(shredTrack, SHREDS_MARGIN_SLOTS, Basis.SHREDS, nowNs);
       return Optional.of(
-          isRpcActive ? widened(shredEstimate, rpcTrack.slotAt(nowNs)) : shredEstimate);
+          isRpcActive ? widened(shredEstimate, slotAt(rpcTrack, nowNs)) : shredEstimate);
     }
     if (isRpcActive) {
       return Optional.of(estimate(rpcTrack, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
     }
+    if (isStandingStill(rpcTrack, nowNs)) {
+      SlotTrack highest = shredTrack.slot() > rpcTrack.slot() ? shredTrack : rpcTrack;
+      return Optional.of(estimate(highest, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
+    }
     SlotTrack mostRecentTrack = shredTrack;
     if (!shredTrack.hasSlot()
-        || (rpcTrack.hasSlot() && rpcTrack.ageNs(nowNs) < shredTrack.ageNs(nowNs))) {
+        || (rpcTrack.hasSlot() && ageNs(rpcTrack, nowNs) < ageNs(shredTrack, nowNs))) {
       mostRecentTrack = rpcTrack;
     }
     return mostRecentTrack.hasSlot()
@@ -92,13 +106,42 @@ public final class SlotClock {
     };
   }
 
-  private static boolean isActive(SlotTrack track, long nowNs) {
-    return track.hasSlot() && track.ageNs(nowNs) <= TIMEOUT_SLOTS * track.slotNs();
+  private static long ageNs(SlotTrack track, long nowNs) {
+    return Math.max(0, nowNs - track.advancedNs());
   }
 
-  private static SlotEstimate estimate(SlotTrack track, long marginSlots, Basis basis, long nowNs) {
-    long slot = track.slotAt(nowNs);
-    return new SlotEstimate(slot, track.slot(), slot + marginSlots, basis, track.ageNs(nowNs));
+  private static boolean isActive(SlotTrack track, long nowNs) {
+    return track.hasSlot() && ageNs(track, nowNs) <= TIMEOUT_SLOTS * track.slotNs();
+  }
+
+  /// Returns whether the RPC node has answered with an unchanged slot since `track` last advanced.
+  private boolean hasRpcRepeatedSince(SlotTrack track) {
+    return rpcTrack.repeatedNs() != rpcTrack.advancedNs()
+        && rpcTrack.repeatedNs() - track.advancedNs() > 0;
+  }
+
+  /// Returns whether `track` has not advanced, and the RPC node still answers with an unchanged
+  /// slot.
+  private boolean isStandingStill(SlotTrack track, long nowNs) {
+    return hasRpcRepeatedSince(track) && nowNs - rpcTrack.repeatedNs() <= REPEAT_TIMEOUT_NS;
+  }
+
+  /// Returns the track's slot, extrapolated over the time in which it is not known to have stood
+  /// still.
+  private long slotAt(SlotTrack track, long nowNs) {
+    if (isStandingStill(track, nowNs)) {
+      return track.slot();
+    }
+    long sinceNs = hasRpcRepeatedSince(track) ? rpcTrack.repeatedNs() : track.advancedNs();
+    return track.slot() + track.slotsSince(sinceNs, nowNs);
+  }
+
+  private SlotEstimate estimate(SlotTrack track, long marginSlots, Basis basis, long nowNs) {
+    long slot = slotAt(track, nowNs);
+    long skippedSlots =
+        Math.min(SlotTrack.MAX_SKIPPED_SLOTS, track.slotsSince(track.advancedNs(), nowNs));
+    long latest = Math.max(slot, track.slot() + skippedSlots) + marginSlots;
+    return new SlotEstimate(slot, track.slot(), latest, basis, ageNs(track, nowNs));
   }
 
   /// Widens the estimate's range to include the slot from the other source, since either source may
@@ -113,11 +156,11 @@ public final class SlotClock {
         estimate.ageNs());
   }
 
-  private static SlotEstimate extrapolate(SlotTrack track, long nowNs) {
-    long slot = track.slotAt(nowNs);
+  private SlotEstimate extrapolate(SlotTrack track, long nowNs) {
+    long slot = slotAt(track, nowNs);
     long driftSlots = (slot - track.slot()) / DRIFT_DIVISOR;
     long marginSlots = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN_SLOTS + driftSlots);
     return new SlotEstimate(
-        slot, slot - marginSlots, slot + marginSlots, Basis.COASTING, track.ageNs(nowNs));
+        slot, slot - marginSlots, slot + marginSlots, Basis.COASTING, ageNs(track, nowNs));
   }
 }

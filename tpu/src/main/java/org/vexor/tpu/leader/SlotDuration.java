@@ -15,11 +15,17 @@ final class SlotDuration {
 
   private static final long MAX_SLOT_NS = 1_000_000_000L;
 
-  /// A ring buffer of the sampled slots; `sampleTimesNs` has the time at which each was reported.
+  /// A ring buffer of the sampled slots; `sampleTimesNs` has the value of [#runningNs] at each.
   private final long[] sampleSlots = new long[MAX_SAMPLES];
 
   private final long[] sampleTimesNs = new long[MAX_SAMPLES];
-  private int sampleCount;
+
+  /// The elapsed time without stalls: an interval counts at most [#MAX_SLOT_NS] per slot.
+  private long runningNs;
+
+  private long lastSlot;
+  private long lastSampleNs;
+  private long sampleCount;
   private long slotNs;
   private boolean isMeasured;
 
@@ -28,15 +34,21 @@ final class SlotDuration {
   }
 
   void addSample(long slot, long nowNs) {
-    sampleSlots[sampleCount % MAX_SAMPLES] = slot;
-    sampleTimesNs[sampleCount % MAX_SAMPLES] = nowNs;
-    sampleCount++;
-    int oldestIndex = sampleCount > MAX_SAMPLES ? sampleCount % MAX_SAMPLES : 0;
+    long intervalNs = nowNs - lastSampleNs;
+    long slots = slot - lastSlot;
+    runningNs += intervalNs / MAX_SLOT_NS < slots ? intervalNs : slots * MAX_SLOT_NS;
+    lastSlot = slot;
+    lastSampleNs = nowNs;
+    int index = Math.floorMod(sampleCount++, MAX_SAMPLES);
+    sampleSlots[index] = slot;
+    sampleTimesNs[index] = runningNs;
+    int oldestIndex = Math.floorMod(Math.max(0, sampleCount - MAX_SAMPLES), MAX_SAMPLES);
     long spanSlots = slot - sampleSlots[oldestIndex];
     if (spanSlots >= MIN_SPAN_SLOTS) {
       isMeasured = true;
       slotNs =
-          Math.clamp((nowNs - sampleTimesNs[oldestIndex]) / spanSlots, MIN_SLOT_NS, MAX_SLOT_NS);
+          Math.clamp(
+              (runningNs - sampleTimesNs[oldestIndex]) / spanSlots, MIN_SLOT_NS, MAX_SLOT_NS);
     }
   }
 

@@ -13,9 +13,9 @@ public record SlotEstimate(long slot, long earliest, long latest, Basis basis, l
   public enum Basis {
     /// Received shreds.
     SHREDS,
-    /// An RPC node.
+    /// An RPC node, which may be answering with an unchanged slot.
     RPC,
-    /// Extrapolation, because no source reports new slots.
+    /// Extrapolation, because no source reports new slots, and no RPC node confirms a stall.
     COASTING
   }
 }

@@ -1,98 +1,135 @@
 package org.vexor.tpu.leader;
 
-/// Tracks the current slot as reported by one source, with outlier rejection: a slot far from the
-/// expected one is accepted only when further reports agree with it. Not thread-safe.
+/// Tracks the current slot as reported by one source. A slot that the cluster can have reached is
+/// accepted at once, however slowly it came. A jump forwards or a step backwards is an outlier, and
+/// is accepted as a correction only when further reports continue from it. Not thread-safe.
 final class SlotTrack {
-  /// How many slots a report may deviate from the expected slot without being an outlier.
-  /// Deviations are normal, because leaders skip their slots and blocks arrive in bursts.
-  static final long TOLERATED_SLOTS = 8;
-
-  /// The number of consecutive, mutually consistent outliers after which the last one is accepted
-  /// as a correction of the current slot.
-  static final int OUTLIERS_FOR_CORRECTION = 3;
+  /// How many slots a report may be ahead of the expected slot without being an outlier. Blocks
+  /// arrive in bursts.
+  private static final long TOLERATED_SLOTS = 8;
 
   /// The tolerance grows by one slot for every `DRIFT_DIVISOR` slots elapsed, because leaders'
   /// clocks differ by a few percent.
   private static final long DRIFT_DIVISOR = 10;
 
+  /// The longest expected run of skipped slots. While a source repeats its slot, the tolerance
+  /// stops growing here, so that a long stall does not make a wild value plausible.
+  static final long MAX_SKIPPED_SLOTS = 16;
+
+  /// The number of advancing outliers, spanning at least one slot duration, that make a correction.
+  private static final int OUTLIERS_FOR_CORRECTION = 3;
+
+  /// How long a source must report only outliers before they are accepted even though they stand
+  /// still, or may come from a lagging node behind a load balancer.
+  private static final long SLOW_CORRECTION_NS = 10_000_000_000L;
+
+  /// How long a source counts as load-balanced after it alternated between old and current slots.
+  private static final long ALTERNATION_MEMORY_NS = 60_000_000_000L;
+
   private final SlotDuration duration;
+  private final Outliers ahead = new Outliers();
+  private final Outliers behind = new Outliers();
   private boolean hasSlot;
   private long slot;
-  private long slotReportedNs;
-  private int consistentOutliers;
-  private long firstOutlierNs;
-  private long lastOutlierSlot;
-  private long lastOutlierNs;
+  private long advancedNs;
+
+  /// When the source last reported [#slot].
+  private long confirmedNs;
+
+  /// When the source last repeated a slot; [#advancedNs] if it has not done so since then.
+  private long repeatedNs;
+
+  /// The recent advance per report. It is large if the source is much faster than expected.
+  private long stepSlots;
+
+  private long alternatesUntilNs;
 
   SlotTrack(SlotDuration duration) {
     this.duration = duration;
   }
 
-  /// The effect of a reported slot.
-  enum Change {
-    /// The reported slot was old or an outlier, and was ignored.
-    NONE,
-    /// The current slot advanced normally.
-    ADVANCED,
-    /// The reported slot was the first one, or was accepted as a correction.
-    SET
-  }
-
-  /// Processes a slot that the source reported at `nowNs`, and returns its effect.
-  Change observe(long reportedSlot, long nowNs) {
+  /// Processes a slot that the source reported at `nowNs`.
+  ///
+  /// @return true if it was the first slot, or was accepted as a correction
+  boolean observe(long reportedSlot, long nowNs) {
     if (!hasSlot) {
-      return resetTo(reportedSlot, nowNs);
+      hasSlot = true;
+      alternatesUntilNs = nowNs;
+      resetTo(reportedSlot, 1, nowNs);
+      return true;
     }
-    long elapsedSlots = (nowNs - slotReportedNs) / duration.slotNs();
-    long deviation = reportedSlot - (slot + elapsedSlots);
-    if (Math.abs(deviation) > TOLERATED_SLOTS + elapsedSlots / DRIFT_DIVISOR) {
-      return observeOutlier(reportedSlot, nowNs);
+    if (reportedSlot < slot) {
+      return observeOutlier(behind, reportedSlot, nowNs - alternatesUntilNs >= 0, nowNs);
     }
-    consistentOutliers = 0;
-    if (reportedSlot <= slot) {
-      return Change.NONE;
+    if (reportedSlot - slot > maxAdvance(nowNs)) {
+      return observeOutlier(ahead, reportedSlot, true, nowNs);
     }
-    slot = reportedSlot;
-    slotReportedNs = nowNs;
-    duration.addSample(reportedSlot, nowNs);
-    return Change.ADVANCED;
+    if (behind.count > 0) {
+      alternatesUntilNs = nowNs + ALTERNATION_MEMORY_NS;
+      behind.count = 0;
+    }
+    // Outliers ahead are kept: they may be the current node behind a load balancer.
+    ahead.isInterrupted = true;
+    if (reportedSlot == slot) {
+      confirmedNs = nowNs;
+      repeatedNs = nowNs;
+    } else {
+      stepSlots = Math.min(reportedSlot - slot, 2 * stepSlots);
+      advanceTo(reportedSlot, nowNs);
+    }
+    return false;
   }
 
-  private Change observeOutlier(long reportedSlot, long nowNs) {
-    if (consistentOutliers > 0) {
-      if (reportedSlot == lastOutlierSlot) {
-        return Change.NONE;
-      }
-      long deviation =
-          reportedSlot - (lastOutlierSlot + (nowNs - lastOutlierNs) / duration.slotNs());
-      // Outliers are consistent if they advance with time, to within two slots.
-      if (reportedSlot < lastOutlierSlot || Math.abs(deviation) > 2) {
-        consistentOutliers = 0;
-      }
-    }
-    if (consistentOutliers == 0) {
-      firstOutlierNs = nowNs;
-    }
-    consistentOutliers++;
-    lastOutlierSlot = reportedSlot;
-    lastOutlierNs = nowNs;
-    // Require the outliers to be spread out in time. Shred repair delivers old slots faster than
-    // real time, which must not count as a correction.
-    boolean spansEnoughTime =
-        nowNs - firstOutlierNs >= (OUTLIERS_FOR_CORRECTION - 1) * duration.slotNs() / 2;
-    return consistentOutliers >= OUTLIERS_FOR_CORRECTION && spansEnoughTime
-        ? resetTo(reportedSlot, nowNs)
-        : Change.NONE;
+  /// Returns how far the cluster can plausibly have advanced from [#slot].
+  private long maxAdvance(long nowNs) {
+    long elapsedSlots =
+        Math.min(slotsSince(advancedNs, nowNs), slotsSince(confirmedNs, nowNs) + MAX_SKIPPED_SLOTS);
+    return withTolerance(Math.max(elapsedSlots, 2 * stepSlots));
   }
 
-  private Change resetTo(long reportedSlot, long nowNs) {
-    hasSlot = true;
-    consistentOutliers = 0;
-    slot = reportedSlot;
-    slotReportedNs = nowNs;
+  private static long withTolerance(long slots) {
+    return slots + slots / DRIFT_DIVISOR + TOLERATED_SLOTS;
+  }
+
+  private boolean observeOutlier(
+      Outliers outliers, long reportedSlot, boolean allowsFastCorrection, long nowNs) {
+    long step = reportedSlot - outliers.lastSlot;
+    if (!outliers.isContinuedBy(step, nowNs)) {
+      outliers.count = 1;
+      outliers.firstNs = nowNs;
+      outliers.isInterrupted = false;
+    } else if (step > 0) {
+      outliers.count++;
+    } else {
+      repeatedNs = nowNs;
+    }
+    outliers.lastSlot = reportedSlot;
+    outliers.lastNs = nowNs;
+    // The outliers must be spread out in time, because repair delivers old slots in a burst.
+    long spanNs = nowNs - outliers.firstNs;
+    boolean isCorrection =
+        (allowsFastCorrection && outliers.count >= OUTLIERS_FOR_CORRECTION && spanNs >= slotNs())
+            || (!outliers.isInterrupted && spanNs >= SLOW_CORRECTION_NS);
+    if (isCorrection) {
+      resetTo(reportedSlot, Math.max(1, step), nowNs);
+    }
+    return isCorrection;
+  }
+
+  private void resetTo(long reportedSlot, long step, long nowNs) {
+    ahead.count = 0;
+    behind.count = 0;
+    stepSlots = step;
     duration.clearSamples();
+    advanceTo(reportedSlot, nowNs);
+  }
+
+  private void advanceTo(long reportedSlot, long nowNs) {
+    slot = reportedSlot;
+    advancedNs = nowNs;
+    confirmedNs = nowNs;
+    repeatedNs = nowNs;
     duration.addSample(reportedSlot, nowNs);
-    return Change.SET;
   }
 
   /// Sets the slot duration to assume until it is measured.
@@ -113,13 +150,42 @@ final class SlotTrack {
     return slot;
   }
 
-  /// Returns the most recently accepted slot, extrapolated to `nowNs`.
-  long slotAt(long nowNs) {
-    return slot + Math.max(0, nowNs - slotReportedNs) / duration.slotNs();
+  /// Returns when [#slot] was accepted.
+  long advancedNs() {
+    return advancedNs;
   }
 
-  /// Returns the time since the current value of [#slot] was accepted.
-  long ageNs(long nowNs) {
-    return Math.max(0, nowNs - slotReportedNs);
+  /// Returns when the source last repeated a slot; [#advancedNs] if it has not done so since then.
+  long repeatedNs() {
+    return repeatedNs;
+  }
+
+  /// Returns the number of whole slot durations from `thenNs` to `nowNs`; never negative.
+  long slotsSince(long thenNs, long nowNs) {
+    return Math.max(0, nowNs - thenNs) / slotNs();
+  }
+
+  /// A sequence of outliers on one side of the accepted slot.
+  private final class Outliers {
+    /// The number of distinct slots; 0 if there is no sequence.
+    int count;
+
+    long firstNs;
+    long lastSlot;
+    long lastNs;
+
+    /// Whether the source has reported a plausible slot since the sequence began.
+    boolean isInterrupted;
+
+    /// Returns whether an outlier that is `step` slots after the last one belongs to the sequence.
+    /// Consecutive outliers may advance at any pace. Outliers between plausible reports must be
+    /// frequent and keep the cluster's pace, or they are unrelated wild values.
+    boolean isContinuedBy(long step, long nowNs) {
+      long elapsedSlots = slotsSince(lastNs, nowNs);
+      return count > 0
+          && step >= 0
+          && (!isInterrupted
+              || (elapsedSlots <= MAX_SKIPPED_SLOTS && step <= withTolerance(elapsedSlots)));
+    }
   }
 }

@@ -24,6 +24,18 @@ public sealed interface Trouble {
     }
   }
 
+  /// The RPC node has answered with the same slot for `ageNs`, and no newer shred has arrived.
+  record Stalled(long slot, long ageNs) implements Trouble {
+    @Override
+    public String toString() {
+      return "no slot after "
+          + slot
+          + " for "
+          + ageNs / 1_000_000_000
+          + " s: the cluster or the RPC node has stalled";
+    }
+  }
+
   /// Requests to an RPC node fail, or the node lags behind.
   ///
   /// @param why a description of the failure or the lag

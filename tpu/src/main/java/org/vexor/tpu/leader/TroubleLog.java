@@ -56,6 +56,7 @@ public final class TroubleLog {
     return switch (trouble) {
       case Trouble.NoSlot() -> "slot";
       case Trouble.Coasting(long ageNs) -> "coasting";
+      case Trouble.Stalled _ -> "stalled";
       case Trouble.NoAnswer(String why) -> "answer" + RPC_URL.matcher(why).replaceFirst("$1");
       case Trouble.NoFeed(String why) -> "feed";
       case Trouble.NoSchedule(long slot) -> "schedule";

@@ -196,6 +196,16 @@ final class LeaderTrackerTest {
   }
 
   @Test
+  void reportsAStallAndKeepsItsLeader() {
+    scheduleBook.add(schedule(0));
+    clock.observe(SlotSource.RPC, 8, 0);
+    clock.observe(SlotSource.RPC, 8, 400 * SLOT_NS);
+    LeaderPlan plan = tracker.plan(400 * SLOT_NS);
+    assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
+    assertEquals(List.of(new Trouble.Stalled(8, 400 * SLOT_NS)), plan.troubles());
+  }
+
+  @Test
   void hasNoTargetsWithoutASlot() {
     assertEquals(List.of(new Trouble.NoSlot()), tracker.plan(0).troubles());
   }

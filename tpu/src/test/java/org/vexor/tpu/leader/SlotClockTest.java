@@ -130,6 +130,78 @@ final class SlotClockTest {
   }
 
   @Test
+  void onlyTheUpperBoundMovesWhileTheRpcSlotIsUnchanged() {
+    observeRpc(100, 120, 0);
+    clock.observe(SlotSource.RPC, 120, 124 * SLOT_NS);
+    assertEquals(
+        new SlotEstimate(120, 120, 126, Basis.RPC, 4 * SLOT_NS), estimateAt(124 * SLOT_NS));
+    clock.observe(SlotSource.RPC, 120, 500 * SLOT_NS);
+    assertEquals(
+        new SlotEstimate(120, 120, 138, Basis.RPC, 388 * SLOT_NS), estimateAt(508 * SLOT_NS));
+    assertEquals(
+        new SlotEstimate(160, 156, 164, Basis.COASTING, 420 * SLOT_NS),
+        estimateAt(540 * SLOT_NS),
+        "extrapolation must start at the last answer");
+  }
+
+  @Test
+  void standsAtTheHigherSlotOfTwoSources() {
+    observeRpc(100, 120, -5);
+    observeShreds(100, 120);
+    clock.observe(SlotSource.RPC, 115, 200 * SLOT_NS);
+    assertEquals(120, estimateAt(200 * SLOT_NS).slot());
+  }
+
+  @Test
+  void anUnchangedShredSlotAloneDoesNotStopExtrapolation() {
+    observeRpc(90, 100, -5);
+    observeShreds(100, 120);
+    clock.observe(SlotSource.SHREDS, 120, 200 * SLOT_NS);
+    assertEquals(200, estimateAt(200 * SLOT_NS).slot());
+  }
+
+  @Test
+  void extrapolatesFromTheSourceThatAdvancedLast() {
+    observeShreds(90, 100);
+    observeRpc(100, 120, -5);
+    assertEquals(195, estimateAt(200 * SLOT_NS).slot());
+  }
+
+  @Test
+  void aStuckRpcNodeDoesNotHoldBackShreds() {
+    observeRpc(100, 100, 0);
+    clock.observe(SlotSource.RPC, 100, 119 * SLOT_NS);
+    observeShreds(100, 120);
+    assertEquals(
+        new SlotEstimate(122, 120, 123, Basis.SHREDS, 2 * SLOT_NS), estimateAt(122 * SLOT_NS));
+  }
+
+  @Test
+  void boundsTheDisagreementOfTheSources() {
+    observeShreds(1_000, 1_000);
+    observeRpc(1_000, 1_000, 500);
+    assertEquals(1_064, estimateAt(1_000 * SLOT_NS).latest());
+  }
+
+  @Test
+  void usesTheAssumedDurationForBothSources() {
+    clock.assume(2 * SLOT_NS);
+    assertEquals(2 * SLOT_NS, clock.slotNs(0));
+    assertTrue(clock.observe(SlotSource.RPC, 0, 0));
+    assertEquals(2, estimateAt(4 * SLOT_NS).slot());
+  }
+
+  @Test
+  void takesTheDurationFromShredsWhileTheyArrive() {
+    observeRpc(100, 120, 0);
+    for (long slot = 0; slot <= 60; slot++) {
+      clock.observe(SlotSource.SHREDS, slot, slot * 2 * SLOT_NS);
+    }
+    assertEquals(2 * SLOT_NS, clock.slotNs(136 * SLOT_NS));
+    assertEquals(SLOT_NS, clock.slotNs(137 * SLOT_NS));
+  }
+
+  @Test
   void measuresTheSlotDuration() {
     for (long slot = 0; slot < 100; slot++) {
       clock.observe(SlotSource.SHREDS, slot, slot * 200_000_000L);
