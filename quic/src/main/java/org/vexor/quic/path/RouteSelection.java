@@ -29,6 +29,8 @@ final class RouteSelection {
 
   /// Whether a route has won or the selection has failed. Attempts that end later are ignored, and
   /// their connections are closed.
+  private final List<Throwable> failures = new ArrayList<>();
+
   private boolean decided;
 
   RouteSelection(
@@ -188,6 +190,7 @@ final class RouteSelection {
           failure instanceof CompletionException && failure.getCause() != null
               ? failure.getCause()
               : failure;
+      failures.add(cause);
       recordAttempt(failedAttempt, Outcome.FAILED, String.valueOf(cause.getMessage()));
     }
     onFailure.run();
@@ -220,7 +223,9 @@ final class RouteSelection {
     }
     RouteDecision decision = decision(Optional.empty(), reason);
     listener.accept(decision);
-    result.completeExceptionally(new NoRouteException(decision));
+    var failure = new NoRouteException(decision);
+    failures.forEach(failure::addSuppressed);
+    result.completeExceptionally(failure);
   }
 
   private RouteDecision decision(Optional<String> route, Reason reason) {

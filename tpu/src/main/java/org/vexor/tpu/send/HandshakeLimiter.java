@@ -9,6 +9,9 @@ import java.util.Map;
 /// minute (one every 7.5 s), and reject or ignore the excess (Agave's
 /// streamer/src/nonblocking/quic.rs). This limiter allows half of that rate, even if connections
 /// keep failing, to leave capacity for other clients behind the same address. Thread-safe.
+///
+/// Agave counts a handshake only when it completes. An unanswered one is therefore free, even if a
+/// paused validator reads its Initial packet later: the client has abandoned it by then.
 final class HandshakeLimiter {
   /// The number of handshakes allowed without delay after an idle period.
   private static final int BURST = 4;
@@ -34,5 +37,10 @@ final class HandshakeLimiter {
     reservedUntilNs.put(destination, reservationStartNs + HANDSHAKE_INTERVAL_NS);
     return Duration.ofNanos(
         Math.max(0, reservationStartNs - nowNs - (BURST - 1) * HANDSHAKE_INTERVAL_NS));
+  }
+
+  /// Returns the reservation of a handshake that `destination` did not answer.
+  synchronized void release(InetSocketAddress destination) {
+    reservedUntilNs.computeIfPresent(destination, (_, untilNs) -> untilNs - HANDSHAKE_INTERVAL_NS);
   }
 }

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.vexor.quic.ConnectException;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.PortLoops;
@@ -103,11 +105,42 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
     Duration delay = handshakeLimiter.reserve(request.remote(), timer.nowNs());
     if (delay.isZero()) {
-      return selector.connect(request);
+      return handshake(request);
     }
     var delayElapsed = new CompletableFuture<Void>();
     timer.after(delay, () -> delayElapsed.complete(null));
-    return delayElapsed.thenCompose(_ -> selector.connect(request));
+    return delayElapsed.thenCompose(_ -> handshake(request));
+  }
+
+  private CompletionStage<RoutedConnection> handshake(ConnectRequest request) {
+    var result = new CompletableFuture<RoutedConnection>();
+    var _ =
+        selector
+            .connect(request)
+            .whenComplete(
+                (connection, failure) -> {
+                  if (failure == null) {
+                    result.complete(connection);
+                    return;
+                  }
+                  if (!wasAnswered(failure)) {
+                    handshakeLimiter.release(request.remote());
+                  }
+                  result.completeExceptionally(failure);
+                });
+    return result;
+  }
+
+  /// Returns whether the peer took part in a failed handshake on any route.
+  private static boolean wasAnswered(Throwable failure) {
+    if (failure instanceof ConnectException connectFailure) {
+      return switch (connectFailure.reason().kind()) {
+        case PEER_APPLICATION, PEER_TRANSPORT, PEER_TLS, HANDSHAKE_FAILED -> true;
+        case LOCAL, PEER_GONE, IDLE_TIMEOUT, HANDSHAKE_TIMEOUT -> false;
+      };
+    }
+    return Stream.concat(Stream.ofNullable(failure.getCause()), Stream.of(failure.getSuppressed()))
+        .anyMatch(LeaderPaths::wasAnswered);
   }
 
   @Override

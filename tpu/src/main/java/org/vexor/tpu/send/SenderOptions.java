@@ -35,6 +35,8 @@ public record SenderOptions(
   /// The default options. The retry interval is 2 s, as in Agave's send-transaction-service. The
   /// transaction timeout is 60 s, about the lifetime of a blockhash (150 slots of 0.4 s). The
   /// unreachable timeout is 5 s, and the acknowledgement timeout is 3 s. Any TLS key is accepted.
+  /// The keep-alive interval and the maximum reconnect backoff are 1 s, so that a leader is reached
+  /// soon after an outage; [LeaderPaths] rate-limits the handshakes that it answers.
   public static final SenderOptions DEFAULT =
       new SenderOptions(
           65_536,
@@ -45,7 +47,13 @@ public record SenderOptions(
           Duration.ofSeconds(5),
           Duration.ofSeconds(3),
           _ -> true,
-          CacheOptions.DEFAULT.withKeepAliveInterval(Duration.ofSeconds(1)));
+          new CacheOptions(
+              CacheOptions.DEFAULT.capacity(),
+              CacheOptions.DEFAULT.connectTimeout(),
+              CacheOptions.DEFAULT.unusedAfter(),
+              Duration.ofSeconds(1),
+              CacheOptions.DEFAULT.firstPause(),
+              Duration.ofSeconds(1)));
 
   public SenderOptions {
     if (pending < 1 || waiting < 1 || underWay < 1) {
