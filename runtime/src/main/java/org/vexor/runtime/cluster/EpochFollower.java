@@ -18,6 +18,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.leader.internal.ScheduleLoader;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Follows leader schedules, validator sets and stakes through an RPC node: those of the current
@@ -45,7 +46,7 @@ public final class EpochFollower implements AutoCloseable {
   private final LongSupplier clockNs;
   private final Epochs epochs;
   private final RollingSchedule leaders = new RollingSchedule();
-  private final EpochCache<LeaderSchedule> schedules;
+  private final ScheduleLoader<RpcException> schedules;
   private final ValidatorSets sets;
   private final ClusterTerms terms;
   private final NodeLog log;
@@ -53,6 +54,7 @@ public final class EpochFollower implements AutoCloseable {
   private long polledNs;
   private volatile boolean isDue;
   private long epochOfStakes = -1;
+  private Optional<String> loggedScheduleProblem = Optional.empty();
 
   private volatile Optional<String> clockSkew = Optional.empty();
   private volatile long retainedSlot = Long.MAX_VALUE;
@@ -79,7 +81,7 @@ public final class EpochFollower implements AutoCloseable {
     this.epochs = rpc.epochs();
     this.terms = new ClusterTerms(rpc, epochs);
     this.schedules =
-        new EpochCache<>(epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs), clockNs);
+        new ScheduleLoader<>(epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs), clockNs);
     this.sets = new ValidatorSets(client, epochs, clockNs, log);
     poll(1);
     polledNs = clockNs.getAsLong();
@@ -155,7 +157,7 @@ public final class EpochFollower implements AutoCloseable {
     publish(slot);
     long epoch = epochs.epoch(slot);
     long oldest = oldestEpoch(slot);
-    if (!schedules.load(epoch)) {
+    if (schedules.get(epoch).isEmpty() && !schedules.load(epoch)) {
       throw new RpcException(
           source() + " has no leader schedule for epoch " + epoch, RpcException.NO_ANSWER);
     }
@@ -165,6 +167,7 @@ public final class EpochFollower implements AutoCloseable {
     terms.refresh(slot);
     boolean moreSets = sets.refresh(oldest, epoch, terms.consensus());
     boolean _ = schedules.load(epoch + 1);
+    schedules.reloadIncomplete();
     publish(slot);
     if (epochOfStakes != epoch) {
       stakes = Map.copyOf(rpc.stakes());
@@ -176,8 +179,19 @@ public final class EpochFollower implements AutoCloseable {
       moreSets = moreSets && sets.refresh(oldest, epoch, terms.consensus());
     }
     publish(slot, known.failures(), Optional.empty());
+    logScheduleProblem();
     if (moreSchedules || moreSets) {
       isDue = true;
+    }
+  }
+
+  private void logScheduleProblem() {
+    Optional<String> problem = schedules.problem();
+    if (!problem.equals(loggedScheduleProblem)) {
+      loggedScheduleProblem = problem;
+      problem.ifPresentOrElse(
+          why -> log.warn(why + "; requesting it again from " + source()),
+          () -> log.info("all leader schedules are complete"));
     }
   }
 
@@ -238,6 +252,11 @@ public final class EpochFollower implements AutoCloseable {
   /// Whether the cluster runs Alpenglow and the RPC node has no method for validator sets.
   boolean lacksRankMethod() {
     return sets.isUnsupported() && terms.consensus() instanceof Consensus.Alpenglow;
+  }
+
+  /// Describes an incomplete leader schedule, if there is one.
+  Optional<String> scheduleProblem() {
+    return schedules.problem();
   }
 
   /// Describes the offset of the local clock, if it is large enough to matter.

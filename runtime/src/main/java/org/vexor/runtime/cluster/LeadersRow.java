@@ -13,7 +13,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.tpu.leader.SlotClock;
 
 /// The status of the leader schedule: degraded while the RPC node fails, stalls, lags behind the
-/// shreds, or cannot provide validator sets.
+/// shreds, or cannot provide validator sets or a complete schedule.
 public final class LeadersRow implements ComponentSource {
   private static final Duration MAX_ANSWER_AGE = Duration.ofSeconds(30);
 
@@ -54,7 +54,8 @@ public final class LeadersRow implements ComponentSource {
       metrics.put("rpc_lag_slots", lag);
       performance += ", RPC lag " + lag + " slots";
     }
-    Optional<String> problem = known.failing().or(() -> problem(age, lag));
+    Optional<String> problem =
+        known.failing().or(() -> problem(age, lag)).or(follower::scheduleProblem);
     String detail =
         problem
             .or(() -> follower.endpointFailures().stream().findFirst())

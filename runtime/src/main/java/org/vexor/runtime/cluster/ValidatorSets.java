@@ -10,6 +10,7 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.leader.internal.EpochCache;
 
 /// The validator sets of recent epochs and of the next. One thread refreshes; reads are
 /// thread-safe.
@@ -18,7 +19,7 @@ final class ValidatorSets {
 
   private final NodeLog log;
   private final String source;
-  private final EpochCache<RankMap> cache;
+  private final EpochCache<RankMap, RpcException> cache;
   private final LongSupplier clockNs;
   private final Optional<String> blsFault =
       BlsLibrary.fault().map(why -> "the BLS library did not load: " + why);

@@ -101,6 +101,22 @@ final class EpochFollowerTest {
   }
 
   @Test
+  void reportsAndRefetchesAnIncompleteSchedule() {
+    rpc.assignedSlots(32);
+    followAt(130);
+    assertTrue(follower.leaders().leader(130, key));
+    assertFalse(follower.leaders().leader(191, key));
+    ComponentStatus row = new LeadersRow(follower).status().getFirst();
+    assertEquals(ComponentStatus.State.DEGRADED, row.state());
+    assertTrue(row.why().contains("is incomplete"), row.why());
+    rpc.assignedSlots(StubRpc.SLOTS);
+    nowNs += TimeUnit.SECONDS.toNanos(1);
+    follower.follow();
+    assertTrue(follower.leaders().leader(191, key));
+    assertEquals(ComponentStatus.State.READY, new LeadersRow(follower).status().getFirst().state());
+  }
+
+  @Test
   void failsToStartWithoutAnRpcResponse() {
     var unreachable = new RpcClient(URI.create("http://127.0.0.1:1"), TIMEOUT);
     assertThrows(RpcException.class, () -> EpochFollower.start(unreachable));

@@ -29,6 +29,7 @@ public final class StubRpc implements AutoCloseable {
   private volatile boolean isUnavailable;
   private volatile String rankMethod = "getVatActiveSetRankMap";
   private volatile long oldestSlot;
+  private volatile int assignedSlots = SLOTS;
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
 
   public StubRpc(String leader) throws IOException {
@@ -95,13 +96,19 @@ public final class StubRpc implements AutoCloseable {
   }
 
   /// The leader schedule of a slot's epoch; JSON `null` if the slot is purged or beyond the next
-  /// epoch.
+  /// epoch. Makes leader schedules assign only their first `count` slots.
+  public void assignedSlots(int count) {
+    assignedSlots = count;
+  }
+
   private String schedule(long requestedSlot) {
     if (requestedSlot < oldestSlot || requestedSlot / SLOTS > slot / SLOTS + 1) {
       return "null";
     }
     String indexes =
-        LongStream.range(0, SLOTS).mapToObj(String::valueOf).collect(Collectors.joining(","));
+        LongStream.range(0, assignedSlots)
+            .mapToObj(String::valueOf)
+            .collect(Collectors.joining(","));
     return "{\"%s\":[%s]}".formatted(leader, indexes);
   }
 

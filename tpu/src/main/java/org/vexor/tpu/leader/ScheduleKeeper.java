@@ -2,13 +2,11 @@ package org.vexor.tpu.leader;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.vexor.base.ExponentialBackoff;
-import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
+import org.vexor.tpu.leader.internal.ScheduleLoader;
 
 /// Loads the leader schedule of the current epoch, and that of the next epoch before it begins. Not
 /// thread-safe. [#doWork] blocks while the [ScheduleSource] fetches a schedule.
@@ -21,12 +19,13 @@ public final class ScheduleKeeper {
   private static final long MAX_BACKOFF_NS = 60_000_000_000L;
 
   private final ScheduleBook scheduleBook;
-  private final ScheduleSource source;
+  private final ScheduleLoader<IOException> loader;
   private long backoffNs = MIN_BACKOFF_NS;
   private long backoffEndNs;
+  private boolean isFailing;
 
-  /// The epochs whose loaded schedules are incomplete.
-  private final Set<Long> epochsWithGaps = new HashSet<>();
+  /// The time that was passed to the current [#doWork].
+  private long currentNs;
 
   private volatile Optional<String> lastFailure = Optional.empty();
 
@@ -35,18 +34,20 @@ public final class ScheduleKeeper {
   /// @param scheduleBook receives the loaded schedules
   public ScheduleKeeper(ScheduleBook scheduleBook, ScheduleSource source) {
     this.scheduleBook = scheduleBook;
-    this.source = source;
+    this.loader = new ScheduleLoader<>(source::schedule, () -> currentNs);
   }
 
   /// Loads the schedules that are needed around `slot`, with backoff after a failure.
   ///
   /// @return the number of schedules loaded
   public int doWork(long slot, long nowNs) {
-    if (lastFailure.isPresent() && nowNs - backoffEndNs < 0) {
+    if (isFailing && nowNs - backoffEndNs < 0) {
       return 0;
     }
     long epoch = scheduleBook.epochs().epoch(slot);
-    epochsWithGaps.removeIf(each -> each < epoch - 1);
+    currentNs = nowNs;
+    isFailing = false;
+    loader.evictBefore(epoch - 1);
     List<String> failures = new ArrayList<>();
     int loadedCount = loadIfNeeded(epoch, failures);
     boolean isNearEpochEnd =
@@ -56,7 +57,7 @@ public final class ScheduleKeeper {
       loadedCount += loadIfNeeded(epoch + 1, failures);
     }
     lastFailure = failures.stream().findFirst();
-    if (failures.isEmpty()) {
+    if (!isFailing) {
       backoffNs = MIN_BACKOFF_NS;
     } else {
       backoffEndNs = nowNs + backoffNs;
@@ -68,39 +69,26 @@ public final class ScheduleKeeper {
   /// Loads an epoch's schedule unless it is already loaded and complete. Returns the number of
   /// schedules loaded, 0 or 1, and adds the reason for a failure to `failures`.
   private int loadIfNeeded(long epoch, List<String> failures) {
-    if (scheduleBook.covers(scheduleBook.epochs().firstSlot(epoch))
-        && !epochsWithGaps.contains(epoch)) {
+    long firstSlot = scheduleBook.epochs().firstSlot(epoch);
+    if (scheduleBook.covers(firstSlot) && loader.problem(epoch).isEmpty()) {
       return 0;
     }
+    String failure;
     try {
-      Optional<LeaderSchedule> schedule = source.schedule(epoch);
+      boolean isNew = loader.load(epoch) || !scheduleBook.covers(firstSlot);
+      Optional<LeaderSchedule> schedule = loader.get(epoch);
       if (schedule.isPresent()) {
-        scheduleBook.add(schedule.get());
-        if (hasGaps(schedule.get())) {
-          epochsWithGaps.add(epoch);
-          failures.add("the leader schedule of epoch " + epoch + " is incomplete");
-        } else {
-          epochsWithGaps.remove(epoch);
-        }
-        return 1;
+        schedule.filter(_ -> isNew).ifPresent(scheduleBook::add);
+        loader.problem(epoch).ifPresent(failures::add);
+        return isNew ? 1 : 0;
       }
-      failures.add("the leader schedule of epoch " + epoch + " is not available yet");
+      failure = " is not available yet";
     } catch (IOException | IllegalArgumentException e) {
-      failures.add("the leader schedule of epoch " + epoch + ": " + e.getMessage());
+      failure = ": " + e.getMessage();
     }
+    isFailing = true;
+    failures.add("the leader schedule of epoch " + epoch + failure);
     return 0;
-  }
-
-  /// Returns whether any leader window of the schedule lacks a leader. Some RPC providers return
-  /// such a partial schedule; it is used, but requested again.
-  private static boolean hasGaps(LeaderSchedule schedule) {
-    long endSlot = schedule.firstSlot() + schedule.slots();
-    for (long slot = schedule.firstSlot(); slot < endSlot; slot += Epochs.LEADER_WINDOW_SLOTS) {
-      if (schedule.leader(slot).isEmpty()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// Returns why a needed schedule is missing or incomplete; empty if there is no such failure. The
