@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -19,13 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// Opens outbound TCP connections over the route that a [Router] selects. Thread-safe. Selecting a
 /// route may block, so only [#webSocket] may be called on an event loop.
@@ -117,25 +114,31 @@ public final class Connector {
     }
   }
 
-  /// Tries each address of the host, with an equal share of the remaining time.
   private static Socket open(String host, int port, long deadlineNs) throws IOException {
-    InetAddress[] addresses;
+    return open(resolve(host), port, deadlineNs);
+  }
+
+  static List<InetAddress> resolve(String host) throws UnknownHostException {
     try {
-      addresses = InetAddress.getAllByName(host);
+      return List.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException _) {
       throw new UnknownHostException("host name " + host + " does not resolve");
     }
+  }
+
+  /// Tries each address, with an equal share of the remaining time.
+  static Socket open(List<InetAddress> addresses, int port, long deadlineNs) throws IOException {
     for (int i = 0; ; i++) {
       var socket = new Socket();
       try {
         socket.setTcpNoDelay(true);
         socket.connect(
-            new InetSocketAddress(addresses[i], port),
-            Math.ceilDiv(remainingMs(deadlineNs), addresses.length - i));
+            new InetSocketAddress(addresses.get(i), port),
+            Math.ceilDiv(remainingMs(deadlineNs), addresses.size() - i));
         return socket;
       } catch (IOException e) {
         socket.close();
-        if (i == addresses.length - 1) {
+        if (i == addresses.size() - 1) {
           throw e;
         }
       }
@@ -193,15 +196,12 @@ public final class Connector {
     }
   }
 
-  /// A new HTTP/1.1 client, for requests from [#request] and for [#webSocket].
+  /// A new HTTP/1.1 client, for requests from [#request] and for [#webSocket]. Like [#connect], it
+  /// tries each address of a name.
   ///
   /// @param usesTls false saves loading the trust store, which takes longer than the first requests
   public HttpClient httpClient(boolean usesTls, Duration connectTimeout) {
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(connectTimeout)
-            .proxy(new Selector());
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(connectTimeout);
     if (!usesTls) {
       try {
         SSLContext withoutTrust = SSLContext.getInstance("TLS");
@@ -211,7 +211,7 @@ public final class Connector {
         throw new IllegalStateException("TLS is not available in this JDK", e);
       }
     }
-    return builder.build();
+    return new RoutedHttpClient(builder, new AddressSelector(this, connectTimeout));
   }
 
   /// Creates a request builder with the proxy's credentials, which the JDK sends only to a proxy.
@@ -243,10 +243,17 @@ public final class Connector {
                 authorization.ifPresent(value -> builder.header("Authorization", value));
                 proxyAuthorization(url)
                     .ifPresent(value -> builder.header(PROXY_AUTHORIZATION, value));
-                WebSocket socket = builder.buildAsync(url, listener).join();
+                AddressSelector.Exchange<WebSocket> handshake =
+                    () -> await(builder.buildAsync(url, listener));
+                WebSocket socket =
+                    http instanceof RoutedHttpClient routed
+                        ? routed.selector().run(url, handshake)
+                        : handshake.run();
                 if (!opened.complete(socket)) {
                   socket.abort();
                 }
+              } catch (IOException | InterruptedException e) {
+                boolean _ = opened.completeExceptionally(new CompletionException(e));
               } catch (RuntimeException e) {
                 boolean _ = opened.completeExceptionally(e);
               }
@@ -254,24 +261,18 @@ public final class Connector {
     return opened;
   }
 
-  private Optional<String> proxyAuthorization(URI url) {
-    return router().route(Target.of(url)).flatMap(HttpProxy::authorization);
+  private static WebSocket await(CompletableFuture<WebSocket> handshake) throws IOException {
+    try {
+      return handshake.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw e;
+    }
   }
 
-  private final class Selector extends ProxySelector {
-    @Override
-    public List<Proxy> select(URI url) {
-      return List.of(
-          router()
-              .route(Target.of(url))
-              .map(proxy -> InetSocketAddress.createUnresolved(proxy.host(), proxy.port()))
-              .map(address -> new Proxy(Proxy.Type.HTTP, address))
-              .orElse(Proxy.NO_PROXY));
-    }
-
-    @Override
-    public void connectFailed(@Nullable URI url, @Nullable SocketAddress proxy, IOException e) {
-      // The request fails with the same exception.
-    }
+  private Optional<String> proxyAuthorization(URI url) {
+    return router().route(Target.of(url)).flatMap(HttpProxy::authorization);
   }
 }

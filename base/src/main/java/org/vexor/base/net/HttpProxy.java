@@ -7,13 +7,22 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// An HTTP/1.1 proxy without TLS. [#toString] omits the credentials.
 ///
 /// @param host resolved for each connection
 /// @param credentials for Basic authentication (RFC 7617)
 public record HttpProxy(String host, int port, Optional<PasswordAuthentication> credentials) {
+  private static final int DEFAULT_PORT = 80;
+
+  /// [URI#getHost] rejects names with an underscore, which are common in Docker Compose.
+  private static final Pattern AUTHORITY =
+      Pattern.compile("(?:(?<user>[^@]*)@)?(?<host>[\\w.-]+|\\[[^]]+])(?::(?<port>\\d{1,5})?)?");
+
   /// Parses `[http://][NAME:PASSWORD@]HOST[:PORT]`.
   ///
   /// @throws IllegalArgumentException if it is invalid; the message continues a sentence that
@@ -26,17 +35,24 @@ public record HttpProxy(String host, int port, Optional<PasswordAuthentication> 
       throw new IllegalArgumentException(
           "is not a valid URL; in a password write @ as %40, / as %2F");
     }
-    if (url.getHost() == null
-        || !"http".equalsIgnoreCase(url.getScheme())
-        || url.getPort() > 0xffff) {
+    if (!"http".equalsIgnoreCase(url.getScheme())) {
+      throw new IllegalArgumentException(
+          "must be an http:// URL; proxies with TLS (https://) and SOCKS proxies are not supported");
+    }
+    Matcher authority = AUTHORITY.matcher(Objects.toString(url.getRawAuthority(), ""));
+    boolean isValid = authority.matches();
+    int port =
+        isValid && authority.group("port") != null
+            ? Integer.parseInt(authority.group("port"))
+            : DEFAULT_PORT;
+    if (!isValid || port > 0xffff) {
       throw new IllegalArgumentException(
           "is not a proxy URL of the form http://[NAME:PASSWORD@]HOST:PORT");
     }
-    Target server = Target.of(url);
     return new HttpProxy(
-        server.host(),
-        server.port(),
-        Optional.ofNullable(url.getRawUserInfo()).map(HttpProxy::decode));
+        new Target(authority.group("host"), port, Target.Kind.HTTP).host(),
+        port,
+        Optional.ofNullable(authority.group("user")).map(HttpProxy::decode));
   }
 
   private static PasswordAuthentication decode(String userInfo) {

@@ -1,6 +1,7 @@
 package org.vexor.base.net;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -42,16 +43,22 @@ public final class LoopbackRelay implements AutoCloseable {
         Socket local = listener.accept()) {
       listener.close();
       local.setTcpNoDelay(true);
-      var _ = Thread.startVirtualThread(() -> copy(local, remote));
-      copy(remote, local);
+      relay(local, local.getInputStream(), remote);
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "the relay has no client", e);
     }
   }
 
-  private static void copy(Socket from, Socket to) {
+  /// Copies in both directions, until either socket is closed.
+  static void relay(Socket local, InputStream localInput, Socket remote) throws IOException {
+    InputStream remoteInput = remote.getInputStream();
+    var _ = Thread.startVirtualThread(() -> copy(localInput, remote));
+    copy(remoteInput, local);
+  }
+
+  private static void copy(InputStream from, Socket to) {
     try (to) {
-      from.getInputStream().transferTo(to.getOutputStream());
+      from.transferTo(to.getOutputStream());
     } catch (IOException e) {
       LOG.log(System.Logger.Level.DEBUG, "the relayed connection ended", e);
     }

@@ -39,6 +39,16 @@ public record Target(String host, int port, Kind kind) {
     return new Target(String.valueOf(url.getHost()), port, isTls ? Kind.STREAM : Kind.HTTP);
   }
 
+  /// Explains why [URI#getHost] is null, as the end of a sentence that starts with the URL's name.
+  /// The explanation does not quote the URL.
+  public static String describeInvalidHost(URI url) {
+    String authority = String.valueOf(url.getRawAuthority());
+    return authority.indexOf('_', authority.lastIndexOf('@') + 1) < 0
+        ? "has no host"
+        : "has an underscore in its host name, which Java does not support in a URL; use the IP"
+            + " address, or an alias without underscores";
+  }
+
   /// Whether the host is `localhost` or a loopback address. Does not resolve names.
   public boolean isLoopback() {
     return LOOPBACK.matcher(host).matches();

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
-import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.Subnet;
 
 /// The proxy environment variables, as curl and Go interpret them. Thread-safe.
 final class ProxyVariables {
@@ -26,10 +27,12 @@ final class ProxyVariables {
             .toList();
   }
 
+  /// The lower-case variable has precedence. An empty variable counts as unset.
   private Optional<String> value(String name) {
-    return Optional.ofNullable(environment.get(name))
-        .or(() -> Optional.ofNullable(environment.get(name.toUpperCase(Locale.ROOT))))
-        .filter(value -> !value.isBlank());
+    return Stream.of(name, name.toUpperCase(Locale.ROOT))
+        .map(spelling -> environment.getOrDefault(spelling, ""))
+        .filter(value -> !value.isBlank())
+        .findFirst();
   }
 
   /// The proxy for a target, unless `NO_PROXY` excludes it.
@@ -64,11 +67,11 @@ final class ProxyVariables {
                     || (each.indexOf('/') > 0 && isInNetwork(host, each)));
   }
 
-  /// Whether `host` is an IP address in a CIDR block.
+  /// Whether `host` is an IP address in a CIDR block, whose host bits are ignored.
   private static boolean isInNetwork(String host, String network) {
     try {
       Endpoint address = Endpoint.of(InetAddress.ofLiteral(host), 0);
-      return Network.parse(network).contains(address.high(), address.low());
+      return Subnet.parse(network).holds(address.high(), address.low());
     } catch (IllegalArgumentException _) {
       return false; // a host name, or not a CIDR block
     }

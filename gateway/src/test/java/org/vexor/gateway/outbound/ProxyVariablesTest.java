@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.URI;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,5 +67,45 @@ final class ProxyVariablesTest {
             .toString();
     assertTrue(refused.contains("ALL_PROXY "), refused);
     assertFalse(refused.contains("sec"), refused);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'https_proxy=,HTTPS_PROXY=upper:1',                       upper:1",
+    "'https_proxy=lower:1,HTTPS_PROXY=upper:1',                lower:1",
+    "'https_proxy=,all_proxy=,ALL_PROXY=all:1',                all:1",
+    "'HTTPS_PROXY=proxy:1,no_proxy=,NO_PROXY=10.0.0.9',        ''",
+    "'HTTPS_PROXY=proxy:1,NO_PROXY=10.0.0.5/24',               ''",
+    "'HTTPS_PROXY=proxy:1,NO_PROXY=10.0.1.5/24',               proxy:1",
+    "'HTTPS_PROXY=http://me:secret@squid_proxy:3128/',         squid_proxy:3128",
+    "'HTTPS_PROXY=squid_proxy',                                squid_proxy:80",
+    "'HTTPS_PROXY=http://[2001:db8::1]:3128',                  [2001:db8::1]:3128"
+  })
+  void selectsTheProxyOfAnEnvironment(String assignments, String proxy) {
+    var variables =
+        new ProxyVariables(
+            Stream.of(assignments.split(","))
+                .map(each -> each.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+    assertEquals(
+        proxy,
+        variables
+            .proxyFor(Target.of(URI.create("https://10.0.0.9")))
+            .map(HttpProxy::toString)
+            .orElse(""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "socks5://h:1, not supported",
+    "https://h:1,  not supported",
+    "h:65536,      of the form",
+    "h:port,       of the form",
+    "a@b@h:1,      of the form"
+  })
+  void explainsWhyAProxyIsRejected(String value, String reason) {
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> HttpProxy.parse(value)).toString();
+    assertTrue(message.contains(reason), message);
   }
 }

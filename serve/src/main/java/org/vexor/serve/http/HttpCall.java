@@ -3,9 +3,13 @@ package org.vexor.serve.http;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// An HTTP request that the server has received, with its complete body.
 public final class HttpCall {
+  /// The scheme and authority of a request target in absolute form (RFC 9112 §3.2.2).
+  private static final Pattern ABSOLUTE_FORM_PREFIX = Pattern.compile("(?i)^https?://[^/?]*/?");
+
   private final String method;
   private final String path;
   private final String query;
@@ -14,7 +18,7 @@ public final class HttpCall {
 
   HttpCall(String method, String uri, HttpHeaders headers, byte[] body) {
     this.method = method;
-    var decoder = new QueryStringDecoder(uri);
+    var decoder = new QueryStringDecoder(ABSOLUTE_FORM_PREFIX.matcher(uri).replaceFirst("/"));
     this.path = decoder.rawPath();
     this.query = decoder.rawQuery();
     this.headers = headers;

@@ -97,6 +97,13 @@ final class HttpPortTest {
   }
 
   @Test
+  void acceptsARequestTargetInAbsoluteForm() throws IOException {
+    String response =
+        exchange("GET http://localhost:1/one?x HTTP/1.1\r\nConnection: close\r\n\r\n");
+    assertTrue(response.matches("(?s)HTTP/1.1 200 .*first"), response);
+  }
+
+  @Test
   void respondsWithErrorStatuses() throws IOException {
     String requestSuffix = " HTTP/1.1\r\nConnection: close\r\n\r\n";
     assertTrue(exchange("GET /else" + requestSuffix).startsWith("HTTP/1.1 404 "));

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.log.ProcessLog;
@@ -68,9 +69,13 @@ public final class ReportOptions {
           "--report-to " + aggregatorUrl + ": expected http://HOST:PORT or https://HOST:PORT");
     }
     try {
+      URI url = URI.create(aggregatorUrl);
+      if (url.getHost() == null) {
+        throw new UserException("--report-to " + url + " " + Target.describeInvalidHost(url));
+      }
       return Optional.of(
           new Uplink.Destination(
-              URI.create(aggregatorUrl),
+              url,
               validatedName(),
               readToken("--report-token", tokenFile),
               Optional.ofNullable(httpProxyAddress).map(ReportOptions::parseHttpProxy)));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.UserException;
@@ -276,7 +277,10 @@ final class StreamOptions implements Validated {
         // Omit the cause, because its message may contain the password.
         throw new UserException(invalidUrlMessage);
       }
-      require(servers.getLast().getHost() != null, invalidUrlMessage);
+      URI server = servers.getLast();
+      require(
+          server.getHost() != null,
+          invalidUrlMessage + "; this one " + Target.describeInvalidHost(server));
     }
     return new NatsConfig(
         servers,

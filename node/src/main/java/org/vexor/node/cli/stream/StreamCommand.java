@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.UserException;
@@ -156,6 +157,9 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       boolean isTls = "https".equals(uri.getScheme());
       if (!isTls && !"http".equals(uri.getScheme())) {
         throw new UserException(invalidUrlMessage);
+      }
+      if (uri.getHost() == null) {
+        throw new UserException("'" + url + "' " + Target.describeInvalidHost(uri));
       }
       return InetSocketAddress.createUnresolved(
           uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
