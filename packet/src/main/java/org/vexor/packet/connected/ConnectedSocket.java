@@ -62,7 +62,8 @@ public final class ConnectedSocket implements AutoCloseable {
 
   /// Copies a datagram into the send buffer, from which [ConnectedSockets#flush] sends it.
   ///
-  /// @return false if the datagram does not fit in 64 KiB or the socket is closed
+  /// @return false if the datagram does not fit in 64 KiB, the socket is closed, or a
+  ///   [PeerHandler#failed] callback has filled the send buffer during a flush
   public boolean send(ByteBuffer payload) {
     return !closed && owner.stage(this, payload);
   }

@@ -57,6 +57,9 @@ public final class ConnectedSockets implements AutoCloseable {
   /// The number of open sockets.
   private final AtomicInteger openCount = new AtomicInteger();
 
+  /// Whether [#flush] is running. It calls [PeerHandler#failed], which may send or flush.
+  private boolean isFlushing;
+
   private boolean isClosed;
 
   /// Creates an empty set of sockets.
@@ -131,7 +134,8 @@ public final class ConnectedSockets implements AutoCloseable {
 
   /// Copies a datagram for the next flush, flushing first if the send buffer is full.
   ///
-  /// @return false if the datagram is too large or the socket was closed during that flush
+  /// @return false if the datagram is too large, the socket was closed during that flush, or the
+  ///   send buffer is full while it is being flushed
   boolean stage(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
     if (length > MAX_MESSAGE_BYTES) {
@@ -139,6 +143,10 @@ public final class ConnectedSockets implements AutoCloseable {
       return false;
     }
     if (!staging.hasRoom(length)) {
+      if (isFlushing) {
+        counters.dropped(DropReason.SEND_REFUSED, 1);
+        return false;
+      }
       int _ = flush();
       if (socket.isClosed()) {
         counters.dropped(DropReason.PORT_CLOSED, 1);
@@ -152,18 +160,25 @@ public final class ConnectedSockets implements AutoCloseable {
     return true;
   }
 
-  /// Sends the staged datagrams, and counts those that cannot be sent as dropped.
+  /// Sends the staged datagrams, and counts those that cannot be sent as dropped. A call from
+  /// [PeerHandler#failed] during a flush returns 0; the running flush sends the handler's
+  /// datagrams.
   ///
   /// @return the number of datagrams that the kernel accepted
   public int flush() {
-    if (staging.isEmpty()) {
+    if (isFlushing || staging.isEmpty()) {
       return 0;
     }
     int sent = 0;
-    // This loop uses an index instead of an iterator: a handler that is notified of a send failure
-    // may send another datagram, which appends to the list.
-    for (int i = 0; i < socketsToFlush.size(); i++) {
-      sent += sender.send(socketsToFlush.get(i));
+    isFlushing = true;
+    try {
+      // This loop uses an index instead of an iterator: a handler that is notified of a send
+      // failure may send another datagram, which appends to the list.
+      for (int i = 0; i < socketsToFlush.size(); i++) {
+        sent += sender.send(socketsToFlush.get(i));
+      }
+    } finally {
+      isFlushing = false;
     }
     socketsToFlush.clear();
     staging.clear();

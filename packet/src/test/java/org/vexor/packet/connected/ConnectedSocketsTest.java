@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -276,5 +279,46 @@ final class ConnectedSocketsTest {
       assertEquals(round, healthy.sent());
     }
     assertTrue(failing.isClosed());
+  }
+
+  /// The handler sends 2,000 datagrams, which is more than the send buffer holds, and flushes.
+  @Test
+  void aFailureHandlerMaySendAndFlush() throws Exception {
+    ConnectedSockets sockets = engine.sockets();
+    ConnectedSocket healthy = sockets.open(peerAddress, handler);
+    var accepted = new AtomicInteger();
+    PeerHandler resending =
+        new PeerHandler() {
+          @Override
+          public void received(ConnectedSocket socket, ByteBuffer payload) {}
+
+          @Override
+          public void failed(ConnectedSocket socket, int errno) {
+            for (int i = 0; i < 2_000; i++) {
+              accepted.addAndGet(healthy.send(ByteBuffer.wrap(new byte[] {9})) ? 1 : 0);
+            }
+            assertEquals(0, sockets.flush());
+          }
+        };
+    DatagramChannel restarted = DatagramChannel.open();
+    restarted.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    var address = (InetSocketAddress) restarted.getLocalAddress();
+    ConnectedSocket failing = sockets.open(Endpoint.of(address), resending);
+    restarted.close();
+    // The closed port answers with ICMP, which fails the next send.
+    assertTrue(failing.send(ByteBuffer.allocate(1)));
+    assertEquals(1, sockets.flush());
+
+    try (var reopened = new DatagramSocket(address)) {
+      reopened.setSoTimeout((int) TIMEOUT.toMillis());
+      assertTrue(failing.send(ByteBuffer.wrap(new byte[] {1, 2, 3})));
+      int sent = sockets.flush();
+      var packet = new DatagramPacket(new byte[16], 16);
+      reopened.receive(packet);
+      assertArrayEquals(new byte[] {1, 2, 3}, Arrays.copyOf(packet.getData(), packet.getLength()));
+      assertTrue(accepted.get() > 0);
+      assertEquals(1 + accepted.get(), sent);
+      assertEquals(2_000 - accepted.get(), sockets.counters().dropped(DropReason.SEND_REFUSED));
+    }
   }
 }
