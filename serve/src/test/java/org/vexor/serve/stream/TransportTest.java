@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GetSlotRequest;
+import org.vexor.proto.GetVersionRequest;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.IsBlockhashValidRequest;
 import org.vexor.proto.PingRequest;
@@ -259,6 +260,8 @@ final class TransportTest {
           geyser
               .subscribeReplayInfo(SubscribeReplayInfoRequest.getDefaultInstance())
               .getFirstAvailable());
+      String version = geyser.getVersion(GetVersionRequest.getDefaultInstance()).getVersion();
+      assertTrue(version.contains("\"version\":\"14.0.0\",\"proto\":\"14.0.0\""), version);
       assertEquals(7, geyser.ping(PingRequest.newBuilder().setCount(7).build()).getCount());
       assertTrue(
           geyser

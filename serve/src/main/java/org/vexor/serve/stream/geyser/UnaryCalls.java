@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.geyser;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.UncheckedExecutionException;
@@ -32,6 +34,7 @@ import org.vexor.proto.PongResponse;
 import org.vexor.proto.SubscribeReplayInfoRequest;
 import org.vexor.proto.SubscribeReplayInfoResponse;
 import org.vexor.serve.stream.history.History;
+import org.vexor.serve.version.BuildInfo;
 import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
@@ -39,6 +42,11 @@ import org.vexor.solana.rpc.RpcException;
 /// Implements the unary (single request, single response) methods of Yellowstone's `geyser.Geyser`
 /// service. They run on virtual threads and may block.
 final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
+  /// The version of yellowstone-grpc-proto that `geyser.proto` is compatible with. `GetVersion`
+  /// also reports it as the server's version, which clients compare with Yellowstone's releases:
+  /// yellowstone-jet requires 1.14.1 or later.
+  private static final String PROTOCOL_VERSION = "14.0.0";
+
   private static final int MAX_CONCURRENT_RPC_CALLS = 8;
 
   /// How long a request may wait for its turn when the maximum number of RPC calls is in progress.
@@ -83,11 +91,14 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
 
   @Override
   public void getVersion(GetVersionRequest request, StreamObserver<GetVersionResponse> observer) {
-    respond(
-        observer,
-        GetVersionResponse.newBuilder()
-            .setVersion("{\"version\":{\"package\":\"vexor\"}}")
-            .build());
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.putObject("version")
+        .put("package", "vexor")
+        .put("version", PROTOCOL_VERSION)
+        .put("proto", PROTOCOL_VERSION)
+        .put("vexor", BuildInfo.CURRENT.version())
+        .put("git", BuildInfo.CURRENT.commit());
+    respond(observer, GetVersionResponse.newBuilder().setVersion(json.toString()).build());
   }
 
   @Override
