@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.send.LandingOptions;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.cluster.AlpenglowGenesis;
 import org.vexor.serve.landing.ClusterLink;
@@ -117,16 +119,15 @@ final class AlpenglowVoteRunner {
       case AlpenglowVoteSender.Outcome.Sent sent -> {
         out.println(
             "%s: sent to %d of %d validators, with %.0f %% of stake"
-                .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
-        if (sent.discovered() < sent.peers()) {
-          out.println(
-              "  " + (sent.peers() - sent.discovered()) + " validators not found in gossip");
-        }
-        sent.closed()
-            .forEach(
-                (reason, count) ->
-                    out.println("  connection closed by " + count + " validators: " + reason));
-        if (sent.closed().containsKey(VotorClose.BANNED)) {
+                .formatted(
+                    vote,
+                    sent.reached(),
+                    sent.reached() + sent.unreached().size(),
+                    sent.stakePercent()));
+        sent.unreached()
+            .forEach(each -> out.println("  not reached: " + each.identity() + describe(each)));
+        if (sent.unreached().stream()
+            .anyMatch(each -> each.close().equals(Optional.of(VotorClose.BANNED)))) {
           out.println(
               "  a validator bans an identity for an invalid vote, or one that conflicts with a vote"
                   + " that the identity sent earlier, for example from Agave; do not repeat it");
@@ -135,5 +136,20 @@ final class AlpenglowVoteRunner {
     }
     out.flush();
     return outcome instanceof AlpenglowVoteSender.Outcome.Sent sent && sent.reached() > 0 ? 0 : 1;
+  }
+
+  private static String describe(AlpenglowVoteSender.Unreached validator) {
+    String reason =
+        validator
+            .close()
+            .map(close -> "connection closed with " + close)
+            .orElse(
+                validator.wasSent()
+                    ? "the vote was sent, but the connection did not stay open to confirm it"
+                    : "no QUIC connection before the timeout");
+    return validator
+        .address()
+        .map(address -> " at " + Endpoint.of(address) + ": " + reason)
+        .orElse(": not found in gossip");
   }
 }

@@ -6,10 +6,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.vexor.packet.EngineOptions;
@@ -18,6 +19,7 @@ import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.message.VotorDatagrams;
@@ -47,14 +49,6 @@ public final class AlpenglowVoteSender {
   /// reached. A validator that rejects a vote is expected to disconnect within this time.
   private static final long REJECTION_WAIT_NS = 1_000_000_000L;
 
-  /// The share of stake that a notarization or skip certificate needs. The sender's own stake
-  /// counts.
-  private static final int QUORUM_PERCENT = 60;
-
-  /// How long to wait for the remaining validators once the stake of the reached validators and the
-  /// sender amounts to [#QUORUM_PERCENT].
-  private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
-
   private final Keypair identity;
   private final BlsSecretKey blsKey;
   private final VoteHistory history;
@@ -72,18 +66,21 @@ public final class AlpenglowVoteSender {
     ///
     /// @param reached the number of validators that kept their connection open after the vote was
     ///   sent
-    /// @param peers the number of other validators in the epoch
-    /// @param discovered the number of other validators that were found in gossip
     /// @param stakePercent the reached validators' percentage of the total stake
-    /// @param closed the number of unreached validators that closed a connection, by reason
-    record Sent(
-        int reached,
-        int peers,
-        int discovered,
-        double stakePercent,
-        Map<VotorClose, Integer> closed)
-        implements Outcome {}
+    /// @param unreached all other validators of the epoch except the sender, by descending stake
+    record Sent(int reached, double stakePercent, List<Unreached> unreached) implements Outcome {}
   }
+
+  /// A validator that is not known to have the vote.
+  ///
+  /// @param address empty if the validator was not found in gossip
+  /// @param close the reason for which the validator last closed a connection
+  /// @param wasSent whether a copy was sent, although the validator did not keep the connection
+  public record Unreached(
+      Pubkey identity,
+      Optional<InetSocketAddress> address,
+      Optional<VotorClose> close,
+      boolean wasSent) {}
 
   /// The number of copies of the vote sent on a peer's current connection, and when the last was
   /// sent.
@@ -110,8 +107,8 @@ public final class AlpenglowVoteSender {
   }
 
   /// Sends the vote, unless it is refused. After sending has begun, returns when every other
-  /// validator has been reached or has banned the sender, three seconds after a quorum has been
-  /// reached, or shortly after the timeout, whichever comes first.
+  /// validator has been reached or has banned the sender, or else shortly after the timeout. No
+  /// share of the stake is enough, because every validator counts votes for itself.
   ///
   /// @param addresses supplies the validators' Alpenglow addresses that are currently known from
   ///   gossip
@@ -151,7 +148,8 @@ public final class AlpenglowVoteSender {
     // Wait for the first connection, so that a vote that cannot be sent is not recorded. Stop early
     // if every validator has banned the sender, which a validator signals by closing the connection
     // right after the handshake.
-    while (dialler.reachable() == 0 && !isSettled(dialler, peers.keySet(), 0)) {
+    while (dialler.reachable() == 0
+        && banned(dialler, peers.keySet()).size() < otherValidatorCount()) {
       if (System.nanoTime() - deadlineNs > 0) {
         break;
       }
@@ -161,8 +159,7 @@ public final class AlpenglowVoteSender {
     }
     if (dialler.reachable() == 0) {
       return new Outcome.Refused(
-          unreachableMessage(peers, countCloseReasons(dialler, peers.keySet()), timeout)
-              + "; the vote was not recorded");
+          unreachableMessage(dialler, peers.keySet(), timeout) + "; the vote was not recorded");
     }
     Admission admission = history.admit(vote);
     if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
@@ -173,87 +170,95 @@ public final class AlpenglowVoteSender {
     }
     byte[] datagram =
         VotorDatagrams.write(vote, blsKey.sign(vote.payload(shredVersion)), shredVersion);
+    return deliver(datagram, dialler, addresses, deadlineNs);
+  }
+
+  private Outcome deliver(
+      byte[] datagram,
+      VotorDialler dialler,
+      Supplier<Map<Pubkey, InetSocketAddress>> addresses,
+      long deadlineNs) {
+    // A validator keeps its last address if its gossip entry expires.
+    Map<Pubkey, InetSocketAddress> peers = new HashMap<>();
     Map<Pubkey, Progress> progressByPeer = new HashMap<>();
+    Set<Pubkey> sent = new HashSet<>();
+    Set<Pubkey> reached = new HashSet<>();
+    Set<Pubkey> banned = new HashSet<>();
     // Extend the deadline, so that a validator that connected at the last moment still gets all
     // copies and has time to reject the vote.
     long endNs = deadlineNs + (COPIES_PER_VALIDATOR + 1) * SEND_INTERVAL_NS + REJECTION_WAIT_NS;
     while (true) {
       long nowNs = System.nanoTime();
-      peers = addresses.get();
-      dialler.peers(peers);
-      progressByPeer.keySet().removeIf(peer -> !dialler.isReachable(peer));
-      Set<Pubkey> reached = new HashSet<>();
-      for (Pubkey peer : peers.keySet()) {
-        Progress peerProgress = progressByPeer.getOrDefault(peer, new Progress(0, nowNs));
-        if (peerProgress.copies() < COPIES_PER_VALIDATOR && dialler.isReachable(peer)) {
+      peers.putAll(addresses.get());
+      // A ban is final, even if it comes late: sending the vote again would renew it.
+      banned.addAll(banned(dialler, peers.keySet()));
+      reached.removeAll(banned);
+      Map<Pubkey, InetSocketAddress> recipients = new HashMap<>(peers);
+      recipients.keySet().removeAll(banned);
+      dialler.peers(recipients);
+      for (Pubkey peer : recipients.keySet()) {
+        Progress progress = progressByPeer.getOrDefault(peer, new Progress(0, nowNs));
+        if (reached.contains(peer) || !dialler.isReachable(peer)) {
+          progressByPeer.remove(peer);
+        } else if (progress.copies() < COPIES_PER_VALIDATOR) {
           dialler.send(peer, datagram);
-          progressByPeer.put(peer, new Progress(peerProgress.copies() + 1, nowNs));
-        } else if (peerProgress.copies() == COPIES_PER_VALIDATOR
-            && nowNs - peerProgress.lastSentNs() >= REJECTION_WAIT_NS) {
+          sent.add(peer);
+          progressByPeer.put(peer, new Progress(progress.copies() + 1, nowNs));
+        } else if (nowNs - progress.lastSentNs() >= REJECTION_WAIT_NS) {
           reached.add(peer);
         }
       }
-      double reachedStakePercent = stakePercent(reached);
-      if (reachedStakePercent + stakePercent(Set.of(identity.publicKey())) >= QUORUM_PERCENT
-          && !reached.isEmpty()
-          && endNs - nowNs > STRAGGLER_WAIT_NS) {
-        endNs = nowNs + STRAGGLER_WAIT_NS;
-      }
-      Set<Pubkey> unreached = new HashSet<>(peers.keySet());
-      unreached.removeAll(reached);
-      if (nowNs - endNs >= 0 || isSettled(dialler, unreached, reached.size())) {
-        return new Outcome.Sent(
-            reached.size(),
-            otherValidatorCount(),
-            peers.size(),
-            reachedStakePercent,
-            countCloseReasons(dialler, unreached));
+      if (nowNs - endNs >= 0 || reached.size() + banned.size() >= otherValidatorCount()) {
+        break;
       }
       LockSupport.parkNanos(SEND_INTERVAL_NS);
     }
+    return new Outcome.Sent(
+        reached.size(),
+        stakePercent(reached),
+        validatorSet.validators().stream()
+            .map(RankedValidator::identity)
+            .filter(peer -> !peer.equals(identity.publicKey()) && !reached.contains(peer))
+            .map(
+                peer ->
+                    new Unreached(
+                        peer,
+                        Optional.ofNullable(peers.get(peer)),
+                        banned.contains(peer)
+                            ? Optional.of(VotorClose.BANNED)
+                            : dialler.lastClose(peer),
+                        sent.contains(peer)))
+            .toList());
   }
 
-  /// Whether every other validator has either been reached or has banned the sender.
-  ///
-  /// @param unreachedPeers the validators that were found in gossip but have not been reached
-  /// @param reachedCount the number of validators that have been reached
-  private boolean isSettled(VotorDialler dialler, Set<Pubkey> unreachedPeers, int reachedCount) {
-    return reachedCount
-            + countCloseReasons(dialler, unreachedPeers).getOrDefault(VotorClose.BANNED, 0)
-        >= otherValidatorCount();
+  private static List<Pubkey> banned(VotorDialler dialler, Set<Pubkey> peers) {
+    return peers.stream()
+        .filter(peer -> dialler.lastClose(peer).equals(Optional.of(VotorClose.BANNED)))
+        .toList();
   }
 
   private int otherValidatorCount() {
     return validatorSet.validators().size() - 1;
   }
 
-  /// Counts the peers that have closed a connection, by the reason of their latest close.
-  private static Map<VotorClose, Integer> countCloseReasons(
-      VotorDialler dialler, Set<Pubkey> peers) {
-    Map<VotorClose, Integer> closeCounts = new TreeMap<>();
-    peers.forEach(
-        peer ->
-            dialler
-                .lastClose(peer)
-                .ifPresent(reason -> closeCounts.merge(reason, 1, Integer::sum)));
-    return closeCounts;
-  }
-
-  private String unreachableMessage(
-      Map<Pubkey, InetSocketAddress> peers,
-      Map<VotorClose, Integer> closeCounts,
-      Duration timeout) {
+  private String unreachableMessage(VotorDialler dialler, Set<Pubkey> peers, Duration timeout) {
     if (peers.isEmpty()) {
       return "gossip found none of the %d other validators within %d s; check --entrypoint, or raise --timeout"
           .formatted(otherValidatorCount(), timeout.toSeconds());
     }
+    List<VotorClose> reasons =
+        peers.stream()
+            .flatMap(peer -> dialler.lastClose(peer).stream())
+            .distinct()
+            .sorted()
+            .toList();
     return "gossip found %d of the %d other validators, but none accepted a QUIC connection: %s"
         .formatted(
             peers.size(),
             otherValidatorCount(),
-            closeCounts.isEmpty()
+            reasons.isEmpty()
                 ? "no response within " + timeout.toSeconds() + " s; check that outbound UDP passes"
-                : "closed with " + closeCounts.keySet());
+                : "closed with " + reasons);
   }
 
   private double stakePercent(Set<Pubkey> validators) {

@@ -13,9 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
@@ -55,17 +58,18 @@ final class AlpenglowVoteSenderTest {
           senderIdentity.publicKey()::equals,
           (_, datagram) -> receivedDatagrams.add(datagram));
 
-  /// Returns the validator set of epoch 0, in which both validators have a stake of 50 and use
-  /// their identity as their vote account.
-  private RankMap createValidatorSet() {
+  /// Returns the validator set of epoch 0, in which all validators have a stake of 50 and use their
+  /// identity as their vote account.
+  private RankMap createValidatorSet(Keypair... moreValidators) {
     List<RankedValidator> validators = new ArrayList<>();
-    for (Keypair identity : List.of(senderIdentity, peerIdentity)) {
+    for (Keypair identity :
+        Stream.concat(Stream.of(senderIdentity, peerIdentity), Stream.of(moreValidators))
+            .toList()) {
       validators.add(
           new RankedValidator(
               identity.publicKey(),
               identity.publicKey(),
-              BlsSecretKey.derive(identity.equals(senderIdentity) ? voter : peerIdentity)
-                  .publicKey(),
+              BlsSecretKey.derive(identity.equals(senderIdentity) ? voter : identity).publicKey(),
               50));
     }
     return RankMap.ordered(0, validators);
@@ -138,9 +142,78 @@ final class AlpenglowVoteSenderTest {
                   return Map.of(peerIdentity.publicKey(), peerServer.localAddress());
                 },
                 TIMEOUT);
-    // Reached: 0 validators; in the set: 1 other; found in gossip: 1; reached stake: 0 %.
-    assertEquals(
-        new AlpenglowVoteSender.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
+    var unreached =
+        new AlpenglowVoteSender.Unreached(
+            peerIdentity.publicKey(),
+            Optional.of(peerServer.localAddress()),
+            Optional.of(VotorClose.BANNED),
+            true);
+    assertEquals(new AlpenglowVoteSender.Outcome.Sent(0, 0, List.of(unreached)), outcome);
+  }
+
+  /// The sender and the first peer have two thirds of the stake. Gossip finds the second peer in
+  /// the 40th lookup after the first one has the vote, and no longer lists the first.
+  @Test
+  void reachesAValidatorThatIsFoundLongAfterAQuorum() throws IOException {
+    Keypair late = Keypair.generate();
+    var lateDatagrams = new LinkedBlockingQueue<byte[]>();
+    var lookups = new AtomicInteger();
+    try (VotorServer lateServer =
+        VotorServer.start(
+            loops,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            late,
+            senderIdentity.publicKey()::equals,
+            (_, datagram) -> lateDatagrams.add(datagram))) {
+      var first = Map.of(peerIdentity.publicKey(), peerServer.localAddress());
+      AlpenglowVoteSender.Outcome outcome =
+          newSender(late)
+              .send(
+                  NOTARIZE_VOTE,
+                  () ->
+                      receivedDatagrams.isEmpty() || lookups.incrementAndGet() < 40
+                          ? first
+                          : Map.of(late.publicKey(), lateServer.localAddress()),
+                  TIMEOUT);
+      assertEquals(new AlpenglowVoteSender.Outcome.Sent(2, 200.0 / 3, List.of()), outcome);
+      assertArrayEquals(receivedDatagrams.peek(), lateDatagrams.peek());
+    }
+  }
+
+  @Test
+  void listsEachValidatorThatWasNotReached() throws IOException {
+    Keypair silent = Keypair.generate();
+    Keypair unknown = Keypair.generate();
+    try (var silentSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      var silentAddress = (InetSocketAddress) silentSocket.getLocalSocketAddress();
+      var peers =
+          Map.of(
+              peerIdentity.publicKey(),
+              peerServer.localAddress(),
+              silent.publicKey(),
+              silentAddress);
+      AlpenglowVoteSender.Outcome.Sent sent =
+          assertInstanceOf(
+              AlpenglowVoteSender.Outcome.Sent.class,
+              newSender(silent, unknown).send(NOTARIZE_VOTE, () -> peers, Duration.ofSeconds(5)));
+      assertEquals(1, sent.reached());
+      assertEquals(
+          Set.of(
+              new AlpenglowVoteSender.Unreached(
+                  silent.publicKey(), Optional.of(silentAddress), Optional.empty(), false),
+              new AlpenglowVoteSender.Unreached(
+                  unknown.publicKey(), Optional.empty(), Optional.empty(), false)),
+          Set.copyOf(sent.unreached()));
+    }
+  }
+
+  private AlpenglowVoteSender newSender(Keypair... moreValidators) {
+    return new AlpenglowVoteSender(
+        senderIdentity,
+        voter,
+        VoteHistory.inMemory(),
+        SHRED_VERSION,
+        createValidatorSet(moreValidators));
   }
 
   @Test
