@@ -41,6 +41,11 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
   }
 
   @Override
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  @Override
   public int execute(String... arguments) {
     currentSettings = Optional.empty();
     String[] allArguments = arguments;

@@ -35,6 +35,16 @@ public final class Settings {
     /// Returns the settings from the configuration file and the environment, or empty if none were
     /// read for this command.
     Optional<Settings> settings();
+
+    /// Returns the environment variables of the command.
+    Map<String, String> environment();
+  }
+
+  /// Returns the environment variables with which `command` is executed.
+  public static Map<String, String> environment(CommandSpec command) {
+    return command.root().commandLine() instanceof Holder holder
+        ? holder.environment()
+        : System.getenv();
   }
 
   private enum Origin {

@@ -78,7 +78,7 @@ public final class SendCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
-    landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(), messages);
+    landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(spec), messages);
     // Print the delivery steps only if there is exactly one transaction and --json is not set.
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1

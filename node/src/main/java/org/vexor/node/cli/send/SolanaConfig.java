@@ -12,7 +12,9 @@ import java.util.stream.IntStream;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Settings;
 import org.vexor.runtime.io.FileFailure;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// The settings of the Solana CLI (`solana config set`), which are the defaults for the RPC URL and
 /// the fee payer. The file is read only when a setting is needed. An unreadable or ambiguous file
@@ -26,8 +28,12 @@ record SolanaConfig(Path directory) {
       Pattern.compile(
           "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
 
-  static SolanaConfig ofCurrentUser() {
-    return new SolanaConfig(Path.of(System.getProperty("user.home", ""), ".config/solana"));
+  /// The configuration in the home directory. As for the Solana CLI, that is `HOME`, or the user's
+  /// entry in `/etc/passwd` if the variable is unset or empty.
+  static SolanaConfig ofCurrentUser(CommandSpec command) {
+    String home = Settings.environment(command).getOrDefault("HOME", "");
+    return new SolanaConfig(
+        Path.of(home.isEmpty() ? System.getProperty("user.home", "") : home, ".config/solana"));
   }
 
   Path file() {

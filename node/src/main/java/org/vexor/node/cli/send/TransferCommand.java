@@ -104,7 +104,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throw new UserException(
           "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
     }
-    SolanaConfig config = SolanaConfig.ofCurrentUser();
+    SolanaConfig config = SolanaConfig.ofCurrentUser(spec);
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
     landingOptions.applyDefaults(config, messages);

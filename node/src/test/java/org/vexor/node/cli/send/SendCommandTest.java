@@ -3,11 +3,14 @@ package org.vexor.node.cli.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gossip.bootstrap.IpEchoServer;
@@ -112,17 +115,26 @@ final class SendCommandTest {
   /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
   @Test
   void requiresACluster(@TempDir Path home) {
-    String originalHome = System.setProperty("user.home", home.toString());
-    CliRun run;
-    try {
-      run =
-          CliRun.of("send", Base64.getEncoder().encodeToString(transfer(Hash.ZERO).toByteArray()));
-    } finally {
-      System.setProperty("user.home", originalHome);
-    }
+    CliRun run = sendWithHome(home);
     assertEquals(2, run.exitCode());
     assertEquals(
         List.of("vexor: no cluster is configured: set --rpc URL or --entrypoint HOST:PORT"),
         run.errLines());
+  }
+
+  @Test
+  void readsTheSolanaCliConfigurationInHome(@TempDir Path home) throws IOException {
+    Path file = Files.createDirectories(home.resolve(".config/solana/cli")).resolve("config.yml");
+    Files.writeString(file, "json_rpc_url: a\njson_rpc_url: b\n");
+    CliRun run = sendWithHome(home);
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("Solana CLI configuration " + file), run.err());
+  }
+
+  private CliRun sendWithHome(Path home) {
+    return CliRun.of(
+        Map.of("HOME", home.toString()),
+        "send",
+        Base64.getEncoder().encodeToString(transfer(Hash.ZERO).toByteArray()));
   }
 }
