@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.Subnet;
 import org.vexor.packet.select.Selection;
@@ -32,6 +32,7 @@ public final class NodeConfig {
   final Optional<SlotLeaders> leaders;
   final Optional<Map<Pubkey, Long>> stakes;
   final Optional<RankMap> rankMap;
+  final OptionalLong rankMapFirstSlot;
   final Selection tvu;
   final PortConfig ports;
   final List<Subnet> tvuSenders;
@@ -63,6 +64,7 @@ public final class NodeConfig {
     leaders = builder.leaders;
     stakes = builder.stakes;
     rankMap = builder.rankMap;
+    rankMapFirstSlot = builder.rankMapFirstSlot;
     tvu = builder.tvu;
     ports = builder.ports;
     tvuSenders = builder.tvuSenders;
@@ -126,6 +128,7 @@ public final class NodeConfig {
     private Optional<SlotLeaders> leaders = Optional.empty();
     private Optional<Map<Pubkey, Long>> stakes = Optional.empty();
     private Optional<RankMap> rankMap = Optional.empty();
+    private OptionalLong rankMapFirstSlot = OptionalLong.empty();
     private Selection tvu = Selection.automatic(Endpoint.parse("0.0.0.0:9004"));
     private PortConfig ports = PortConfig.DEFAULT;
     private List<Subnet> tvuSenders = List.of();
@@ -166,7 +169,7 @@ public final class NodeConfig {
       return cluster(
           new ClusterConfig(
               cluster.entrypoints(),
-              Stream.of(urls).map(RpcUrl::parse).toList(),
+              RpcUrl.parseAll(List.of(urls)),
               cluster.genesis(),
               cluster.gossipBind()));
     }
@@ -215,6 +218,12 @@ public final class NodeConfig {
     /// The validator set of one epoch.
     public Builder rankMap(RankMap value) {
       rankMap = Optional.of(value);
+      return this;
+    }
+
+    /// The first slot of the epoch of [#rankMap], if there is no RPC node. Default: as on mainnet.
+    public Builder rankMapFirstSlot(long slot) {
+      rankMapFirstSlot = OptionalLong.of(slot);
       return this;
     }
 

@@ -151,7 +151,7 @@ public final class NodeContext {
 
   /// The validator sets that certificates are verified against.
   public RankSource ranks() {
-    return RankSource.of(config.rankMap, epochs());
+    return RankSource.of(config.rankMap, config.rankMapFirstSlot, epochs());
   }
 
   /// A new RPC client, closed with the node; empty without an RPC node. All clients share the rate

@@ -14,7 +14,7 @@ public record Epochs(long slotsPerEpoch, boolean warmUp) {
   /// The number of consecutive slots with the same leader.
   public static final int LEADER_WINDOW_SLOTS = 4;
 
-  /// The schedule of mainnet, testnet and devnet.
+  /// The schedule of mainnet and devnet. Testnet has the same epoch length, but with warm-up.
   public static final Epochs PUBLIC_CLUSTERS = new Epochs(432_000, false);
 
   /// @throws IllegalArgumentException if `slotsPerEpoch` is out of range

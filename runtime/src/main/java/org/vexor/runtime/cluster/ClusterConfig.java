@@ -32,7 +32,7 @@ public record ClusterConfig(
   public ClusterConfig withDefaults(PublicCluster preset) {
     return new ClusterConfig(
         entrypoints.isEmpty() ? preset.entrypoints() : entrypoints,
-        rpc.isEmpty() ? List.of(RpcUrl.parse(preset.moniker())) : rpc,
+        rpc.isEmpty() ? RpcUrl.parseAll(List.of(preset.moniker())) : rpc,
         Optional.of(genesis.orElseGet(preset::genesis)),
         gossipBind);
   }

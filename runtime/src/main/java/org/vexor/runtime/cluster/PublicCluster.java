@@ -2,6 +2,7 @@ package org.vexor.runtime.cluster;
 
 import java.util.Locale;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.vexor.solana.Hash;
 
 /// The public clusters (docs.anza.xyz/clusters/available).
@@ -24,10 +25,13 @@ public enum PublicCluster {
   }
 
   Entrypoints entrypoints() {
-    return new Entrypoints(
+    Stream<String> numbered =
         IntStream.rangeClosed(1, entrypointCount)
-            .mapToObj(i -> "entrypoint%s.%s.solana.com:8001".formatted(i == 1 ? "" : i, moniker()))
-            .toList());
+            .mapToObj(i -> "entrypoint%s.%s.solana.com:8001".formatted(i == 1 ? "" : i, moniker()));
+    // Mainnet also has an entrypoint under its newer name (solana.com/docs/references/clusters).
+    Stream<String> fallback =
+        this == MAINNET_BETA ? Stream.of("entrypoint.mainnet.solana.com:8001") : Stream.empty();
+    return new Entrypoints(Stream.concat(numbered, fallback).toList());
   }
 
   Hash genesis() {

@@ -1,6 +1,7 @@
 package org.vexor.runtime.finality;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.solana.Epochs;
@@ -16,17 +17,32 @@ public interface RankSource extends LongFunction<Optional<RankMap>> {
   /// Returns a source that uses the file's validator set for its epoch, and the RPC node's for all
   /// others.
   static RankSource of(Optional<RankMap> file, Optional<EpochFollower> rpc) {
+    return of(file, OptionalLong.empty(), rpc);
+  }
+
+  /// Like [#of(Optional, Optional)], for a cluster whose epoch schedule may differ from mainnet's.
+  ///
+  /// @param firstSlot the first slot of the file's epoch; used only without an RPC node
+  static RankSource of(
+      Optional<RankMap> file, OptionalLong firstSlot, Optional<EpochFollower> rpc) {
     return new RankSource() {
       @Override
       public Optional<RankMap> apply(long slot) {
-        // Without the epoch schedule only an upper bound is known: no cluster has longer epochs
-        // than the public ones.
-        return file.filter(
-                map ->
-                    rpc.isPresent()
-                        ? rpc.get().epochs().epoch(slot) == map.epoch()
-                        : Epochs.PUBLIC_CLUSTERS.epoch(slot) <= map.epoch())
+        return file.filter(map -> covers(map.epoch(), slot))
             .or(() -> rpc.flatMap(follower -> follower.ranks(slot)));
+      }
+
+      private boolean covers(long epoch, long slot) {
+        if (rpc.isPresent()) {
+          return rpc.get().epochs().epoch(slot) == epoch;
+        }
+        // Without the epoch schedule only an upper bound is known: no cluster has longer epochs
+        // than mainnet.
+        Epochs mainnet = Epochs.PUBLIC_CLUSTERS;
+        return firstSlot.isPresent()
+            ? slot >= firstSlot.getAsLong()
+                && slot - firstSlot.getAsLong() < mainnet.slotsPerEpoch()
+            : mainnet.epoch(slot) <= epoch;
       }
 
       @Override

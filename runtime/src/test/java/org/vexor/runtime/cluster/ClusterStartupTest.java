@@ -121,7 +121,10 @@ final class ClusterStartupTest {
         List.of(
             "entrypoint.mainnet-beta.solana.com:8001", "entrypoint2.mainnet-beta.solana.com:8001"),
         preset.entrypoints().names().subList(0, 2));
-    assertEquals("[https://api.mainnet-beta.solana.com]", preset.rpc().toString());
+    assertEquals("entrypoint.mainnet.solana.com:8001", preset.entrypoints().names().getLast());
+    assertEquals(
+        "[https://api.mainnet-beta.solana.com, https://api.mainnet.solana.com]",
+        preset.rpc().toString());
     assertEquals(preset, preset.withDefaults(PublicCluster.DEVNET));
     assertEquals(9001, preset.gossip(Endpoint.parse("0.0.0.0:9004")).port());
   }

@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsSecretKey;
@@ -327,6 +328,17 @@ final class FinalityTrackerTest {
     RankSource file = RankSource.of(Optional.of(ranks), Optional.empty());
     assertEquals(Optional.of(ranks), file.apply(431_999));
     assertEquals(Optional.empty(), file.apply(432_000));
+  }
+
+  @Test
+  void aRankMapFileCoversOneEpochFromItsFirstSlot() {
+    long first = new Epochs(432_000, true).firstSlot(14);
+    RankSource file = RankSource.of(Optional.of(ranks), OptionalLong.of(first), Optional.empty());
+    assertEquals(
+        List.of(false, true, true, false),
+        LongStream.of(524_255, 524_256, 956_255, 956_256)
+            .mapToObj(slot -> file.apply(slot).isPresent())
+            .toList());
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.vexor.base.net.Target;
 
 /// The URL of a JSON-RPC endpoint. It may contain API keys: [#toString] redacts them and is safe to
 /// log, while [#uri] and [#authorization] are only for requests.
@@ -19,10 +21,14 @@ public final class RpcUrl {
   /// The cluster monikers of `solana config set --url`.
   private static final Map<String, String> CLUSTERS =
       Map.of(
+          "mainnet", "https://api.mainnet-beta.solana.com",
           "mainnet-beta", "https://api.mainnet-beta.solana.com",
           "testnet", "https://api.testnet.solana.com",
           "devnet", "https://api.devnet.solana.com",
           "localhost", "http://127.0.0.1:8899");
+
+  /// The endpoint under mainnet's newer name (solana.com/docs/references/clusters).
+  private static final String MAINNET_FALLBACK = "https://api.mainnet.solana.com";
 
   /// Path segments of this length are treated as keys. Names such as `v2` and `solana-mainnet` are
   /// shorter.
@@ -39,8 +45,8 @@ public final class RpcUrl {
     this.authorization = authorization;
   }
 
-  /// Parses an `http` or `https` URL, HOST:PORT, or a cluster moniker (`mainnet-beta`, `testnet`,
-  /// `devnet`, `localhost`, or its first letter).
+  /// Parses an `http` or `https` URL, HOST:PORT, or a cluster moniker (`mainnet`, `mainnet-beta`,
+  /// `testnet`, `devnet`, `localhost`, or its first letter).
   ///
   /// @throws IllegalArgumentException with a message that contains no secrets
   public static RpcUrl parse(String text) {
@@ -58,6 +64,16 @@ public final class RpcUrl {
     }
   }
 
+  /// Parses each text as [#parse] does, and keeps the order. If one is a moniker of mainnet, that
+  /// cluster's second public endpoint is appended for failover.
+  public static List<RpcUrl> parseAll(List<String> texts) {
+    boolean namesMainnet =
+        texts.stream().anyMatch(text -> text.strip().matches("m(ainnet(-beta)?)?"));
+    return Stream.concat(texts.stream(), Stream.of(MAINNET_FALLBACK).filter(_ -> namesMainnet))
+        .map(RpcUrl::parse)
+        .toList();
+  }
+
   /// Wraps a URI.
   ///
   /// @throws IllegalArgumentException if its scheme is not http or https, or it has no host
@@ -67,7 +83,8 @@ public final class RpcUrl {
       throw new IllegalArgumentException("RPC URL " + shown(url) + " must use http or https");
     }
     if (url.getHost() == null) {
-      throw new IllegalArgumentException("RPC URL " + shown(url) + " has no host");
+      throw new IllegalArgumentException(
+          "RPC URL " + shown(url) + " " + Target.describeInvalidHost(url));
     }
     Optional<String> authorization =
         Optional.ofNullable(url.getUserInfo())

@@ -3,7 +3,9 @@ package org.vexor.solana.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,5 +62,23 @@ final class RpcUrlTest {
     assertEquals("https://rpc.example.com/x?a=b", url.uri().toString());
     assertEquals("wss://rpc.example.com/x?a=b", url.webSocket().toString());
     assertEquals("ws://h:8900", RpcUrl.parse("h:8899").webSocket().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"m", "mainnet", "mainnet-beta"})
+  void appendsTheFallbackOfMainnet(String moniker) {
+    assertEquals(
+        "[https://api.mainnet-beta.solana.com, http://node:1, https://api.mainnet.solana.com]",
+        RpcUrl.parseAll(List.of(moniker, "node:1")).toString());
+    assertEquals("[http://mainnet:1]", RpcUrl.parseAll(List.of("mainnet:1")).toString());
+  }
+
+  @Test
+  void explainsAnUnderscoreInTheHostName() {
+    String message =
+        assertThrows(
+                IllegalArgumentException.class, () -> RpcUrl.parse("http://u:secret@rpc_node:8899"))
+            .toString();
+    assertTrue(message.contains("underscore") && !message.contains("secret"), message);
   }
 }

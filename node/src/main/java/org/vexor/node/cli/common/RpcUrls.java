@@ -1,7 +1,6 @@
 package org.vexor.node.cli.common;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
@@ -19,14 +18,10 @@ public final class RpcUrls {
   ///
   /// @throws UserException if a URL is malformed
   public static List<RpcUrl> parse(List<String> urlStrings) throws UserException {
-    List<RpcUrl> urls = new ArrayList<>();
-    for (String text : urlStrings) {
-      try {
-        urls.add(RpcUrl.parse(text));
-      } catch (IllegalArgumentException e) {
-        throw new UserException("--rpc: " + e.getMessage(), e);
-      }
+    try {
+      return RpcUrl.parseAll(urlStrings);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--rpc: " + e.getMessage(), e);
     }
-    return urls;
   }
 }

@@ -18,7 +18,7 @@ public final class ClusterAccessOptions {
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "Public cluster: mainnet-beta, testnet or devnet. Sets the defaults of --entrypoint,"
+          "Public cluster: mainnet (or mainnet-beta), testnet or devnet. Sets the defaults of --entrypoint,"
               + " --rpc and --expected-genesis-hash")
   private @Nullable String publicClusterName;
 
@@ -41,7 +41,7 @@ public final class ClusterAccessOptions {
       names = {"--rpc", "-u", "--url"},
       paramLabel = "URL",
       description =
-          "RPC node for leader schedules, stakes and validator sets: a URL, or mainnet-beta, testnet, devnet or localhost. Repeat the option for failover")
+          "RPC node for leader schedules, stakes and validator sets: a URL, or mainnet, testnet, devnet or localhost. Repeat the option for failover")
   private List<String> rpcUrls = List.of();
 
   @Option(
@@ -79,7 +79,11 @@ public final class ClusterAccessOptions {
         ? config
         : config.withDefaults(
             BackendOptions.parseChoice(
-                "--cluster", publicClusterName, PublicCluster.values(), PublicCluster::moniker));
+                "--cluster",
+                publicClusterName.replaceFirst(
+                    "(?i)^mainnet$", PublicCluster.MAINNET_BETA.moniker()),
+                PublicCluster.values(),
+                PublicCluster::moniker));
   }
 
   private Optional<Hash> parseGenesisHash() throws UserException {

@@ -22,6 +22,14 @@ final class FinalityOptions {
               + " getVatActiveSetRankMap (default: fetched from --rpc)")
   private @Nullable Path rankMapFile;
 
+  @Option(
+      names = "--rank-map-first-slot",
+      paramLabel = "SLOT",
+      description =
+          "First slot of the epoch of --rank-map. Needed without --rpc on testnet, whose epoch"
+              + " schedule differs from mainnet's (default: from --rpc, or else as on mainnet)")
+  private @Nullable Long rankMapFirstSlot;
+
   /// The UDP address on which the node receives the votes and certificates of Votor, Alpenglow's
   /// voting protocol. A validator sends them to an unstaked node only if its operator has listed
   /// that node's identity as a peer (Agave: `--votor-peer-overrides`).
@@ -35,6 +43,16 @@ final class FinalityOptions {
   void configure(NodeConfig.Builder node) throws UserException {
     if (votorBindAddress != null) {
       node.votor(GossipNodeOptions.endpoint("--votor-bind", votorBindAddress));
+    }
+    if (rankMapFirstSlot != null) {
+      if (rankMapFile == null) {
+        throw new UserException("--rank-map-first-slot needs --rank-map FILE");
+      }
+      if (rankMapFirstSlot < 0) {
+        throw new UserException(
+            "--rank-map-first-slot " + rankMapFirstSlot + ": must not be negative");
+      }
+      node.rankMapFirstSlot(rankMapFirstSlot);
     }
     if (rankMapFile == null) {
       return;

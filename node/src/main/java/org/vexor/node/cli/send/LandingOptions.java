@@ -60,7 +60,7 @@ public final class LandingOptions {
       names = {"--rpc", "-u", "--url"},
       paramLabel = "URL",
       description =
-          "RPC node for the leader schedule and transaction status: a URL, mainnet-beta, testnet, devnet or localhost. Repeat it for failover")
+          "RPC node for the leader schedule and transaction status: a URL, mainnet, testnet, devnet or localhost. Repeat it for failover")
   private List<String> rpcUrls = List.of();
 
   @Option(
