@@ -57,6 +57,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jazzer.version>0.26.0</jazzer.version>
     <jctools.version>4.0.5</jctools.version>
     <jmh.version>1.37</jmh.version>
@@ -72,6 +73,8 @@
     <netty.testsuite.version>4.2.17.Final</netty.testsuite.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest.junit.version>1.2.3</pitest.junit.version>
     <protobuf.version>4.36.2</protobuf.version>
     <sava.version>24.23.3</sava.version>
     <xz.version>1.10</xz.version>
@@ -80,6 +83,8 @@
 
     <!-- JVM options of the tests. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
+    <!-- Set by the profile "coverage". -->
+    <vexor.coverage.agent/>
     <!-- The Automatic-Module-Name; each library overrides it. -->
     <module.name>org.vexor</module.name>
     <format.mode>check</format.mode>
@@ -472,7 +477,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${vexor.jvm.arguments} -Xmx3g</argLine>
+            <argLine>${vexor.jvm.arguments} -Xmx3g @{vexor.coverage.agent}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- A hanging test fails with a thread dump instead of blocking the build. -->
@@ -715,6 +720,85 @@
                   <!-- A pooled thread that starts inside a lab's network namespace stays there. -->
                   <reuseForks>false</reuseForks>
                   <rerunFailingTestsCount>1</rerunFailingTestsCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Writes target/site/jacoco in each module. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>vexor.coverage.agent</propertyName>
+                  <includes>
+                    <include>org.vexor.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For build-tools/mutate, which selects the classes and tests. -->
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest.junit.version}</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <!-- The modules that the selected one depends on have no target classes. -->
+                  <failWhenNoMutations>false</failWhenNoMutations>
+                  <parseSurefireConfig>false</parseSurefireConfig>
+                  <parseSurefireArgLine>false</parseSurefireArgLine>
+                  <argLine>${vexor.jvm.arguments} -ea -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+                  <jvmArgs>
+                    <jvmArg>-Dbasedir=${project.basedir}</jvmArg>
+                    <jvmArg>-Dvexor.fixtures=${vexor.fixtures}</jvmArg>
+                    <jvmArg>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/testkit/src/main/resources/logging.properties</jvmArg>
+                  </jvmArgs>
+                  <timeoutConstant>10000</timeoutConstant>
+                  <outputFormats>
+                    <outputFormat>HTML</outputFormat>
+                    <outputFormat>XML</outputFormat>
+                  </outputFormats>
                 </configuration>
               </execution>
             </executions>
