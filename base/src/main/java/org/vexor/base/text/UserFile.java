@@ -8,7 +8,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// The reader of every file that a user saves, with a size limit for each kind. Text is UTF-8, or
@@ -64,6 +68,19 @@ public enum UserFile {
       throw new IllegalArgumentException(
           "too large: exceeds the maximum of " + limit() + "; check the path");
     }
+  }
+
+  /// Describes a file error without the file's name, such as "no such file". The JDK's message is
+  /// often only the path.
+  public static String reason(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "no such file";
+      case AccessDeniedException _ -> "permission denied";
+      case FileAlreadyExistsException _ -> "file exists";
+      case FileSystemException system when system.getReason() != null ->
+          String.valueOf(system.getReason());
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   /// Decodes text. The result has `\n` line endings and no byte-order marks.

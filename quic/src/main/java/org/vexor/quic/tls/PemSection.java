@@ -2,8 +2,6 @@ package org.vexor.quic.tls;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -61,16 +59,7 @@ record PemSection(String label, boolean encrypted, String text) {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + " is " + e.getMessage(), e);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file + ": " + reason(e), e);
+      throw new UncheckedIOException("cannot read " + file + ": " + UserFile.reason(e), e);
     }
-  }
-
-  /// Describes an I/O failure. The message of some exceptions consists only of the file name.
-  private static String reason(IOException e) {
-    return switch (e) {
-      case NoSuchFileException _ -> "no such file";
-      case AccessDeniedException _ -> "permission denied";
-      default -> String.valueOf(e.getMessage());
-    };
   }
 }

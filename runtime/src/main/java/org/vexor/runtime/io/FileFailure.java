@@ -1,11 +1,9 @@
 package org.vexor.runtime.io;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.util.Locale;
+import org.vexor.base.text.UserFile;
 
 /// Describes file errors, for which the JDK's message is often only the path.
 public final class FileFailure {
@@ -13,14 +11,7 @@ public final class FileFailure {
 
   /// The cause without the file's name, such as "no such file".
   public static String why(IOException failure) {
-    return switch (failure) {
-      case NoSuchFileException _ -> "no such file";
-      case AccessDeniedException _ -> "permission denied";
-      case FileAlreadyExistsException _ -> "file exists";
-      case FileSystemException system when system.getReason() != null ->
-          String.valueOf(system.getReason());
-      default -> String.valueOf(failure.getMessage());
-    };
+    return UserFile.reason(failure);
   }
 
   /// The message of a failure. If it ends with the bare path of a `FileSystemException` among its

@@ -44,7 +44,22 @@ public final class TpuClient {
   /// Returns a [LeaderSource] that supplies the TPU addresses of the leaders that `tracker`
   /// currently selects.
   public static LeaderSource leaders(LeaderTracker tracker, LongSupplier clockNs) {
-    return () -> toTpuTargets(tracker.plan(clockNs.getAsLong()).targets());
+    return new LeaderSource() {
+      @Override
+      public List<TpuTarget> leaders() {
+        return toTpuTargets(tracker.plan(clockNs.getAsLong()).targets());
+      }
+
+      @Override
+      public boolean allows(TpuTarget target) {
+        return tracker.allows(target.identity(), target.address());
+      }
+
+      @Override
+      public boolean isWaiting() {
+        return tracker.isWaitingForAllowedLeader(clockNs.getAsLong());
+      }
+    };
   }
 
   private static List<TpuTarget> toTpuTargets(List<PlannedLeader> leaders) {

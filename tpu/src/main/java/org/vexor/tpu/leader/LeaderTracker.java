@@ -2,6 +2,7 @@ package org.vexor.tpu.leader;
 
 import static org.vexor.solana.Epochs.LEADER_WINDOW_SLOTS;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +22,20 @@ public final class LeaderTracker {
   /// A slot that stands still for longer than this is reported. Skipped slots explain less.
   private static final long STALL_NS = 10_000_000_000L;
 
+  /// Once a leader has been excluded, only leaders whose window starts within this many slots are
+  /// sent to. Agave discards transactions that arrive 20 or more slots before its window
+  /// (`HOLD_TRANSACTIONS_SLOT_OFFSET`).
+  private static final long HOLD_SLOTS = 16;
+
+  /// How far ahead the next allowed leader is searched for.
+  private static final long LOOKAHEAD_SLOTS = 1_024;
+
   private final SlotClock clock;
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final LeaderContacts contacts;
   private final FanOut fanOut;
   private final LeaderFilter filter;
+  private final SharedAddresses sharedAddresses;
 
   /// Creates a tracker that looks up leaders in a [ScheduleBook].
   public LeaderTracker(
@@ -54,6 +64,7 @@ public final class LeaderTracker {
       FanOut fanOut,
       LeaderFilter filter) {
     this.filter = filter;
+    this.sharedAddresses = new SharedAddresses(leaderOfSlot, contacts);
     this.clock = clock;
     this.leaderOfSlot = leaderOfSlot;
     this.contacts = contacts;
@@ -66,7 +77,28 @@ public final class LeaderTracker {
     if (estimate.isEmpty()) {
       return new LeaderPlan(estimate, List.of(), List.of(), List.of(new Trouble.NoSlot()));
     }
+    if (isFiltering()) {
+      sharedAddresses.refresh(estimate.get().slot(), nowNs);
+    }
     return plan(estimate.get());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only the constant is known to allow every leader.
+  private boolean isFiltering() {
+    return filter != LeaderFilter.ALL;
+  }
+
+  /// Returns whether a leader may receive transactions at `tpu`: the filter allows it, and allows
+  /// every leader around the slot of the latest [#plan] that has the same address. Does not block.
+  public boolean allows(Pubkey leader, InetSocketAddress tpu) {
+    return filter.allows(leader) && sharedAddresses.allAllowed(tpu, filter);
+  }
+
+  /// Returns whether the filter excludes all current leaders, and the next allowed one is so far
+  /// ahead that it would discard a transaction.
+  public boolean isWaitingForAllowedLeader(long nowNs) {
+    return isFiltering()
+        && plan(nowNs).troubles().stream().anyMatch(Trouble.Excluded.class::isInstance);
   }
 
   private LeaderPlan plan(SlotEstimate estimate) {
@@ -90,8 +122,20 @@ public final class LeaderTracker {
     }
     long nextWindowStart = Epochs.leaderWindowStart(latestWithOverlap) + LEADER_WINDOW_SLOTS;
     for (int i = 0; i < MAX_WINDOWS && builder.targets.size() < fanOut.leaders(); i++) {
+      if (builder.hasExcluded && nextWindowStart > estimate.slot() + HOLD_SLOTS) {
+        break;
+      }
       builder.addTarget(nextWindowStart);
       nextWindowStart += LEADER_WINDOW_SLOTS;
+    }
+    if (builder.hasExcluded && builder.targets.isEmpty()) {
+      while (builder.targets.isEmpty() && nextWindowStart <= estimate.slot() + LOOKAHEAD_SLOTS) {
+        builder.addTarget(nextWindowStart);
+        nextWindowStart += LEADER_WINDOW_SLOTS;
+      }
+      builder.troubles.add(
+          new Trouble.Excluded(
+              builder.targets.values().stream().mapToLong(PlannedLeader::slot).findFirst()));
     }
     for (int i = 0; i < fanOut.warmWindows(); i++) {
       builder.addWarmLeader(nextWindowStart);
@@ -111,6 +155,7 @@ public final class LeaderTracker {
     private final List<Trouble> troubles = new ArrayList<>();
     private final long lastNeededSlot;
     private boolean isMissingScheduleReported;
+    private boolean hasExcluded;
 
     /// Creates an empty builder.
     ///
@@ -139,15 +184,23 @@ public final class LeaderTracker {
         return;
       }
       Pubkey identity = leader.get();
-      if (targets.containsKey(identity) || warm.containsKey(identity) || !filter.allows(identity)) {
+      if (targets.containsKey(identity) || warm.containsKey(identity)) {
         return;
       }
-      contacts
-          .contact(identity)
-          .filter(LeaderContact::isReachable)
-          .ifPresentOrElse(
-              contact -> selected.put(identity, new PlannedLeader(slot, contact)),
-              () -> unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot)));
+      if (!filter.allows(identity)) {
+        hasExcluded = true;
+        return;
+      }
+      Optional<LeaderContact> contact =
+          contacts.contact(identity).filter(LeaderContact::isReachable);
+      if (contact.isEmpty()) {
+        unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot));
+      } else if (contact.get().tpu().filter(tpu -> !allows(identity, tpu)).isPresent()) {
+        hasExcluded = true;
+        unreachable.putIfAbsent(identity, new Trouble.SharedAddress(identity));
+      } else {
+        selected.put(identity, new PlannedLeader(slot, contact.get()));
+      }
     }
 
     LeaderPlan build(SlotEstimate estimate) {

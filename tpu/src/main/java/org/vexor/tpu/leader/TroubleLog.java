@@ -57,6 +57,8 @@ public final class TroubleLog {
       case Trouble.NoSlot() -> "slot";
       case Trouble.Coasting(long ageNs) -> "coasting";
       case Trouble.Stalled _ -> "stalled";
+      case Trouble.Excluded(var nextAllowedSlot) -> "excluded" + nextAllowedSlot.isPresent();
+      case Trouble.SharedAddress(var leader) -> "shared" + leader;
       case Trouble.NoAnswer(String why) -> "answer" + RPC_URL.matcher(why).replaceFirst("$1");
       case Trouble.NoFeed(String why) -> "feed";
       case Trouble.NoSchedule(long slot) -> "schedule";

@@ -8,8 +8,9 @@
 ///
 /// A slot estimate has a lower and an upper bound, which move apart while no source reports a new
 /// slot. A [LeaderPlan] uses whatever is still known, and lists what is missing. Times are
-/// nanoseconds of one monotonic clock. Only [ScheduleKeeper], [ScheduleSource] and [RpcFollower]
-/// block. Entry type: [LeaderTracker].
+/// nanoseconds of one monotonic clock. Only [ScheduleKeeper], [ScheduleSource], [RpcFollower] and
+/// opening a [LeaderList] block. A [LeaderFilter] restricts the leaders. Entry type:
+/// [LeaderTracker].
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.leader;

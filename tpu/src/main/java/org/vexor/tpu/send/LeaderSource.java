@@ -12,4 +12,16 @@ public interface LeaderSource {
 
   /// Distinct leaders in order of preference; empty while none is known.
   List<TpuTarget> leaders();
+
+  /// Whether `target` may receive transactions. The sender asks immediately before each write, in
+  /// addition to [SenderOptions#leaderFilter], so this must not block.
+  default boolean allows(TpuTarget target) {
+    return true;
+  }
+
+  /// Whether the next leader is so far ahead that it would discard a transaction. The sender then
+  /// accepts transactions but holds them back, without using up their retries.
+  default boolean isWaiting() {
+    return false;
+  }
 }

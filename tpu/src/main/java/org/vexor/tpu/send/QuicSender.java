@@ -34,6 +34,9 @@ public final class QuicSender implements TransactionSender {
   /// Scheduled resends, earliest first.
   private final Queue<Resend> resends = new ConcurrentLinkedQueue<>();
 
+  /// The transactions whose next round is held back while [LeaderSource#isWaiting].
+  private final Queue<PendingTransaction> held = new ConcurrentLinkedQueue<>();
+
   /// The number of ticks so far. Accessed only by [#tick], which never runs concurrently.
   private int tickCount;
 
@@ -53,7 +56,7 @@ public final class QuicSender implements TransactionSender {
     this.leaders = leaders;
     this.timer = timer;
     this.pendingTable = new PendingTable(options.pending(), listener);
-    this.targetQueues = new TargetQueues(pendingTable, options, timer::nowNs);
+    this.targetQueues = new TargetQueues(pendingTable, options, leaders, timer::nowNs);
     this.cache =
         new ConnectionCache(
             connector,
@@ -115,7 +118,12 @@ public final class QuicSender implements TransactionSender {
     long nowNs = timer.nowNs();
     var pending = new PendingTransaction(request, nowNs, isOneShot);
     Submission submission = pendingTable.add(pending);
-    if (submission == Submission.ACCEPTED) {
+    if (submission != Submission.ACCEPTED) {
+      return submission;
+    }
+    if (request.targets().isEmpty() && leaders.isWaiting()) {
+      held.add(pending);
+    } else {
       sendRound(pending, targets, nowNs);
     }
     return submission;
@@ -158,6 +166,10 @@ public final class QuicSender implements TransactionSender {
       onResendDue(nextResend.pending(), nowNs);
       nextResend = resends.peek();
     }
+    if (!held.isEmpty()) {
+      List<TpuTarget> targets = leaders.isWaiting() ? List.of() : leaders.leaders();
+      held.removeIf(pending -> release(pending, targets, nowNs));
+    }
     tickCount++;
     boolean isScanDue = tickCount % IDLE_SCAN_TICKS == 0;
     if (isScanDue || pendingTable.size() > 0) {
@@ -173,17 +185,36 @@ public final class QuicSender implements TransactionSender {
   /// the next round of attempts. The round is empty if the transaction is paused or has no retries
   /// left.
   private void onResendDue(PendingTransaction pending, long nowNs) {
-    if (pending.hasEnded()) {
+    if (endIfTimedOut(pending, nowNs)) {
       return;
     }
+    if (!pending.takeRetry()) {
+      sendRound(pending, List.of(), nowNs);
+    } else if (leaders.isWaiting()) {
+      held.add(pending);
+    } else {
+      sendRound(pending, currentLeadersOr(pending.request().targets()), nowNs);
+    }
+  }
+
+  /// Starts the round of a held transaction if there are targets. Returns false if it stays held.
+  private boolean release(PendingTransaction pending, List<TpuTarget> targets, long nowNs) {
+    if (endIfTimedOut(pending, nowNs)) {
+      return true;
+    }
+    if (targets.isEmpty() || pending.isEndedOrPaused()) {
+      return false;
+    }
+    sendRound(pending, targets, nowNs);
+    return true;
+  }
+
+  /// Ends a transaction if it has timed out. Returns whether it has ended, for whatever reason.
+  private boolean endIfTimedOut(PendingTransaction pending, long nowNs) {
     if (nowNs - pending.submittedNs() >= options.giveUpAfter().toNanos()) {
       boolean _ = pendingTable.end(pending, Ending.TIMED_OUT);
-      return;
     }
-    sendRound(
-        pending,
-        pending.takeRetry() ? currentLeadersOr(pending.request().targets()) : List.of(),
-        nowNs);
+    return pending.hasEnded();
   }
 
   private List<TpuTarget> currentLeadersOr(List<TpuTarget> fallback) {

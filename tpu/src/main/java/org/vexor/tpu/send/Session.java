@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectionHandler;
@@ -31,6 +32,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private final TargetQueue queue;
   private final PendingTable pendingTable;
+  private final Predicate<TpuTarget> isAllowed;
   private final AtomicBoolean isWakeupPending = new AtomicBoolean();
   private final Runnable pumpTask = this::pumpAndFlush;
   private final Runnable pacingTask = this::onPacingTimer;
@@ -60,7 +62,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private record ProvisionalAck(Attempt attempt, long elapsedNs) {}
 
-  Session(TargetQueue queue) {
+  /// Creates a session.
+  ///
+  /// @param isAllowed selects the targets that may receive transactions. Every transaction is
+  ///   written by a session, so this is where leader filters are enforced.
+  Session(TargetQueue queue, Predicate<TpuTarget> isAllowed) {
+    this.isAllowed = isAllowed;
     this.queue = queue;
     this.pendingTable = queue.table();
   }
@@ -209,7 +216,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       pendingTable.onLost(attempt, LossReason.STALE, "");
       return false;
     }
-    if (!queue.options().leaderFilter().allows(attempt.target().identity())) {
+    if (!isAllowed.test(attempt.target())) {
       pendingTable.onLost(attempt, LossReason.EXCLUDED, "");
       return false;
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.vexor.quic.Application;
 import org.vexor.quic.cache.Target;
 import org.vexor.quic.tls.Ed25519Key;
@@ -22,8 +23,12 @@ final class TargetQueues {
   private final PendingTable table;
   private final SenderOptions options;
   private final LongSupplier clockNs;
+  private final Predicate<TpuTarget> isAllowed;
 
-  TargetQueues(PendingTable table, SenderOptions options, LongSupplier clockNs) {
+  TargetQueues(
+      PendingTable table, SenderOptions options, LeaderSource leaders, LongSupplier clockNs) {
+    this.isAllowed =
+        target -> options.leaderFilter().allows(target.identity()) && leaders.allows(target);
     this.table = table;
     this.options = options;
     this.clockNs = clockNs;
@@ -56,7 +61,7 @@ final class TargetQueues {
 
   /// Returns the QUIC application that creates a [Session] for each new connection to `target`.
   Application application(Target target) {
-    return new Application.Callbacks(_ -> new Session(queueFor(target)));
+    return new Application.Callbacks(_ -> new Session(queueFor(target), isAllowed));
   }
 
   void forEach(Consumer<TargetQueue> action) {

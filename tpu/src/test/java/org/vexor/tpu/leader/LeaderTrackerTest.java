@@ -1,6 +1,7 @@
 package org.vexor.tpu.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Epochs;
@@ -203,6 +205,55 @@ final class LeaderTrackerTest {
     LeaderPlan plan = tracker.plan(400 * SLOT_NS);
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
     assertEquals(List.of(new Trouble.Stalled(8, 400 * SLOT_NS)), plan.troubles());
+  }
+
+  private LeaderTracker filteredTracker(LeaderFilter filter) {
+    scheduleBook.add(schedule(0));
+    clock.observe(SlotSource.SHREDS, 8, 0);
+    return new LeaderTracker(
+        clock,
+        scheduleBook::leader,
+        identity -> Optional.ofNullable(contacts.get(identity)),
+        FanOut.DEFAULT,
+        filter);
+  }
+
+  @Test
+  void skipsExcludedLeaders() {
+    LeaderPlan plan =
+        filteredTracker(leader -> !leader.equals(leaderKey(2)) && !leader.equals(leaderKey(5)))
+            .plan(0);
+    assertEquals(List.of(leaderKey(3), leaderKey(4)), identities(plan.targets()));
+    assertEquals(List.of(leaderKey(6), leaderKey(7)), identities(plan.warm()));
+    assertEquals(List.of(), plan.troubles());
+  }
+
+  @Test
+  void waitsUntilTheNextAllowedLeaderWouldHoldATransaction() {
+    LeaderTracker filtered = filteredTracker(leaderKey(7)::equals);
+    assertEquals(List.of(leaderKey(7)), identities(filtered.plan(0).targets()));
+    assertEquals(List.of(new Trouble.Excluded(OptionalLong.of(28))), filtered.plan(0).troubles());
+    assertTrue(filtered.isWaitingForAllowedLeader(3 * SLOT_NS));
+    assertFalse(filtered.isWaitingForAllowedLeader(4 * SLOT_NS));
+  }
+
+  @Test
+  void reportsThatNoLeaderIsAllowed() {
+    LeaderPlan plan = filteredTracker(_ -> false).plan(0);
+    assertEquals(List.of(), plan.targets());
+    assertEquals(List.of(new Trouble.Excluded(OptionalLong.empty())), plan.troubles());
+  }
+
+  @Test
+  void skipsAnAddressThatAnExcludedLeaderShares() {
+    setTpuPort(15, 8_002);
+    LeaderTracker filtered = filteredTracker(leader -> !leader.equals(leaderKey(15)));
+    LeaderPlan plan = filtered.plan(0);
+    assertEquals(List.of(leaderKey(3), leaderKey(4)), identities(plan.targets()));
+    assertEquals(List.of(new Trouble.SharedAddress(leaderKey(2))), plan.troubles());
+    assertFalse(
+        filtered.allows(
+            leaderKey(2), new InetSocketAddress(InetAddress.getLoopbackAddress(), 8_002)));
   }
 
   @Test
