@@ -106,7 +106,7 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private void start(RpcUrl url) throws IOException {
-    landing.subscribeSlots(url.webSocket());
+    landing.subscribeSlots();
     var _ = landing.failure().thenAccept(this::fail);
     landing.start();
     long startNs = System.nanoTime();

@@ -3,7 +3,6 @@ package org.vexor.serve.aggregate;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -14,10 +13,11 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.base.net.Target;
+import org.vexor.base.net.WebSocketServer;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
@@ -56,35 +56,34 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private static final int TICK_MS = 500;
   private static final int SUMMARY_INTERVAL_TICKS = 10;
   private static final int METRICS_INTERVAL_TICKS = 20;
-  private static final int MIN_BACKOFF_TICKS = 2;
-  private static final int MAX_BACKOFF_TICKS = 60;
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+  private static final ReconnectingWebSocket.Options OPTIONS =
+      new ReconnectingWebSocket.Options(
+          /* connectTimeout= */ Duration.ofSeconds(20),
+          /* pingInterval= */ Duration.ofSeconds(5),
+          /* pongTimeout= */ Duration.ofSeconds(60),
+          /* minBackoff= */ Duration.ofSeconds(1),
+          /* maxBackoff= */ Duration.ofSeconds(30),
+          /* maxMessageChars= */ 4 << 10,
+          /* maxQueuedChars= */ 16 << 20);
 
   private final Destination destination;
-  private final URI address;
+  private final String server;
   private final MonitoringSources sources;
   private final NodeLog log;
-  private final Connector connector;
-  private final HttpClient http;
+  private final ReconnectingWebSocket socket;
   private final Outbox outbox = new Outbox();
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
-  /// The number of [#TICK_MS] ticks since the connection was accepted or, while there is no
-  /// connection, since it was lost. Only the reporting thread uses this field, `backoffTicks`,
-  /// `connection`, `isSubscribed` and `lastLogMessage`.
+  /// The number of [#TICK_MS] ticks since the connection was accepted. Only the reporting thread
+  /// uses this field and `isSubscribed`.
   private long ticks;
 
-  private int backoffTicks;
-  private Optional<ReportConnection> connection = Optional.empty();
   private boolean isSubscribed;
-  private String lastLogMessage = "";
 
-  /// Why reports cannot be delivered; an empty string while the connection works.
-  private volatile String failureReason = "not connected yet";
-
-  private final AtomicLong connectionCount = new AtomicLong();
+  /// Whether a dashboard client of the aggregator is viewing this node's page.
+  private volatile boolean isViewed;
 
   /// The aggregator and this node's identity there.
   ///
@@ -113,12 +112,17 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private Uplink(Destination destination, MonitoringSources sources, NodeLog log) {
     this.destination = destination;
-    this.address = destination.address();
+    URI address = destination.address();
+    server = Target.of(address).authority();
     this.sources = sources;
     this.log = log;
-    connector =
+    Connector connector =
         destination.proxy().isPresent() ? Connector.of(_ -> destination.proxy()) : Connector.SYSTEM;
-    http = connector.httpClient(address.getScheme().equals("wss"), CONNECT_TIMEOUT);
+    var servers =
+        List.of(
+            new WebSocketServer(
+                address, server, destination.token().map(token -> "Bearer " + token)));
+    socket = new ReconnectingWebSocket(connector, () -> servers, OPTIONS, new Listener());
   }
 
   /// Starts reporting `sources` to `destination`.
@@ -134,51 +138,17 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private void tick() {
     try {
-      if (connection.isEmpty()) {
-        connectAfterBackoff();
-      } else {
-        poll(connection.get());
+      int _ = socket.doWork(System.nanoTime());
+      if (socket.status().failure().isEmpty()) {
+        report();
       }
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot report", e);
     }
   }
 
-  private void connectAfterBackoff() {
-    if (ticks++ >= backoffTicks) {
-      ticks = 0;
-      connection =
-          Optional.of(ReportConnection.open(connector, http, address, destination.token()));
-    }
-  }
-
-  private void poll(ReportConnection current) {
-    Optional<String> closeReason = current.closeReason();
-    if (closeReason.isPresent()) {
-      current.abort();
-      failureReason = closeReason.get();
-      connection = Optional.empty();
-      setSubscribed(false);
-      ticks = 0;
-      backoffTicks = Math.clamp(2L * backoffTicks, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
-      logIfChanged(
-          System.Logger.Level.WARNING,
-          "cannot report to " + address.getAuthority() + ", retrying: " + closeReason.get());
-    } else if (current.isAccepted()) {
-      logIfChanged(
-          System.Logger.Level.INFO,
-          "reporting to " + address.getAuthority() + " as " + destination.name());
-      if (!failureReason.isEmpty()) {
-        failureReason = "";
-        connectionCount.incrementAndGet();
-      }
-      backoffTicks = 0;
-      report(current);
-    }
-  }
-
-  private void report(ReportConnection current) {
-    setSubscribed(current.isViewed());
+  private void report() {
+    setSubscribed(isViewed);
     if (!isSubscribed && ticks % SUMMARY_INTERVAL_TICKS == 0) {
       sources.feed().publish(SUMMARY_TOPICS, outbox);
     }
@@ -187,8 +157,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
     // The feed queues the summary topics asynchronously, so they are sent one tick after they were
     // requested.
-    if (current.isSendComplete() && (isSubscribed || ticks % SUMMARY_INTERVAL_TICKS == 1)) {
-      current.send(outbox.drain());
+    if (socket.isQueueEmpty() && (isSubscribed || ticks % SUMMARY_INTERVAL_TICKS == 1)) {
+      if (!outbox.drain().stream().allMatch(socket::send)) {
+        socket.disconnect("the reports exceed the send queue's capacity");
+      }
     }
     ticks++;
   }
@@ -203,17 +175,18 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     isSubscribed = subscribe;
   }
 
-  private void logIfChanged(System.Logger.Level level, String message) {
-    if (!message.equals(lastLogMessage)) {
-      lastLogMessage = message;
-      log.log(level, message);
-    }
+  private static String withFix(String reason) {
+    return switch (reason) {
+      case ReconnectingWebSocket.AUTHENTICATION_FAILED -> reason + "; check --report-token";
+      case Connector.PROXY_AUTHENTICATION_FAILED ->
+          reason + "; check the password in --report-proxy, HTTPS_PROXY or HTTP_PROXY";
+      default -> reason;
+    };
   }
 
   @Override
   public List<ComponentStatus> status() {
-    String reason = failureReason;
-    String server = Target.of(address).authority();
+    String reason = socket.status().failure().map(Uplink::withFix).orElse("");
     return List.of(
         new ComponentStatus(
             COMPONENT,
@@ -223,13 +196,41 @@ public final class Uplink implements ComponentSource, AutoCloseable {
                 : "cannot report to " + server + ": " + reason,
             "",
             reason.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
-            Map.of("connections", connectionCount.get())));
+            Map.of("connections", socket.connections())));
   }
 
   @Override
   public void close() {
     executor.shutdownNow();
     sources.feed().onDisconnect(outbox);
-    http.shutdownNow();
+    socket.close();
+  }
+
+  private final class Listener implements ReconnectingWebSocket.Listener {
+    @Override
+    public void onMessage(String text) {
+      if (text.startsWith(REFUSED_PREFIX)) {
+        socket.disconnect(text.substring(REFUSED_PREFIX.length()));
+      } else {
+        isViewed = text.equals(SEND_ALL);
+      }
+    }
+
+    @Override
+    public void onClose(String reason, boolean isFailingOver) {
+      ticks = 0;
+      isViewed = false;
+      setSubscribed(false);
+    }
+
+    @Override
+    public void onStatusChange(ReconnectingWebSocket.Status status) {
+      status
+          .failure()
+          .map(Uplink::withFix)
+          .ifPresentOrElse(
+              reason -> log.warn("cannot report to " + server + ", retrying: " + reason),
+              () -> log.info("reporting to " + server + " as " + destination.name()));
+    }
   }
 }

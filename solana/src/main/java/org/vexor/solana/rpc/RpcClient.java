@@ -282,6 +282,10 @@ public final class RpcClient implements AutoCloseable {
     return failover.inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
   }
 
+  List<RpcEndpoint> endpointsInOrder() {
+    return failover.inOrder();
+  }
+
   /// Describes the failure or lag of each node that has one.
   public List<String> troubles() {
     return failover.troubles();

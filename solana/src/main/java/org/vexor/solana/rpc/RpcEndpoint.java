@@ -165,7 +165,7 @@ final class RpcEndpoint {
     return send(method, request, post -> stream(method, post));
   }
 
-  private void verifyGenesis() throws RpcException {
+  void verifyGenesis() throws RpcException {
     if (!isGenesisVerified && target.genesis().isPresent()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {

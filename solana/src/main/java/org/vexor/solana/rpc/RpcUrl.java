@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.base.net.Target;
+import org.vexor.base.net.WebSocketServer;
 
 /// The URL of a JSON-RPC endpoint. It may contain API keys: [#toString] redacts them and is safe to
 /// log, while [#uri] and [#authorization] are only for requests.
@@ -40,7 +41,11 @@ public final class RpcUrl {
   private final URI uri;
   private final Optional<String> authorization;
 
-  private RpcUrl(URI uri, Optional<String> authorization) {
+  /// The WebSocket URL, if it is not derived from `uri`.
+  private final Optional<RpcUrl> webSocket;
+
+  private RpcUrl(URI uri, Optional<String> authorization, Optional<RpcUrl> webSocket) {
+    this.webSocket = webSocket;
     this.uri = uri;
     this.authorization = authorization;
   }
@@ -78,19 +83,49 @@ public final class RpcUrl {
   ///
   /// @throws IllegalArgumentException if its scheme is not http or https, or it has no host
   public static RpcUrl of(URI url) {
+    return of(url, "RPC URL ", "http", "https");
+  }
+
+  private static RpcUrl of(URI url, String kind, String plainScheme, String tlsScheme) {
     String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-    if (!(scheme.equals("http") || scheme.equals("https"))) {
-      throw new IllegalArgumentException("RPC URL " + shown(url) + " must use http or https");
+    if (!(scheme.equals(plainScheme) || scheme.equals(tlsScheme))) {
+      throw new IllegalArgumentException(
+          kind + shown(url) + " must use " + plainScheme + " or " + tlsScheme);
     }
     if (url.getHost() == null) {
-      throw new IllegalArgumentException(
-          "RPC URL " + shown(url) + " " + Target.describeInvalidHost(url));
+      throw new IllegalArgumentException(kind + shown(url) + " " + Target.describeInvalidHost(url));
     }
     Optional<String> authorization =
         Optional.ofNullable(url.getUserInfo())
             .map(user -> user.getBytes(StandardCharsets.UTF_8))
             .map(bytes -> "Basic " + Base64.getEncoder().encodeToString(bytes));
-    return new RpcUrl(authorization.isEmpty() ? url : url(scheme, url, port(url)), authorization);
+    return new RpcUrl(
+        authorization.isEmpty() ? url : url(scheme, url, port(url)),
+        authorization,
+        Optional.empty());
+  }
+
+  private static RpcUrl ofWebSocket(URI url) {
+    RpcUrl parsed = of(url, "WebSocket URL ", "ws", "wss");
+    if (url.getRawFragment() != null) { // RFC 6455 §3
+      throw new IllegalArgumentException(
+          "WebSocket URL " + shown(url) + " must not have a fragment; write # as %23");
+    }
+    return parsed;
+  }
+
+  /// Returns this URL with the URL of the node's WebSocket, for a node whose WebSocket is not at
+  /// the default of [#webSocket]. Only the credentials in `url` are sent to it.
+  ///
+  /// @param url a `ws` or `wss` URL
+  /// @throws IllegalArgumentException with a message that contains no secrets
+  public RpcUrl withWebSocket(String url) {
+    try {
+      return new RpcUrl(uri, authorization, Optional.of(ofWebSocket(new URI(url.strip()))));
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          "invalid WebSocket URL: " + e.getReason() + "; use ws://HOST:PORT", e);
+    }
   }
 
   private static String port(URI url) {
@@ -153,11 +188,31 @@ public final class RpcUrl {
     return authorization;
   }
 
-  /// Returns the node's default WebSocket URL: the next port if the URL has an explicit one, and
-  /// otherwise the default port.
+  /// Returns the node's WebSocket URL, with API keys but without user and password. Unless it was
+  /// set with [#withWebSocket], it is this URL with the next port, as for a validator. No port,
+  /// port 80 and port 443 are kept, since a reverse proxy serves both protocols on them.
   public URI webSocket() {
-    String scheme = isEncrypted() ? "wss" : "ws";
-    return url(scheme, uri, uri.getPort() < 0 ? "" : ":" + (uri.getPort() + 1));
+    if (webSocket.isPresent()) {
+      return webSocket.get().uri;
+    }
+    int port = uri.getPort();
+    boolean keepsPort = port < 0 || port == 80 || port == 443;
+    return url(isEncrypted() ? "wss" : "ws", uri, keepsPort ? port(uri) : ":" + (port + 1));
+  }
+
+  /// Returns the node's WebSocket with its credentials.
+  WebSocketServer webSocketServer(WebSocketServer.Precondition precondition) {
+    RpcUrl secrets = webSocket.orElse(this);
+    URI url = webSocket();
+    return new WebSocketServer(
+        url, shown(url), secrets.authorization, secrets::redact, precondition);
+  }
+
+  /// @throws IllegalArgumentException if `url` is not a valid `ws` or `wss` URL
+  static WebSocketServer webSocketServer(URI url) {
+    RpcUrl parsed = ofWebSocket(url);
+    return new WebSocketServer(
+        parsed.uri, parsed.toString(), parsed.authorization, parsed::redact, () -> {});
   }
 
   /// Formats a URL for display, without user, password, query values, and path segments that may be

@@ -4,63 +4,73 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.WebSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
-import org.vexor.base.ExponentialBackoff;
+import java.util.function.Supplier;
 import org.vexor.base.net.Connector;
+import org.vexor.base.net.ReconnectingWebSocket;
+import org.vexor.base.net.WebSocketServer;
 
-/// A `slotSubscribe` WebSocket subscription that reconnects with backoff when it fails or goes
-/// silent. Thread-safe. Slots are delivered on the HTTP client's threads.
+/// A `slotSubscribe` WebSocket subscription that fails over, or reconnects with backoff, when it
+/// fails or goes silent. Thread-safe. Slots are delivered on the HTTP client's threads.
 public final class SlotFeed implements AutoCloseable {
   private static final String SUBSCRIBE =
       "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}";
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /// Far longer than a slot (0.4 s), even with a few skipped leader windows.
-  private static final long IDLE_TIMEOUT_NS = 10_000_000_000L;
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long INITIAL_BACKOFF_NS = 1_000_000_000L;
-  private static final long MAX_BACKOFF_NS = 30_000_000_000L;
+  private static final String IDLE_REASON =
+      "no notification for " + IDLE_TIMEOUT.toSeconds() + " s";
 
   /// A notification is about 150 bytes.
-  private static final int MAX_MESSAGE_LENGTH = 16 * 1024;
+  private static final int MAX_MESSAGE_CHARS = 16 << 10;
 
-  private final URI url;
+  private static final ReconnectingWebSocket.Options OPTIONS =
+      new ReconnectingWebSocket.Options(
+          /* connectTimeout= */ Duration.ofSeconds(5),
+          /* pingInterval= */ Duration.ofSeconds(20),
+          /* pongTimeout= */ IDLE_TIMEOUT,
+          /* minBackoff= */ Duration.ofSeconds(1),
+          /* maxBackoff= */ Duration.ofSeconds(30),
+          MAX_MESSAGE_CHARS,
+          /* maxQueuedChars= */ MAX_MESSAGE_CHARS);
+
   private final LongConsumer slots;
-  private final HttpClient http;
+  private final ReconnectingWebSocket socket;
   private final JsonMapper mapper = new JsonMapper();
   private final AtomicLong heard = new AtomicLong();
-  private long backoffNs = INITIAL_BACKOFF_NS;
-  private long nextAttemptNs;
-  private long lastNotificationNs;
-  private long previousCount;
-  private boolean started;
-  private boolean closed;
-  private @Nullable CompletableFuture<WebSocket> connecting;
-  private @Nullable WebSocket open;
   private volatile Optional<String> trouble = Optional.empty();
-  private volatile boolean ended;
 
-  /// Creates a feed, which connects in the first [#doWork].
+  /// Set when the connection opens and by each notification; cleared by [#doWork].
+  private final AtomicBoolean wasActive = new AtomicBoolean();
+
+  private volatile long lastActiveNs;
+
+  /// Creates a feed from one URL, which connects in the first [#doWork].
   ///
   /// @param url a `ws` or `wss` URL
   /// @param slots receives each slot on the HTTP client's threads; must not block
   public SlotFeed(URI url, LongConsumer slots) {
-    String scheme = url.getScheme();
-    if (scheme == null || !(scheme.equals("ws") || scheme.equals("wss"))) {
-      throw new IllegalArgumentException(
-          "WebSocket URL " + RpcUrl.shown(url) + " must use ws or wss");
-    }
-    this.url = url;
-    http = Connector.SYSTEM.httpClient(scheme.equals("wss"), CONNECT_TIMEOUT);
+    List<WebSocketServer> servers = List.of(RpcUrl.webSocketServer(url));
+    this(() -> servers, slots);
+  }
+
+  /// Creates a feed from the nodes of a client, which connects in the first [#doWork]. Each attempt
+  /// follows the client's current failover order; see also [RpcUrl#withWebSocket].
+  ///
+  /// @param slots receives each slot on the HTTP client's threads; must not block
+  public SlotFeed(RpcClient client, LongConsumer slots) {
+    this(() -> WebSockets.servers(client), slots);
+  }
+
+  private SlotFeed(Supplier<List<WebSocketServer>> servers, LongConsumer slots) {
     this.slots = slots;
+    socket = new ReconnectingWebSocket(Connector.SYSTEM, servers, OPTIONS, new Listener());
   }
 
   /// Returns the default WebSocket URL for a JSON-RPC URL; see [RpcUrl#webSocket].
@@ -71,62 +81,14 @@ public final class SlotFeed implements AutoCloseable {
   /// Connects if necessary and checks liveness. Never blocks.
   ///
   /// @return the number of state changes
-  public synchronized int doWork(long nowNs) {
-    if (closed) {
-      return 0;
+  public int doWork(long nowNs) {
+    int changes = socket.doWork(nowNs);
+    if (wasActive.getAndSet(false)) {
+      lastActiveNs = nowNs;
+    } else if (nowNs - lastActiveNs > IDLE_TIMEOUT.toNanos()) {
+      socket.disconnect(IDLE_REASON);
     }
-    if (!started) {
-      started = true;
-      nextAttemptNs = nowNs;
-    }
-    if (connecting != null) {
-      return connecting.isDone() ? connected(connecting, nowNs) : 0;
-    }
-    if (open == null) {
-      if (nowNs - nextAttemptNs < 0) {
-        return 0;
-      }
-      ended = false;
-      connecting = WebSockets.open(http, url, CONNECT_TIMEOUT, Optional.empty(), new Listener());
-      return 1;
-    }
-    long now = heard.get();
-    if (now != previousCount) {
-      previousCount = now;
-      lastNotificationNs = nowNs;
-      backoffNs = INITIAL_BACKOFF_NS;
-      trouble = Optional.empty();
-    }
-    if (ended || nowNs - lastNotificationNs > IDLE_TIMEOUT_NS) {
-      open.abort();
-      open = null;
-      scheduleReconnect(ended ? "the connection closed" : "no notification for 10 s", nowNs);
-      return 1;
-    }
-    return 0;
-  }
-
-  private int connected(CompletableFuture<WebSocket> done, long nowNs) {
-    connecting = null;
-    if (done.isCompletedExceptionally()) {
-      Throwable reason = done.exceptionNow();
-      scheduleReconnect(
-          reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage(),
-          nowNs);
-      return 1;
-    }
-    WebSocket socket = done.join();
-    open = socket;
-    lastNotificationNs = nowNs;
-    // A failed send closes the connection, which the listener reports.
-    CompletableFuture<WebSocket> _ = socket.sendText(SUBSCRIBE, true);
-    return 1;
-  }
-
-  private void scheduleReconnect(String reason, long nowNs) {
-    trouble = Optional.of(RpcUrl.shown(url) + ": " + reason);
-    nextAttemptNs = nowNs + backoffNs;
-    backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
+    return changes;
   }
 
   /// Returns the number of slot notifications received.
@@ -141,56 +103,41 @@ public final class SlotFeed implements AutoCloseable {
 
   /// Closes the connection.
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (open != null) {
-      open.abort();
-    }
-    if (connecting != null) {
-      connecting.cancel(true);
-    }
-    http.shutdownNow();
+  public void close() {
+    socket.close();
   }
 
-  private void message(String text) {
-    try {
-      JsonNode slot = mapper.readTree(text).path("params").path("result").path("slot");
-      if (slot.isIntegralNumber() && slot.longValue() >= 0) {
+  private final class Listener implements ReconnectingWebSocket.Listener {
+    @Override
+    public void onOpen() {
+      wasActive.set(true);
+      boolean _ = socket.send(SUBSCRIBE); // fails only if the connection has failed
+    }
+
+    @Override
+    public void onMessage(String text) {
+      JsonNode message;
+      try {
+        message = mapper.readTree(text);
+      } catch (JacksonException _) {
+        socket.disconnect("a message is not valid JSON");
+        return;
+      }
+      JsonNode slot = message.path("params").path("result").path("slot");
+      if (slot.isIntegralNumber() && slot.canConvertToLong() && slot.longValue() >= 0) {
+        wasActive.set(true);
+        trouble = Optional.empty();
         heard.getAndIncrement();
         slots.accept(slot.longValue());
+      } else if (message.hasNonNull("error")) {
+        socket.disconnect("slotSubscribe failed: " + message.path("error"));
       }
-    } catch (JacksonException e) {
-      ended = true; // not a Solana node
-    }
-  }
-
-  private final class Listener implements WebSocket.Listener {
-    private final StringBuilder parts = new StringBuilder();
-
-    @Override
-    public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-      if (parts.length() + data.length() > MAX_MESSAGE_LENGTH) {
-        ended = true;
-        return null; // requests no further messages
-      }
-      parts.append(data);
-      if (last) {
-        message(parts.toString());
-        parts.setLength(0);
-      }
-      socket.request(1);
-      return null;
     }
 
     @Override
-    public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
-      ended = true;
-      return null;
-    }
-
-    @Override
-    public void onError(WebSocket socket, Throwable error) {
-      ended = true;
+    public void onClose(String reason, boolean isFailingOver) {
+      String server = socket.status().server();
+      trouble = Optional.of(server.isEmpty() ? reason : server + ": " + reason);
     }
   }
 }

@@ -4,9 +4,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.vexor.base.net.Connector;
+import org.vexor.base.net.WebSocketServer;
 
 /// Opens WebSockets, with proxy authentication. Thread-safe.
 public final class WebSockets {
@@ -23,5 +26,14 @@ public final class WebSockets {
       Optional<String> authorization,
       WebSocket.Listener listener) {
     return Connector.SYSTEM.webSocket(http, url, timeout, authorization, listener);
+  }
+
+  /// Returns the WebSockets of a client's nodes, in its current failover order. If the client
+  /// expects a genesis hash, a node is connected to only after it has reported that hash.
+  @API(status = API.Status.INTERNAL)
+  public static List<WebSocketServer> servers(RpcClient client) {
+    return client.endpointsInOrder().stream()
+        .map(endpoint -> endpoint.url().webSocketServer(endpoint::verifyGenesis))
+        .toList();
   }
 }

@@ -55,6 +55,43 @@ final class RpcUrlTest {
     assertFalse(String.valueOf(e.getMessage()).contains("SECRET"), e.getMessage());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "https://h:443/key, wss://h:443/key",
+    "http://h:80, ws://h:80",
+    "https://h, wss://h",
+    "https://h:8443/key, wss://h:8444/key"
+  })
+  void derivesTheWebSocketPort(String given, String webSocket) {
+    assertEquals(webSocket, RpcUrl.parse(given).webSocket().toString());
+  }
+
+  @Test
+  void anExplicitWebSocketHasItsOwnCredentials() {
+    RpcUrl rpc = RpcUrl.parse("https://user:password@rpc.example");
+    assertEquals(rpc.authorization(), rpc.webSocketServer(() -> {}).authorization());
+    assertEquals(
+        Optional.empty(),
+        rpc.withWebSocket("wss://other.example").webSocketServer(() -> {}).authorization());
+
+    RpcUrl both = rpc.withWebSocket("wss://a:b@other.example/ws?key=SECRET");
+    var server = both.webSocketServer(() -> {});
+    assertEquals(rpc.uri(), both.uri());
+    assertEquals("wss://other.example/ws?key=SECRET", server.url().toString());
+    assertEquals(Optional.of("Basic YTpi"), server.authorization());
+    assertEquals("wss://other.example/ws?key=...", server.toString());
+    assertEquals("bad key ...", server.redactor().apply("bad key SECRET"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://h/?k=SECRET", "ws://h st/?SECRET", "ws://h/#SECRET", "ws:SECRET"})
+  void rejectsInvalidWebSocketUrlWithoutLeakingSecrets(String given) {
+    IllegalArgumentException e =
+        assertThrows(
+            IllegalArgumentException.class, () -> RpcUrl.parse("h:1").withWebSocket(given));
+    assertFalse(String.valueOf(e.getMessage()).contains("SECRET"), e.getMessage());
+  }
+
   @Test
   void movesCredentialsToAuthorizationHeader() {
     RpcUrl url = RpcUrl.parse("https://user:pa%20ss@rpc.example.com/x?a=b");

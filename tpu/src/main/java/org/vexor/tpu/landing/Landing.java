@@ -154,17 +154,22 @@ public final class Landing implements AutoCloseable {
     return failure.minimalCompletionStage();
   }
 
-  /// Enables a slot subscription over the RPC node's WebSocket, which reports a new slot up to one
-  /// slot earlier than polling does. Call it before [#start].
+  /// Enables a slot subscription over the RPC nodes' WebSockets, in the client's failover order. It
+  /// reports a new slot up to one slot earlier than polling does. Call it before [#start].
+  public void subscribeSlots() {
+    slotFeed = Optional.of(new SlotFeed(rpcClient, this::onSlot));
+  }
+
+  /// Like [#subscribeSlots()], with one fixed URL.
   ///
   /// @param webSocket a `ws` or `wss` URL
   public void subscribeSlots(URI webSocket) {
     slotFeed = Optional.of(new SlotFeed(webSocket, this::onSlot));
   }
 
-  /// Calls [#subscribeSlots].
+  /// Calls [#subscribeSlots(URI)].
   ///
-  /// @deprecated renamed to [#subscribeSlots]
+  /// @deprecated renamed to [#subscribeSlots(URI)]
   @Deprecated(since = "0.2.0")
   @SuppressWarnings("InlineMeSuggester")
   public void hearSlots(URI webSocket) {

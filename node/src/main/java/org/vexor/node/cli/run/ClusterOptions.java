@@ -2,10 +2,12 @@ package org.vexor.node.cli.run;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.RpcUrls;
 import org.vexor.node.cli.common.StakesFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
@@ -32,6 +34,14 @@ final class ClusterOptions {
   private int shredVersion = UNKNOWN_SHRED_VERSION;
 
   @Mixin private ClusterAccessOptions accessOptions = new ClusterAccessOptions();
+
+  @Option(
+      names = "--ws",
+      paramLabel = "URL",
+      description =
+          "WebSocket URL of an RPC node, for the subscriptions of --rpc-bind"
+              + RpcUrls.WEB_SOCKET_HELP)
+  private List<String> webSocketUrls = List.of();
 
   @Option(
       names = "--stakes",
@@ -93,6 +103,11 @@ final class ClusterOptions {
   /// Returns how to reach the cluster: its entrypoints, RPC nodes and genesis hash, and the local
   /// gossip address.
   ClusterConfig clusterConfig() throws UserException {
-    return accessOptions.config();
+    ClusterConfig config = accessOptions.config();
+    return new ClusterConfig(
+        config.entrypoints(),
+        RpcUrls.withWebSockets(config.rpc(), webSocketUrls),
+        config.genesis(),
+        config.gossipBind());
   }
 }

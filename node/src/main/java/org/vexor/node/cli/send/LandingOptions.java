@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +73,8 @@ public final class LandingOptions {
       names = "--ws",
       paramLabel = "URL",
       description =
-          "WebSocket URL for slot notifications (default: derived from the first --rpc URL, whose port, if it has one, is increased by 1)")
-  private @Nullable String webSocketUrl;
+          "WebSocket URL of an RPC node, for slot notifications" + RpcUrls.WEB_SOCKET_HELP)
+  private List<String> webSocketUrls = List.of();
 
   @Option(
       names = "--commitment",
@@ -102,7 +101,8 @@ public final class LandingOptions {
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (rpcUrls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
       rpcUrls = List.of(config.rpcUrl().get());
-      webSocketUrl = webSocketUrl == null ? config.webSocketUrl().orElse(null) : webSocketUrl;
+      webSocketUrls =
+          webSocketUrls.isEmpty() ? config.webSocketUrl().stream().toList() : webSocketUrls;
       messages.println(
           "using the RPC URL from the Solana CLI configuration "
               + config.file()
@@ -146,7 +146,8 @@ public final class LandingOptions {
 
   /// Creates a client for the configured RPC nodes. The caller must close it.
   public RpcClient createRpcClient() throws UserException {
-    return RpcUrls.client(requireUrls(), RPC_TIMEOUT);
+    return new RpcClient(
+        RpcUrls.withWebSockets(RpcUrls.parse(requireUrls()), webSocketUrls), RPC_TIMEOUT);
   }
 
   /// Returns the leader fanout, key check and commitment level that the options select.
@@ -294,13 +295,7 @@ public final class LandingOptions {
       Consumer<String> warnings)
       throws UserException {
     Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
-    try {
-      sender.subscribeSlots(
-          webSocketUrl == null ? primaryUrl().webSocket() : URI.create(webSocketUrl));
-    } catch (IllegalArgumentException e) {
-      sender.close();
-      throw new UserException("--ws: " + e.getMessage(), e);
-    }
+    sender.subscribeSlots();
     try {
       sender.start();
     } catch (PortException e) {

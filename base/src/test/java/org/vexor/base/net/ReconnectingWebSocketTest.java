@@ -1,0 +1,329 @@
+package org.vexor.base.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.vexor.base.net.ReconnectingWebSocket.Status;
+
+final class ReconnectingWebSocketTest
+    implements ReconnectingWebSocket.Listener, WebSocketTransport {
+  private static final ReconnectingWebSocket.Options OPTIONS =
+      new ReconnectingWebSocket.Options(
+          /* connectTimeout= */ Duration.ofSeconds(3),
+          /* pingInterval= */ Duration.ofSeconds(5),
+          /* pongTimeout= */ Duration.ofSeconds(10),
+          /* minBackoff= */ Duration.ofSeconds(1),
+          /* maxBackoff= */ Duration.ofSeconds(4),
+          /* maxMessageChars= */ 8,
+          /* maxQueuedChars= */ 6);
+
+  private final List<FakeWebSocket> attempts = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+  private final List<String> log = new ArrayList<>();
+  private List<WebSocketServer> servers = List.of(server("a"));
+  private final ReconnectingWebSocket client =
+      new ReconnectingWebSocket(this, () -> servers, OPTIONS, this);
+
+  /// Starts shortly before the clock overflows.
+  private long nowNs = Long.MAX_VALUE - 2_000_000_000L;
+
+  private static WebSocketServer server(String name) {
+    return new WebSocketServer(
+        URI.create("ws://" + name),
+        name,
+        Optional.empty(),
+        text -> text.replace("KEY", "..."),
+        () -> {});
+  }
+
+  @Override
+  public CompletableFuture<WebSocket> open(
+      WebSocketServer server, Duration timeout, WebSocket.Listener listener) {
+    attempts.add(new FakeWebSocket(server, listener));
+    return attempts.getLast().handshake;
+  }
+
+  @Override
+  public void close() {
+    events.add("transport closed");
+  }
+
+  @Override
+  public void onOpen() {
+    events.add("open");
+  }
+
+  @Override
+  public void onMessage(String text) {
+    events.add(text);
+    if (text.equals("refused")) {
+      client.disconnect("not wanted");
+    }
+  }
+
+  @Override
+  public void onClose(String reason, boolean isFailingOver) {
+    events.add((isFailingOver ? "failover: " : "down: ") + reason);
+  }
+
+  @Override
+  public void onStatusChange(Status status) {
+    log.add(status.server() + " " + status.failure().orElse("up"));
+  }
+
+  /// Advances the clock, and works until nothing is left to do.
+  private void advance(long ms) {
+    nowNs += ms * 1_000_000;
+    for (int i = 0; i < 4; i++) {
+      client.doWork(nowNs);
+    }
+  }
+
+  private FakeWebSocket connect() {
+    advance(0);
+    FakeWebSocket socket = attempts.getLast();
+    socket.accept();
+    advance(0);
+    socket.pong();
+    advance(0);
+    return socket;
+  }
+
+  private void refuse() {
+    attempts.getLast().handshake.completeExceptionally(new ConnectException());
+    advance(0);
+  }
+
+  private void assertNextAttemptAfter(long ms) {
+    int before = attempts.size();
+    advance(ms - 1);
+    assertEquals(before, attempts.size());
+    advance(1);
+    assertEquals(before + 1, attempts.size());
+  }
+
+  private List<String> triedServers() {
+    return attempts.stream().map(attempt -> attempt.server.name()).toList();
+  }
+
+  @Test
+  void isUpOnlyOnceTheServerResponds() {
+    assertEquals(1, client.doWork(nowNs));
+    assertEquals(0, client.doWork(nowNs));
+    assertFalse(client.send("early"));
+    FakeWebSocket socket = attempts.getFirst();
+    socket.accept();
+    assertEquals(0, socket.demand, "no message may precede onOpen");
+    assertEquals(1, client.doWork(nowNs));
+    assertEquals(1, socket.demand);
+    assertEquals(0, client.doWork(nowNs));
+    assertEquals(Optional.of("not connected yet"), client.status().failure());
+    socket.pong();
+    assertEquals(1, client.doWork(nowNs));
+    assertEquals(new Status("a", Optional.empty()), client.status());
+    assertEquals(List.of("open"), events);
+    assertEquals(List.of("a up"), log);
+    assertEquals(1, client.connections());
+    assertEquals("bad ...", client.redact("bad KEY"));
+  }
+
+  @Test
+  void aRefusalIsNotReportedAsUp() {
+    advance(0);
+    attempts.getFirst().accept();
+    advance(0);
+    attempts.getFirst().receive("refused", true);
+    attempts.getFirst().receive("late", true);
+    advance(0);
+    assertEquals(List.of("open", "refused", "down: not wanted"), events);
+    assertEquals(List.of("a not wanted"), log);
+    assertEquals(0, client.connections());
+  }
+
+  @Test
+  void replacesAConnectionThatIgnoresAPing() {
+    FakeWebSocket socket = connect();
+    advance(4_999);
+    assertEquals(1, socket.pings);
+    advance(1);
+    assertEquals(2, socket.pings);
+    advance(9_999);
+    assertEquals(2, socket.pings);
+    assertFalse(socket.isAborted);
+    advance(1);
+    assertTrue(socket.isAborted);
+    assertEquals(new Status("a", Optional.of("no response to a ping for 10 s")), client.status());
+    assertFalse(client.send("x"));
+    assertNextAttemptAfter(1_000);
+  }
+
+  @Test
+  void aPartOfAMessageCountsAsAResponse() {
+    FakeWebSocket socket = connect();
+    for (int i = 0; i < 8; i++) {
+      advance(9_000);
+      socket.receive("x", i == 7);
+    }
+    socket.receive("next", true);
+    assertEquals(List.of("open", "xxxxxxxx", "next"), events);
+    assertEquals(1, socket.demand);
+  }
+
+  @Test
+  void failsOnALongOrBinaryMessage() {
+    FakeWebSocket socket = connect();
+    socket.receive("12345", false);
+    socket.receive("6789", true);
+    advance(0);
+    assertEquals("down: a message exceeds the limit of 8 characters", events.getLast());
+    advance(1_000);
+    socket = connect();
+    var _ = socket.listener.onBinary(socket, ByteBuffer.allocate(1), true);
+    advance(0);
+    assertEquals("down: unexpected binary message", events.getLast());
+  }
+
+  @Test
+  void failsOverAtOnceAndBacksOffAfterEachRound() {
+    servers = List.of(server("a"), server("b"));
+    advance(0);
+    for (long backoffMs : new long[] {1_000, 2_000, 4_000, 4_000}) {
+      refuse();
+      assertEquals("failover: Connection refused", events.getLast());
+      refuse();
+      assertEquals("down: Connection refused", events.getLast());
+      assertNextAttemptAfter(backoffMs);
+    }
+    assertEquals(List.of("a", "b", "a", "b", "a", "b", "a", "b", "a"), triedServers());
+    assertEquals(List.of("a Connection refused", "b Connection refused"), log);
+    assertEquals(8, client.failures());
+  }
+
+  @Test
+  void eachAttemptFollowsTheCurrentOrder() {
+    servers = List.of(server("a"), server("b"), server("c"));
+    advance(0);
+    servers = servers.reversed();
+    refuse();
+    assertEquals(List.of("a", "c"), triedServers());
+  }
+
+  @Test
+  void onlyALongConnectionResetsTheBackoffAndTheRound() {
+    servers = List.of(server("a"), server("b"));
+    advance(0);
+    refuse();
+    refuse();
+    advance(1_000);
+    refuse();
+    FakeWebSocket brief = connect();
+    client.disconnect("Connection refused");
+    advance(0);
+    assertTrue(brief.isAborted);
+    assertEquals(List.of("b up", "b Connection refused"), log.subList(2, 4));
+    assertNextAttemptAfter(2_000);
+
+    refuse();
+    FakeWebSocket stable = connect();
+    advance(30_000);
+    stable.pong();
+    advance(0);
+    client.disconnect("lost");
+    advance(0);
+    assertEquals("a", triedServers().getLast());
+    refuse();
+    assertNextAttemptAfter(1_000);
+  }
+
+  @Test
+  void abandonsAHandshakeThatNeverEnds() {
+    advance(0);
+    advance(5_999);
+    assertEquals(List.of(), events);
+    advance(1);
+    assertEquals(List.of("down: Connect timed out"), events);
+    attempts.getFirst().accept();
+    assertTrue(attempts.getFirst().isAborted);
+  }
+
+  @Test
+  void queuesMessagesInOrderUpToTheLimit() {
+    FakeWebSocket socket = connect();
+    socket.write = new CompletableFuture<>();
+    assertTrue(client.isQueueEmpty());
+    assertTrue(client.send("abc"));
+    assertTrue(client.send("def"));
+    assertFalse(client.send("g"));
+    assertFalse(client.isQueueEmpty());
+    assertEquals(List.of("abc"), socket.sent);
+    socket.write.complete(socket);
+    assertTrue(client.isQueueEmpty());
+    assertTrue(client.send("hijklm"));
+    assertEquals(List.of("abc", "def", "hijklm"), socket.sent);
+  }
+
+  @Test
+  void neverHasTwoPendingPings() {
+    FakeWebSocket socket = connect();
+    socket.write = new CompletableFuture<>();
+    advance(5_000);
+    socket.receive("x", true);
+    advance(5_000);
+    assertEquals(2, socket.pings);
+  }
+
+  @Test
+  void aFailedWriteFailsTheConnection() {
+    connect().write = CompletableFuture.failedFuture(new IOException("Broken pipe"));
+    assertTrue(client.send("a"));
+    assertFalse(client.send("b"));
+    advance(0);
+    assertEquals("down: Broken pipe", events.getLast());
+  }
+
+  @Test
+  void reportsTheFirstReasonWithoutSecrets() {
+    FakeWebSocket socket = connect();
+    var _ = socket.listener.onClose(socket, 1008, "KEY has expired");
+    socket.listener.onError(socket, new IOException("later"));
+    advance(0);
+    assertEquals(
+        "a the server closed the connection with status 1008: ... has expired", log.getLast());
+    advance(1_000);
+    socket = connect();
+    socket.listener.onError(socket, new IOException());
+    advance(0);
+    assertEquals("a IOException", log.getLast());
+  }
+
+  @Test
+  void isDownWithoutServers() {
+    servers = List.of();
+    advance(0);
+    assertEquals(List.of("down: no WebSocket URL is known"), events);
+  }
+
+  @Test
+  void closeAbortsTheConnectionForGood() {
+    FakeWebSocket socket = connect();
+    client.close();
+    socket.receive("late", true);
+    advance(60_000);
+    assertTrue(socket.isAborted);
+    assertEquals(List.of("open", "transport closed"), events);
+    assertEquals(1, attempts.size());
+    assertTrue(client.status().failure().isPresent());
+  }
+}
