@@ -37,6 +37,7 @@ public final class ChainView {
 
   private long confirmed;
   private long rooted;
+  private long transactionCount;
 
   /// @param stakes lamports by vote account
   public ChainView(Hash genesis, Map<Pubkey, Long> stakes) {
@@ -98,6 +99,7 @@ public final class ChainView {
     while (!retained.isEmpty() && retained.getLast().slot() > slot) {
       SeenBlock removed = retained.removeLast();
       removed.transactions().forEach(slots::remove);
+      transactionCount -= removed.transactions().size();
       abandoned.put(removed.slot(), removed);
     }
     abandoned.headMap(rooted).clear();
@@ -107,6 +109,7 @@ public final class ChainView {
     blocks.add(block.slot(), block.parent(), block.blockhash());
     block.transactions().forEach(signature -> slots.put(signature, block.slot()));
     retained.addLast(block);
+    transactionCount += block.transactions().size();
     if (retained.size() > RETAINED_BLOCKS) {
       retained.removeFirst().transactions().forEach(slots::remove);
     }
@@ -149,6 +152,15 @@ public final class ChainView {
   /// Returns the chain's recent blocks.
   public RecentBlocks blocks() {
     return blocks;
+  }
+
+  /// The number of transactions on the chain up to and including a recent slot.
+  public synchronized long transactionCount(long slot) {
+    return transactionCount
+        - retained.stream()
+            .filter(block -> block.slot() > slot)
+            .mapToLong(block -> block.transactions().size())
+            .sum();
   }
 
   /// Returns the slot of the block that holds a transaction, if it is recent.

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
 /// Parses errors that another node reported as JSON text, and copies them into responses.
-final class ErrorJson {
+public final class ErrorJson {
   private static final JsonMapper MAPPER = new JsonMapper();
 
   private ErrorJson() {}
@@ -23,7 +23,7 @@ final class ErrorJson {
 
   /// Sets the `err` member of `target` to the transaction error. An error that is not valid JSON is
   /// stored as a string, and an empty `error` as JSON null.
-  static void put(ObjectNode target, Optional<String> error) {
+  public static void put(ObjectNode target, Optional<String> error) {
     if (error.isEmpty()) {
       target.putNull("err");
       return;

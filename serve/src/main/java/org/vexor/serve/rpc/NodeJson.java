@@ -1,15 +1,23 @@
 package org.vexor.serve.rpc;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 
-/// Converts an [RpcNode] to its JSON object in the result of `getClusterNodes`.
-final class NodeJson {
+/// Builds the result of `getClusterNodes`.
+public final class NodeJson {
   private NodeJson() {}
 
-  static ObjectNode of(RpcNode node) {
+  public static ArrayNode of(List<RpcNode> nodes) {
+    ArrayNode json = JsonNodeFactory.instance.arrayNode();
+    nodes.forEach(node -> json.add(entry(node)));
+    return json;
+  }
+
+  private static ObjectNode entry(RpcNode node) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("pubkey", node.identity().toString());
     put(json, "gossip", node.gossip());

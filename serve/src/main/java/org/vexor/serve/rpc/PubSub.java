@@ -34,7 +34,7 @@ final class PubSub implements SocketListener, Subscribers {
   private static final int MAX_SIGNATURES_PER_POLL = 8 * MAX_SIGNATURES_PER_CALL;
 
   private final SubscriptionSource source;
-  private final RpcDispatcher.Methods methods;
+  private final RpcMethods methods;
   private final RpcDispatcher dispatcher;
   private final Refusals refusals;
   private final AtomicLong lastSubscriptionId = new AtomicLong();
@@ -56,10 +56,7 @@ final class PubSub implements SocketListener, Subscribers {
       long id, PubSubClient client, Signature signature, Commitment commitment) {}
 
   PubSub(
-      SubscriptionSource source,
-      RpcDispatcher.Methods methods,
-      RpcDispatcher dispatcher,
-      Refusals refusals) {
+      SubscriptionSource source, RpcMethods methods, RpcDispatcher dispatcher, Refusals refusals) {
     this.source = source;
     this.methods = methods;
     this.dispatcher = dispatcher;

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,11 +27,6 @@ import org.vexor.solana.rpc.RpcException;
 final class RpcDispatcher {
   static final int MAX_BATCH_SIZE = 100;
 
-  /// The maximum number of concurrent calls of all clients together, not counting [#LARGE_METHODS]
-  /// and methods with side effects. Each call may hold an upstream connection and the first bytes
-  /// of a response.
-  static final int MAX_CONCURRENT_CALLS = 512;
-
   /// The size from which a response is streamed. A shorter response is buffered completely.
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
 
@@ -41,12 +35,10 @@ final class RpcDispatcher {
 
   private static final int MAX_JSON_DEPTH = 32;
 
-  /// The methods that build responses of several megabytes in memory. At most [#MAX_LARGE_CALLS]
-  /// calls of these methods run at a time, and a further call waits up to
-  /// [#LARGE_CALL_WAIT_SECONDS] for its turn.
-  private static final Set<String> LARGE_METHODS = Set.of("getLeaderSchedule", "getClusterNodes");
-
+  /// The maximum number of concurrent calls for which [RpcMethods#buildsLargeResponse]. A further
+  /// call waits up to [#LARGE_CALL_WAIT_SECONDS] for its turn.
   private static final int MAX_LARGE_CALLS = 4;
+
   private static final int LARGE_CALL_WAIT_SECONDS = 5;
 
   private final JsonMapper mapper =
@@ -59,18 +51,8 @@ final class RpcDispatcher {
           .build();
 
   private final Refusals refusals;
-  private final Semaphore callPermits = new Semaphore(MAX_CONCURRENT_CALLS);
+  private final CallLimiter limiter = new CallLimiter();
   private final Semaphore largeCallPermits = new Semaphore(MAX_LARGE_CALLS, true);
-
-  /// The implementation of the JSON-RPC methods.
-  @FunctionalInterface
-  interface Methods {
-    /// Runs one call.
-    ///
-    /// @throws RpcParams.Invalid if the parameters are invalid
-    /// @throws IOException if the upstream node fails
-    RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
-  }
 
   /// The response to a request.
   ///
@@ -87,7 +69,7 @@ final class RpcDispatcher {
 
   /// Executes a request and returns the whole response as one WebSocket message; empty if the
   /// request needs no response.
-  Optional<String> executeToString(byte[] request, Methods methods) {
+  Optional<String> executeToString(byte[] request, RpcMethods methods) {
     Reply reply = reply(request, methods);
     var text = new ByteArrayOutputStream();
     text.writeBytes(reply.start());
@@ -116,7 +98,7 @@ final class RpcDispatcher {
   }
 
   /// Executes a request or batch and returns its response, which may be streamed.
-  Reply reply(byte[] request, Methods methods) {
+  Reply reply(byte[] request, RpcMethods methods) {
     JsonNode root;
     try {
       root = mapper.readTree(request);
@@ -165,7 +147,7 @@ final class RpcDispatcher {
 
   /// Parses one call. Returns empty for a notification (JSON-RPC 2.0 §4.1), which is a call without
   /// an ID; it is not executed and gets no response.
-  private Optional<BatchResponse.Call> parse(JsonNode call, Methods methods) {
+  private Optional<BatchResponse.Call> parse(JsonNode call, RpcMethods methods) {
     JsonNode id = call.path("id");
     boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
     if (!call.path("method").isTextual()) {
@@ -177,7 +159,7 @@ final class RpcDispatcher {
               () -> RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request")));
     }
     String method = call.path("method").textValue();
-    boolean isConcurrent = !hasSideEffects(method) && !LARGE_METHODS.contains(method);
+    boolean isConcurrent = !hasSideEffects(method) && !methods.buildsLargeResponse(method);
     var params = new RpcParams(call.path("params"), id);
     return hasId
         ? Optional.of(
@@ -199,19 +181,19 @@ final class RpcDispatcher {
 
   /// Runs a call, or refuses it if its concurrency limit is reached. A streamed response keeps its
   /// permit until the stream is closed.
-  private RpcOutcome callWithinLimits(String method, RpcParams params, Methods methods) {
+  RpcOutcome callWithinLimits(String method, RpcParams params, RpcMethods methods) {
     if (hasSideEffects(method)) {
       return call(method, params, methods);
     }
-    boolean isLarge = LARGE_METHODS.contains(method);
-    Semaphore permits = isLarge ? largeCallPermits : callPermits;
-    if (!acquire(permits, isLarge ? LARGE_CALL_WAIT_SECONDS : 0)) {
+    boolean isLarge = methods.buildsLargeResponse(method);
+    if (!(isLarge ? acquireLargeCallPermit() : limiter.tryAcquire(method))) {
       refusals.add(Refusals.Limit.CONCURRENT_CALLS);
       return RpcOutcome.error(
           RpcOutcome.TOO_MANY_REQUESTS,
           "the limit of %d concurrent calls is reached; retry later"
-              .formatted(isLarge ? MAX_LARGE_CALLS : MAX_CONCURRENT_CALLS));
+              .formatted(isLarge ? MAX_LARGE_CALLS : CallLimiter.SHARED_CALLS));
     }
+    Runnable release = isLarge ? largeCallPermits::release : () -> limiter.release(method);
     boolean keepsPermit = false;
     try {
       RpcOutcome outcome = call(method, params, methods);
@@ -221,19 +203,19 @@ final class RpcDispatcher {
       }
       if (outcome instanceof RpcOutcome.Streamed(InputStream body)) {
         keepsPermit = true;
-        return new RpcOutcome.Streamed(new PermitStream(body, permits));
+        return new RpcOutcome.Streamed(new PermitStream(body, release));
       }
       return outcome;
     } finally {
       if (!keepsPermit) {
-        permits.release();
+        release.run();
       }
     }
   }
 
-  private static boolean acquire(Semaphore permits, int timeoutSeconds) {
+  private boolean acquireLargeCallPermit() {
     try {
-      return permits.tryAcquire(timeoutSeconds, TimeUnit.SECONDS);
+      return largeCallPermits.tryAcquire(LARGE_CALL_WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
@@ -242,24 +224,24 @@ final class RpcDispatcher {
 
   /// A response body that releases its concurrency permit when it is closed.
   private static final class PermitStream extends FilterInputStream {
-    private final Semaphore permits;
+    private final Runnable release;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    PermitStream(InputStream body, Semaphore permits) {
+    PermitStream(InputStream body, Runnable release) {
       super(body);
-      this.permits = permits;
+      this.release = release;
     }
 
     @Override
     public void close() throws IOException {
       if (!isClosed.getAndSet(true)) {
-        permits.release();
+        release.run();
         super.close();
       }
     }
   }
 
-  private static RpcOutcome call(String method, RpcParams params, Methods methods) {
+  private static RpcOutcome call(String method, RpcParams params, RpcMethods methods) {
     try {
       return methods.call(method, params);
     } catch (RpcParams.Invalid e) {

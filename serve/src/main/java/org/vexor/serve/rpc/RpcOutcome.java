@@ -10,16 +10,14 @@ import org.vexor.solana.rpc.RpcException;
 
 /// The outcome of one JSON-RPC call: a result, an error, or an already serialized response. The
 /// error codes are those of JSON-RPC 2.0 §5.1 and of Agave (rpc-client-api/src/custom_error.rs).
-sealed interface RpcOutcome {
+public sealed interface RpcOutcome {
   int PARSE_ERROR = -32700;
   int INVALID_REQUEST = -32600;
   int METHOD_NOT_FOUND = -32601;
   int INVALID_PARAMS = -32602;
   int INTERNAL_ERROR = -32603;
   int PREFLIGHT_FAILURE = -32002;
-  int SIGNATURE_FAILURE = -32003;
   int NODE_UNHEALTHY = -32005;
-  int HISTORY_NOT_AVAILABLE = -32011;
   int MIN_CONTEXT_SLOT_NOT_REACHED = -32016;
 
   /// The error code for a rate limit. It equals the HTTP status code, which RPC providers also use
@@ -50,7 +48,7 @@ sealed interface RpcOutcome {
 
   /// Creates an error. A [#NODE_UNHEALTHY] error gets the field `numSlotsBehind`, without which
   /// client SDKs cannot parse it (Agave's `NodeUnhealthyErrorData`).
-  static RpcOutcome error(int code, String message) {
+  static Failure error(int code, String message) {
     return new Failure(
         code,
         message,
@@ -81,13 +79,6 @@ sealed interface RpcOutcome {
             && code == TOO_MANY_REQUESTS
         ? OptionalLong.of(data.map(errorData -> errorData.path("retryAfter").asLong(1)).orElse(1L))
         : OptionalLong.empty();
-  }
-
-  /// Creates the error for a value that this node does not know yet.
-  ///
-  /// @param description names the value, such as "the slot"
-  static RpcOutcome notKnownYet(String description) {
-    return error(NODE_UNHEALTHY, description + " is not known to this node yet");
   }
 
   /// Builds the JSON-RPC response object for the request with this ID.

@@ -1,52 +1,72 @@
 package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The positional parameters of a JSON-RPC call. The last one may be an object of options.
+/// The positional parameters of a JSON-RPC call. The last one may be an object of options. The
+/// typed accessors accept what Agave accepts.
 ///
-/// @param list the request's `params` member; anything but an array counts as empty
+/// @param list the request's `params` member
 /// @param id the request's `id` member
-record RpcParams(JsonNode list, JsonNode id) {
+public record RpcParams(JsonNode list, JsonNode id) {
   /// Thrown if the parameters of a call are invalid or cannot be satisfied. It carries the error
   /// for the client.
-  static final class Invalid extends Exception {
+  public static class Invalid extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient RpcOutcome outcome;
 
-    Invalid(String message) {
+    public Invalid(String message) {
       super(message);
       outcome = RpcOutcome.error(RpcOutcome.INVALID_PARAMS, message);
     }
 
     /// Creates an exception that is reported as the given error instead of "invalid params".
-    Invalid(RpcOutcome.Failure error) {
+    public Invalid(RpcOutcome.Failure error) {
       super(error.message());
       outcome = error;
     }
 
-    RpcOutcome outcome() {
+    public RpcOutcome outcome() {
       return outcome;
     }
   }
 
-  JsonNode at(int index) {
+  /// Thrown if this program does not recognize a parameter. Agave words the error differently, and
+  /// may even accept the parameter, so a proxy forwards such a call.
+  public static final class Unrecognized extends Invalid {
+    private static final long serialVersionUID = 1L;
+
+    public Unrecognized(String message) {
+      super(message);
+    }
+  }
+
+  /// Returns the parameter at `index`; a missing node if there is none.
+  public JsonNode at(int index) {
     return list.path(index);
+  }
+
+  /// Whether the call has no parameters.
+  public boolean isEmpty() {
+    return list.isArray() ? list.isEmpty() : isAbsent(list);
+  }
+
+  /// Checks that the parameters are an array of `min` to `max` elements.
+  public void requireCount(int min, int max) throws Unrecognized {
+    if (!(list.isArray() || isEmpty()) || list.size() < min || list.size() > max) {
+      throw new Unrecognized(
+          "Invalid params: expected an array of %s parameters"
+              .formatted(min == max ? Integer.toString(min) : min + " to " + max));
+    }
   }
 
   /// Returns the string parameter at `index`.
   ///
   /// @param name the parameter's name, for the error message
-  String text(int index, String name) throws Invalid {
-    JsonNode node = at(index);
-    if (!node.isTextual()) {
-      throw new Invalid("Invalid params: " + name + " must be a string, at position " + index);
-    }
-    return node.textValue();
+  public String text(int index, String name) throws Unrecognized {
+    return optionalText(at(index), name).orElseThrow(() -> wrongType(name, "a string"));
   }
 
   /// Returns the integer parameter at `index`; empty if it is absent or is not a 64-bit integer.
@@ -57,40 +77,56 @@ record RpcParams(JsonNode list, JsonNode id) {
         : OptionalLong.empty();
   }
 
-  /// Returns the parameter at `index`, for use as an options object; a missing node if there is no
-  /// such parameter.
-  JsonNode options(int index) {
+  /// Returns the options object at `index`; a node without members if it is absent or null.
+  public JsonNode options(int index) throws Unrecognized {
+    if (!isAbsent(at(index)) && !at(index).isObject()) {
+      throw wrongType("the configuration", "an object");
+    }
     return at(index);
   }
 
-  /// Checks that the source has reached the `minContextSlot` in the options at `index`. Does
-  /// nothing if that option is absent.
-  ///
-  /// @throws Invalid if the source's slot at `commitment` is below `minContextSlot`
-  void checkMinContextSlot(int index, Commitment commitment, RpcSource source)
-      throws Invalid, IOException {
-    JsonNode minContextSlot = at(index).path("minContextSlot");
-    if (!minContextSlot.isIntegralNumber()) {
-      return;
-    }
-    long slot = source.slot(commitment, minContextSlot.longValue()).orElse(0);
-    if (slot < minContextSlot.longValue()) {
-      throw new Invalid(
-          new RpcOutcome.Failure(
-              RpcOutcome.MIN_CONTEXT_SLOT_NOT_REACHED,
-              "Minimum context slot has not been reached",
-              Optional.of(JsonNodeFactory.instance.objectNode().put("contextSlot", slot))));
-    }
+  /// Returns the commitment in the options at `index`. As in Agave, an unknown level, such as the
+  /// obsolete `recent`, selects the default.
+  public Commitment commitment(int index, Commitment defaultCommitment) throws Unrecognized {
+    return Commitment.of(options(index).path("commitment").asText()).orElse(defaultCommitment);
   }
 
-  /// Returns the commitment in the options at `index`, or `defaultCommitment` if the options
-  /// specify none.
-  Commitment commitment(int index, Commitment defaultCommitment) throws Invalid {
-    JsonNode commitmentNode = at(index).path("commitment");
-    if (commitmentNode.isMissingNode() || commitmentNode.isNull()) {
-      return defaultCommitment;
+  /// Returns a string; empty if it is absent or null.
+  public static Optional<String> optionalText(JsonNode value, String name) throws Unrecognized {
+    if (!isAbsent(value) && !value.isTextual()) {
+      throw wrongType(name, "a string");
     }
-    return Commitment.of(commitmentNode.asText())
-        .orElseThrow(() -> new Invalid("Invalid params: unknown commitment " + commitmentNode));
+    return Optional.ofNullable(value.textValue());
+  }
+
+  /// Returns an unsigned 64-bit integer, capped at [Long#MAX_VALUE].
+  public static long unsigned(JsonNode value, String name) throws Unrecognized {
+    if (!value.isIntegralNumber()
+        || value.bigIntegerValue().signum() < 0
+        || value.bigIntegerValue().bitLength() > Long.SIZE) {
+      throw wrongType(name, "an unsigned 64-bit integer");
+    }
+    return value.canConvertToLong() ? value.longValue() : Long.MAX_VALUE;
+  }
+
+  /// Like [#unsigned], but empty if the value is absent or null.
+  public static OptionalLong optionalUnsigned(JsonNode value, String name) throws Unrecognized {
+    return isAbsent(value) ? OptionalLong.empty() : OptionalLong.of(unsigned(value, name));
+  }
+
+  /// Returns a boolean option, which is false if it is absent. Null is invalid.
+  public static boolean flag(JsonNode options, String name) throws Unrecognized {
+    if (options.has(name) && !options.path(name).isBoolean()) {
+      throw wrongType(name, "a boolean");
+    }
+    return options.path(name).booleanValue();
+  }
+
+  private static boolean isAbsent(JsonNode value) {
+    return value.isMissingNode() || value.isNull();
+  }
+
+  private static Unrecognized wrongType(String name, String type) {
+    return new Unrecognized("Invalid params: " + name + " must be " + type);
   }
 }

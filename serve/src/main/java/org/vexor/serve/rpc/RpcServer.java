@@ -1,5 +1,7 @@
 package org.vexor.serve.rpc;
 
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.SequenceInputStream;
@@ -15,6 +17,9 @@ import org.vexor.serve.http.ServerResponse;
 /// Serves JSON-RPC over HTTP and WebSocket. It listens on the configured port and, unless that is
 /// 0, also on the next higher port, where client SDKs expect the WebSocket.
 public final class RpcServer implements AutoCloseable {
+  /// The highest port to listen on, which leaves the next one for the WebSocket.
+  public static final int MAX_PORT = 65_534;
+
   private static final String CORS_MAX_AGE_SECONDS = "86400";
 
   private final RpcDispatcher dispatcher;
@@ -23,13 +28,12 @@ public final class RpcServer implements AutoCloseable {
   private final HttpPort port;
 
   private RpcServer(
-      RpcSource source,
+      RpcMethods methods,
       SubscriptionSource subscriptions,
       InetSocketAddress bindAddress,
-      String version,
       HttpSite site)
       throws IOException {
-    methods = new RpcMethods(source, version);
+    this.methods = methods;
     refusals = site.refusals();
     dispatcher = new RpcDispatcher(refusals);
     var pubSub = new PubSub(subscriptions, methods, dispatcher, refusals);
@@ -51,33 +55,29 @@ public final class RpcServer implements AutoCloseable {
   /// Starts the server.
   ///
   /// @param bindAddress the address to listen on. There is no authentication, so anyone who can
-  ///   reach it can send transactions. Port 0 selects a single free port.
-  /// @param version this program's version, for `getVersion`
+  ///   reach it can send transactions. The port is at most [#MAX_PORT]; 0 selects a single free
+  ///   port.
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
-      RpcSource source,
-      SubscriptionSource subscriptions,
-      InetSocketAddress bindAddress,
-      String version)
+      RpcMethods methods, SubscriptionSource subscriptions, InetSocketAddress bindAddress)
       throws IOException {
-    return start(source, subscriptions, bindAddress, version, new HttpSite());
+    return start(methods, subscriptions, bindAddress, new HttpSite());
   }
 
-  /// Starts the server with additional HTTP routes. See [#start(RpcSource, SubscriptionSource,
-  /// InetSocketAddress, String)] for the other parameters.
+  /// Starts the server with additional HTTP routes. See [#start(RpcMethods, SubscriptionSource,
+  /// InetSocketAddress)] for the other parameters.
   ///
   /// @param site the caller's routes, to which this server adds GET on `/health`, and POST, OPTIONS
   ///   and WebSocket on `/`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
-      RpcSource source,
+      RpcMethods methods,
       SubscriptionSource subscriptions,
       InetSocketAddress bindAddress,
-      String version,
       HttpSite site)
       throws IOException {
     try {
-      return new RpcServer(source, subscriptions, bindAddress, version, site);
+      return new RpcServer(methods, subscriptions, bindAddress, site);
     } catch (IOException e) {
       throw new IOException("JSON-RPC " + e.getMessage(), e);
     }
@@ -117,7 +117,10 @@ public final class RpcServer implements AutoCloseable {
   }
 
   private String health() {
-    return methods.isHealthy() ? "ok" : "behind";
+    var params = new RpcParams(MissingNode.getInstance(), IntNode.valueOf(1));
+    return dispatcher.callWithinLimits("getHealth", params, methods) instanceof RpcOutcome.Result
+        ? "ok"
+        : "behind";
   }
 
   /// The counters of refused requests and closed connections.

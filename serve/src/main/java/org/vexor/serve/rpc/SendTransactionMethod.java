@@ -5,169 +5,155 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.vexor.solana.Base58;
-import org.vexor.solana.Hash;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Verifier;
-import org.vexor.solana.rpc.RpcException;
-import org.vexor.solana.transaction.SystemProgram;
-import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. Unless the client
-/// skips it, a preflight check verifies the signatures and asks the [RpcSource] to simulate the
-/// transaction. Thread-safe.
-final class SendTransactionMethod {
-  /// The maximum size of a version 1 transaction (SIMD-0385).
-  private static final int MAX_BYTES = 4_096;
+/// Implements `sendTransaction` as Agave does (rpc/src/rpc.rs), for the proxy and the localnet. A
+/// transaction is submitted only if its preflight simulation succeeded or the client skipped it.
+/// Thread-safe.
+public final class SendTransactionMethod {
+  private static final Set<String> OPTIONS =
+      Set.of("encoding", "skipPreflight", "preflightCommitment", "maxRetries", "minContextSlot");
 
-  /// The maximum size of a legacy or version 0 transaction.
-  private static final int MAX_BYTES_BEFORE_V1 = 1_232;
+  /// The members of a simulation result that are null in a preflight error.
+  private static final List<String> UNREPORTED_MEMBERS =
+      List.of(
+          "accounts",
+          "innerInstructions",
+          "replacementBlockhash",
+          "preBalances",
+          "postBalances",
+          "preTokenBalances",
+          "postTokenBalances",
+          "loadedAddresses");
 
-  /// The maximum length of an encoded transaction. It is the length of [#MAX_BYTES] in base58, at
-  /// 1.366 characters per byte, rounded up.
-  private static final int MAX_CHARACTERS = 5_600;
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  private final RpcSource source;
+  private final Bank bank;
+  private final Sender sender;
 
-  SendTransactionMethod(RpcSource source) {
-    this.source = source;
+  /// The node that has the account state.
+  @FunctionalInterface
+  public interface Bank {
+    /// Returns the result of `simulateTransaction` or `getSlot`, or throws its error.
+    JsonNode call(String method, ArrayNode params) throws RpcParams.Invalid, IOException;
   }
 
-  RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
+  /// Sends sanitized transactions to the leaders.
+  @FunctionalInterface
+  public interface Sender {
+    /// Submits a transaction.
+    ///
+    /// @param retries the maximum number of retries; empty to retry until the transaction expires
+    SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries);
+  }
+
+  public SendTransactionMethod(Bank bank, Sender sender) {
+    this.bank = bank;
+    this.sender = sender;
+  }
+
+  /// Returns an option of the request that [#send] would ignore.
+  public static Optional<String> unknownOption(RpcParams params) {
+    return params.at(1).properties().stream()
+        .map(option -> option.getKey())
+        .filter(name -> !OPTIONS.contains(name))
+        .findFirst();
+  }
+
+  /// Runs a call. Nothing was submitted if it throws.
+  public RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
+    params.requireCount(1, 2);
     JsonNode options = params.options(1);
-    byte[] bytes = decode(params.text(0, "transaction"), options.path("encoding").asText("base58"));
-    TransactionView view = new TransactionView();
-    TransactionRefusal refusal = view.parseExact(bytes, 0, bytes.length);
-    if (refusal == TransactionRefusal.NONE) {
-      refusal = view.sanitize();
-    }
-    if (refusal != TransactionRefusal.NONE) {
-      return RpcOutcome.error(
-          RpcOutcome.INVALID_PARAMS, "invalid transaction: failed to sanitize: " + refusal);
-    }
-    if (view.version() != 1 && bytes.length > MAX_BYTES_BEFORE_V1) {
-      return RpcOutcome.error(
-          RpcOutcome.INVALID_PARAMS,
-          "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES_BEFORE_V1 + ")");
-    }
-    params.checkMinContextSlot(1, Commitment.PROCESSED, source);
-    if (!options.path("skipPreflight").asBoolean()) {
-      Optional<RpcOutcome> preflightFailure = preflight(view, options);
-      if (preflightFailure.isPresent()) {
-        return preflightFailure.get();
+    boolean skipsPreflight = RpcParams.flag(options, "skipPreflight");
+    Commitment commitment = preflightCommitment(options);
+    OptionalLong maxRetries = RpcParams.optionalUnsigned(options.path("maxRetries"), "maxRetries");
+    OptionalLong minContextSlot =
+        RpcParams.optionalUnsigned(options.path("minContextSlot"), "minContextSlot");
+    TransactionView view = TransactionDecoder.decode(params);
+
+    if (!skipsPreflight) {
+      ObjectNode result = simulate(view, context(commitment, minContextSlot));
+      if (result.hasNonNull("err")) {
+        UNREPORTED_MEMBERS.forEach(result::putNull);
+        return new RpcOutcome.Failure(
+            RpcOutcome.PREFLIGHT_FAILURE,
+            "Transaction simulation failed: " + TransactionErrorText.of(result.path("err")),
+            Optional.of(result));
       }
+    } else if (minContextSlot.isPresent()) {
+      var _ =
+          bank.call("getSlot", JSON.arrayNode().add(context(Commitment.PROCESSED, minContextSlot)));
     }
-    Signature signature = Signature.of(bytes, view.signatureOffset(0));
-    JsonNode maxRetries = options.path("maxRetries");
+
+    Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
     OptionalInt retries =
-        maxRetries.canConvertToInt() && maxRetries.intValue() >= 0
-            ? OptionalInt.of(maxRetries.intValue())
+        maxRetries.orElse(Long.MAX_VALUE) < Integer.MAX_VALUE
+            ? OptionalInt.of((int) maxRetries.getAsLong())
             : OptionalInt.empty();
-    return switch (source.submit(signature, bytes, retries)) {
+    return switch (sender.submit(signature, view.bytes(), retries)) {
       case SubmitResult.Accepted() -> RpcOutcome.of(signature.toString());
       case SubmitResult.Refused(String reason) ->
           RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "not sent: " + reason);
     };
   }
 
-  private static byte[] decode(String text, String encoding) throws RpcParams.Invalid {
-    if (text.length() > MAX_CHARACTERS) {
-      throw new RpcParams.Invalid(
-          encoding + " encoded transaction too large: " + text.length() + " characters");
-    }
-    byte[] bytes;
-    try {
-      bytes =
-          switch (encoding) {
-            case "base64" -> Base64.getDecoder().decode(text);
-            case "base58" -> Base58.decode(text);
-            default ->
-                throw new RpcParams.Invalid(
-                    "unsupported encoding: " + encoding + ". Supported encodings: base58, base64");
-          };
-    } catch (IllegalArgumentException e) {
-      throw new RpcParams.Invalid("invalid " + encoding + " encoding: " + e.getMessage());
-    }
-    if (bytes.length > MAX_BYTES) {
-      throw new RpcParams.Invalid(
-          "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES + ")");
-    }
-    return bytes;
+  private static Commitment preflightCommitment(JsonNode options) throws RpcParams.Unrecognized {
+    String name =
+        RpcParams.optionalText(options.path("preflightCommitment"), "preflightCommitment")
+            .orElse(Commitment.FINALIZED.text());
+    return Commitment.of(name)
+        .orElseThrow(
+            () ->
+                new RpcParams.Unrecognized(
+                    "Invalid params: preflightCommitment must be processed, confirmed or finalized"));
   }
 
-  /// Runs the preflight check, and returns its error; empty if the check passes. If no simulation
-  /// is available, only the signatures and the blockhash are checked.
-  private Optional<RpcOutcome> preflight(TransactionView view, JsonNode options)
-      throws IOException {
-    Ed25519Verifier verifier = new Ed25519Verifier();
-    boolean hasValidSignatures =
-        view.verify(
-            (bytes, key, signature, message, length) ->
-                verifier.verify(bytes, message, length, bytes, signature, bytes, key));
-    if (!hasValidSignatures) {
-      return Optional.of(preflightFailure("SignatureFailure"));
-    }
-    Optional<JsonNode> simulationResult = simulate(view, options);
-    if (simulationResult.isPresent()) {
-      return simulationResult
-          .filter(result -> result.hasNonNull("err"))
-          .map(SendTransactionMethod::preflightFailure);
-    }
-    Hash blockhash = Hash.of(view.bytes(), view.blockhashOffset());
-    return SystemProgram.advancesNonce(view) || source.isBlockhashValid(blockhash).orElse(true)
-        ? Optional.empty()
-        : Optional.of(preflightFailure("BlockhashNotFound"));
+  private static ObjectNode context(Commitment commitment, OptionalLong minContextSlot) {
+    ObjectNode config = JSON.objectNode().put("commitment", commitment.text());
+    minContextSlot.ifPresent(slot -> config.put("minContextSlot", slot));
+    return config;
   }
 
-  /// Simulates the transaction and returns the simulation result. Returns empty if the source
-  /// cannot simulate, or if its upstream node does not respond or lacks the method.
-  ///
-  /// @throws RpcException if the upstream node responds with any other error, or with a rate limit
-  private Optional<JsonNode> simulate(TransactionView view, JsonNode options) throws IOException {
-    byte[] transaction =
-        Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
-    ArrayNode simulateParams = JsonNodeFactory.instance.arrayNode();
-    simulateParams.add(Base64.getEncoder().encodeToString(transaction));
-    ObjectNode config = simulateParams.addObject().put("encoding", "base64");
-    config.put("commitment", options.path("preflightCommitment").asText("finalized"));
-    if (options.has("minContextSlot")) {
-      config.set("minContextSlot", options.get("minContextSlot"));
+  /// Returns the `value` of the simulation's result. As in Agave, an invalid signature takes
+  /// precedence over that value, but not over an error of the call.
+  private ObjectNode simulate(TransactionView view, ObjectNode config)
+      throws RpcParams.Invalid, IOException {
+    ArrayNode params =
+        JSON.arrayNode()
+            .add(Base64.getEncoder().encodeToString(view.bytes()))
+            .add(config.put("encoding", "base64"));
+    if (!(bank.call("simulateTransaction", params).path("value") instanceof ObjectNode result)
+        || !result.has("err")) {
+      throw new IOException("not sent: the preflight simulation returned no result");
     }
-    try {
-      return source
-          .call("simulateTransaction", simulateParams)
-          .map(response -> response.path("value"));
-    } catch (RpcException e) {
-      boolean failsRequest =
-          e.retryAfter().isPresent()
-              || (e.code() != RpcException.NO_ANSWER && e.code() != RpcOutcome.METHOD_NOT_FOUND);
-      if (failsRequest) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+    return hasValidSignatures(view) ? result : unexecuted("SignatureFailure");
   }
 
-  /// Creates the preflight error for a failure that was found without a simulation.
+  /// Verifies all signatures of a sanitized transaction.
+  public static boolean hasValidSignatures(TransactionView view) {
+    var verifier = new Ed25519Verifier();
+    return view.verify(
+        (bytes, key, signature, message, length) ->
+            verifier.verify(bytes, message, length, bytes, signature, bytes, key));
+  }
+
+  /// Returns the simulation result of a transaction that failed before its execution.
   ///
   /// @param error the name of the transaction error, such as `BlockhashNotFound`
-  private static RpcOutcome preflightFailure(String error) {
-    ObjectNode simulationResult = JsonNodeFactory.instance.objectNode().put("err", error);
-    simulationResult.putArray("logs");
-    simulationResult.putNull("accounts").putNull("returnData").put("unitsConsumed", 0);
-    return preflightFailure(simulationResult);
-  }
-
-  /// Creates the preflight error for a simulation result that has an `err` member.
-  private static RpcOutcome preflightFailure(JsonNode simulationResult) {
-    return new RpcOutcome.Failure(
-        RpcOutcome.PREFLIGHT_FAILURE,
-        "Transaction simulation failed: " + TransactionErrorText.of(simulationResult.path("err")),
-        Optional.of(simulationResult));
+  public static ObjectNode unexecuted(String error) {
+    ObjectNode result = JSON.objectNode().put("err", error);
+    result.putArray("logs");
+    result.put("unitsConsumed", 0).put("loadedAccountsDataSize", 0);
+    result.putNull("returnData").putNull("fee");
+    UNREPORTED_MEMBERS.forEach(result::putNull);
+    return result;
   }
 }

@@ -1,14 +1,14 @@
-/// Solana's JSON-RPC and WebSocket subscriptions, for a node that has no account state.
+/// A server for Solana's JSON-RPC and WebSocket subscriptions, and the parts of methods that the
+/// RPC proxy and the localnet share.
 ///
 /// ```
-/// POST /      ─▶ RpcDispatcher ─▶ RpcMethods ─▶ RpcSource: a localnet, or a node's RPC proxy
-/// WebSocket / ─▶ PubSub ◀─ Subscribers ◀──────────┘
+/// POST /      ─▶ RpcDispatcher ─▶ RpcMethods             the proxy's, or the localnet's
+/// WebSocket / ─▶ PubSub ◀─ Subscribers ◀─ SubscriptionSource
 /// ```
 ///
 /// The batch size and the numbers of concurrent calls and subscriptions are limited, and long
-/// responses are streamed. If the [RpcSource] does not know a value, the client gets an error
-/// instead of a guess. Methods and error codes follow solana.com/docs/rpc and Agave's
-/// rpc-client-api/src/custom_error.rs. Start with [RpcServer] and [RpcSource].
+/// responses are streamed. Parameters, error codes and messages follow Agave's rpc/src/rpc.rs and
+/// rpc-client-api/src/custom_error.rs. Start with [RpcServer] and [RpcMethods].
 @NullMarked
 package org.vexor.serve.rpc;
 

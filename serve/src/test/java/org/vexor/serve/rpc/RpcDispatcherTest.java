@@ -1,8 +1,10 @@
 package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.ByteArrayInputStream;
@@ -12,18 +14,69 @@ import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.http.Refusals;
 
-/// Tests the response to a batch in which one call's response cannot be delivered.
+/// Tests batches, malformed requests, and responses that cannot be delivered.
 final class RpcDispatcherTest {
   private static final String BATCH =
       """
       [{"id":0,"method":"sendTransaction"}, {"id":1,"method":"slotSubscribe"},
        {"id":2,"method":"getBlock"}, {"id":3,"method":"sendTransaction"}]
       """;
+
+  private final RpcCalls echo = new RpcCalls((method, _) -> RpcOutcome.of(method));
+
+  @Test
+  void keepsBatchOrderAndIgnoresNotifications() {
+    JsonNode responses =
+        echo.dispatch(
+            """
+            [{"id":"a","method":"getSlot"}, {"method":"getSlot"}, {"id":2}, {"id":3,"method":"getHealth"}]
+            """);
+    assertEquals(List.of("a", "2", "3"), responses.findValuesAsText("id"));
+    assertEquals(RpcOutcome.INVALID_REQUEST, responses.at("/1/error/code").asInt());
+    assertEquals("getHealth", responses.at("/2/result").asText());
+    assertTrue(echo.dispatch("{\"method\":\"getSlot\"}").isNull());
+  }
+
+  @Test
+  void rejectsInvalidBatchSizesAndMalformedJson() {
+    String fullBatch = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
+    assertEquals(RpcOutcome.INVALID_REQUEST, errorCode("[" + fullBatch + "{}]"));
+    assertEquals(RpcOutcome.PARSE_ERROR, errorCode("[".repeat(10_000)));
+    assertEquals(RpcOutcome.PARSE_ERROR, errorCode("{} {}"));
+    assertEquals(RpcOutcome.INVALID_REQUEST, errorCode("[]"));
+  }
+
+  private int errorCode(String request) {
+    return echo.dispatch(request).at("/error/code").asInt();
+  }
+
+  @Test
+  void releasesThePermitOfEachCall() {
+    var streaming =
+        new RpcCalls((_, _) -> new RpcOutcome.Streamed(new ByteArrayInputStream(new byte[] {'1'})));
+    for (int i = 0; i <= CallLimiter.SHARED_CALLS; i++) {
+      assertTrue(echo.call("getSlot", "[]").has("result"));
+      assertEquals(1, streaming.call("getBlock", "[]").asInt());
+    }
+  }
+
+  @FuzzTest(maxDuration = "10s")
+  void dispatchesArbitraryBytesWithoutThrowing(byte[] request) {
+    var method =
+        new SendTransactionMethod(
+            (_, _) -> RpcCalls.json("{'value':{'err':null}}"),
+            (_, _, _) -> new SubmitResult.Accepted());
+    Optional<String> response =
+        new RpcDispatcher(new Refusals())
+            .executeToString(request, (_, params) -> method.send(params));
+    assertFalse(response.orElse("").contains("\"message\":\"Internal error\""));
+  }
 
   /// The failure happens while the response is still buffered, or after streaming has begun.
   @ParameterizedTest
@@ -45,7 +98,7 @@ final class RpcDispatcherTest {
   private static void assertOnlyUnfinishedCallsFail(InputStream block, String message)
       throws IOException {
     List<String> executed = new ArrayList<>();
-    RpcDispatcher.Methods methods =
+    RpcMethods methods =
         (method, _) -> {
           if (method.equals("getBlock")) {
             return new RpcOutcome.Streamed(block);

@@ -26,11 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.solana.Signature;
 
-/// Tests [RpcServer] over HTTP and WebSocket on the loopback interface, with a [FakeSource].
+/// Tests [RpcServer] over HTTP and WebSocket on the loopback interface.
 final class RpcServerTest {
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final FakeSource source = new FakeSource();
+  private volatile RpcOutcome outcome = RpcOutcome.of("ok");
+  private final RpcMethods methods = (_, _) -> outcome;
   private final FakeSubscriptions subscriptions = new FakeSubscriptions();
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
@@ -42,10 +43,7 @@ final class RpcServerTest {
   void start() throws IOException {
     server =
         RpcServer.start(
-            source,
-            subscriptions,
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            "1.2.3");
+            methods, subscriptions, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     address = "127.0.0.1:" + server.address().getPort();
   }
 
@@ -102,6 +100,15 @@ final class RpcServerTest {
   }
 
   @Test
+  void theHealthRouteFollowsGetHealth() throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + address + "/health")).build();
+    assertEquals("ok", http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+    outcome = RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "Node is unhealthy");
+    assertEquals("behind", http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+  }
+
+  @Test
   void rejectsAnOversizedRequestBody() throws Exception {
     HttpResponse<String> response = post(" ".repeat(HttpLimits.MAX_BODY_BYTES + 1));
     assertEquals(413, response.statusCode());
@@ -109,7 +116,7 @@ final class RpcServerTest {
 
   @Test
   void notifiesOnceWhenASignatureReachesItsCommitment() throws Exception {
-    Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
+    Signature signature = Signature.of(new byte[Signature.LENGTH]);
     WebSocket socket = connect();
     socket
         .sendText(
@@ -182,7 +189,7 @@ final class RpcServerTest {
 
   @Test
   void notifiesImmediatelyIfTheStatusIsCached() throws Exception {
-    Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
+    Signature signature = Signature.of(new byte[Signature.LENGTH]);
     subscriptions.statusBySignature.put(
         signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
     WebSocket socket = connect();
@@ -219,7 +226,7 @@ final class RpcServerTest {
     InetSocketAddress boundAddress = server.address();
     IOException failure =
         assertThrows(
-            IOException.class, () -> RpcServer.start(source, subscriptions, boundAddress, "1.2.3"));
+            IOException.class, () -> RpcServer.start(methods, subscriptions, boundAddress));
     assertTrue(
         String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());

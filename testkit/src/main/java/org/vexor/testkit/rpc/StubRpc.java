@@ -8,10 +8,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// A stub RPC node for a cluster with one leader and epochs of 64 slots. The test sets the current
 /// slot.
@@ -41,40 +44,9 @@ public final class StubRpc implements AutoCloseable {
           JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
           String method = request.path("method").asText();
           calls.add(method);
-          String result =
-              switch (method) {
-                case "getVatActiveSetRankMap", "getRankMap" ->
-                    method.equals(rankMethod)
-                        ? ranks(request.path("params").path(0).asLong())
-                        : "null,\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
-                case "getGenesisHash" -> "\"" + leader + "\"";
-                case "getEpochSchedule" -> "{\"slotsPerEpoch\":64,\"warmup\":false}";
-                case "getSlot" -> Long.toString(slot);
-                case "getLeaderSchedule" -> schedule(request.path("params").path(0).asLong());
-                case "getVoteAccounts" ->
-                    "{\"current\":[{\"nodePubkey\":\"%s\",\"activatedStake\":%d}],\"delinquent\":[]}"
-                        .formatted(leader, 1_000_000_000L * (1 + slot / SLOTS));
-
-                case "getClusterNodes" -> "[]";
-                case "isBlockhashValid" -> "{\"context\":{\"slot\":1},\"value\":true}";
-                case "getSignatureStatuses" ->
-                    "{\"context\":{\"slot\":1},\"value\":[%s]}"
-                        .formatted(
-                            request
-                                .path("params")
-                                .path(0)
-                                .valueStream()
-                                .map(each -> "null")
-                                .collect(Collectors.joining(",")));
-                case "getBalance" -> "{\"context\":{\"slot\":1},\"value\":123}";
-                case "getMultipleAccounts" -> featureGates();
-                case "getAgGenesisCert" ->
-                    slot < SLOTS ? "null" : "{\"block\":{\"slot\":%d}}".formatted(SLOTS + 6);
-                default -> throw new IOException("not asked for in these tests: " + request);
-              };
           byte[] body =
-              "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":%s}"
-                  .formatted(result)
+              "{\"jsonrpc\":\"2.0\",%s,\"id\":%s}"
+                  .formatted(respond(method, request.path("params")), request.get("id"))
                   .getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(isUnavailable ? 503 : 200, body.length);
           exchange.getResponseBody().write(body);
@@ -83,10 +55,59 @@ public final class StubRpc implements AutoCloseable {
     server.start();
   }
 
+  /// Returns the `result` or `error` member of the response.
+  private String respond(String method, JsonNode params) {
+    Optional<String> result = Optional.ofNullable(result(method, params));
+    if (result.isEmpty()) {
+      return "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
+    }
+    if (params.path(params.size() - 1).path("minContextSlot").asLong() > slot) {
+      return """
+      "error":{"code":-32016,"message":"Minimum context slot has not been reached",
+      "data":{"contextSlot":%d}}"""
+          .formatted(slot);
+    }
+    return "\"result\":" + result.get();
+  }
+
+  /// Returns a method's result; null if the stub lacks the method.
+  private @Nullable String result(String method, JsonNode params) {
+    return switch (method) {
+      case "getVatActiveSetRankMap", "getRankMap" ->
+          method.equals(rankMethod) ? withContext(ranks(params.path(0).asLong())) : null;
+      case "getHealth" -> "\"ok\"";
+      case "getGenesisHash" -> "\"" + leader + "\"";
+      case "getEpochSchedule" -> "{\"slotsPerEpoch\":64,\"warmup\":false}";
+      case "getSlot", "getBlockHeight" -> Long.toString(slot);
+      case "getSlotLeaders" -> repeat("\"" + leader + "\"", params.path(1).asInt());
+      case "getLeaderSchedule" -> schedule(params.path(0).asLong(slot));
+      case "getVoteAccounts" ->
+          "{\"current\":[{\"nodePubkey\":\"%s\",\"activatedStake\":%d}],\"delinquent\":[]}"
+              .formatted(leader, 1_000_000_000L * (1 + slot / SLOTS));
+      case "getClusterNodes" -> "[]";
+      case "isBlockhashValid" -> withContext("true");
+      case "getSignatureStatuses" -> withContext(repeat("null", params.path(0).size()));
+      case "simulateTransaction" -> withContext("{\"err\":null,\"logs\":[]}");
+      case "getBalance" -> withContext("123");
+      case "getMultipleAccounts" -> withContext(featureGates());
+      case "getAgGenesisCert" ->
+          slot < SLOTS ? "null" : "{\"block\":{\"slot\":%d}}".formatted(SLOTS + 6);
+      default -> null;
+    };
+  }
+
+  private String withContext(String value) {
+    return "{\"context\":{\"slot\":%d},\"value\":%s}".formatted(slot, value);
+  }
+
+  private static String repeat(String element, int count) {
+    return "[" + String.join(",", Collections.nCopies(count, element)) + "]";
+  }
+
   /// The slot duration feature gates: 350 ms is active since slot 0, 250 ms since slot 64, and 300
   /// ms is pending.
   private static String featureGates() {
-    return "{\"context\":{\"slot\":1},\"value\":[%s,%s,%s,null]}"
+    return "[%s,%s,%s,null]"
         .formatted(featureGate("AQAAAAAAAAAA"), featureGate("AA=="), featureGate("AUAAAAAAAAAA"));
   }
 
@@ -114,11 +135,11 @@ public final class StubRpc implements AutoCloseable {
 
   private String ranks(long requestedSlot) {
     if (schedule(requestedSlot).equals("null")) {
-      return "{\"value\":null}";
+      return "null";
     }
     return """
-    {"value":{"epoch":%d,"validators":[{"rank":0,"votePubkey":"%s","nodePubkey":"%s",
-    "blsPubkeyCompressed":"%s","stake":%d}]}}"""
+    {"epoch":%d,"validators":[{"rank":0,"votePubkey":"%s","nodePubkey":"%s",
+    "blsPubkeyCompressed":"%s","stake":%d}]}"""
         .formatted(requestedSlot / SLOTS, leader, leader, BLS_KEY, 1 + requestedSlot / SLOTS);
   }
 

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
@@ -31,7 +30,7 @@ final class OptionalRpcServer implements AutoCloseable {
     if (port == 0) {
       return new OptionalRpcServer(Optional.empty());
     }
-    if (port < 1 || port > 65_534) {
+    if (port < 1 || port > RpcServer.MAX_PORT) {
       throw new UserException(
           "--rpc-port " + port + " is out of range: must be 1 to 65534, or 0 to disable JSON-RPC");
     }
@@ -42,7 +41,6 @@ final class OptionalRpcServer implements AutoCloseable {
                   new LocalnetRpc(localnet),
                   new LocalnetSubscriptions(localnet),
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                  BuildVersion.version(),
                   monitoring.site())));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);

@@ -7,6 +7,7 @@ import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.sending.SendingService;
+import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Option;
 
@@ -53,6 +54,10 @@ final class RpcProxyOptions {
     if (!cluster.hasRpc()) {
       throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
-    var _ = MetricsOption.address("--rpc-bind", bindAddress);
+    if (MetricsOption.address("--rpc-bind", bindAddress).getPort() > RpcServer.MAX_PORT) {
+      throw new UserException(
+          "--rpc-bind %s: the WebSocket API needs the next port; use a port up to %d"
+              .formatted(bindAddress, RpcServer.MAX_PORT));
+    }
   }
 }

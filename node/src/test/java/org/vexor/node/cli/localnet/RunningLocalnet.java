@@ -66,12 +66,10 @@ public final class RunningLocalnet implements AutoCloseable {
   /// Starts a new JSON-RPC server for this localnet on a free port. The caller must close it.
   public RpcServer startRpcServer() {
     try {
-      // The last argument is the version that getVersion reports.
       return RpcServer.start(
           new LocalnetRpc(localnet),
           new LocalnetSubscriptions(localnet),
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-          "0");
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

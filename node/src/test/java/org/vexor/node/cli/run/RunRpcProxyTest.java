@@ -184,6 +184,29 @@ final class RunRpcProxyTest {
   }
 
   @Test
+  void rpcBindLeavesAPortForTheWebSocket() {
+    CliRun run =
+        CliRun.of(
+            "run",
+            "--entrypoint",
+            "127.0.0.1:1",
+            "--rpc",
+            "http://127.0.0.1:1",
+            "--shred-version",
+            "5",
+            "--tvu-bind",
+            "127.0.0.1:0",
+            "--backend",
+            "udp",
+            "--status-socket",
+            "none",
+            "--rpc-bind",
+            "65535");
+    assertEquals(2, run.exitCode(), run.out());
+    assertTrue(run.err().contains("--rpc-bind 65535: the WebSocket API needs"), run.err());
+  }
+
+  @Test
   void rpcBindRequiresAnEntrypoint() {
     CliRun run =
         CliRun.of(

@@ -58,17 +58,16 @@ public final class RpcProxyService implements Service {
             version,
             node.shredVersion(),
             () -> gossip.node().contacts());
-    var proxySource = new ProxySource(node, sending, nodes);
+    var methods =
+        new ProxyMethods(
+            new RunningNode(sending, nodes, node.environment()::nanoTime, false),
+            node.rpcClient().orElseThrow());
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);
-    sending.onBlock(
-        (slot, parentSlot, signatures) -> {
-          proxySource.onBlock(slot);
-          proxySubscriptions.onBlock(slot, parentSlot, signatures);
-        });
+    sending.onBlock(proxySubscriptions::onBlock);
     RpcServer rpcServer;
     try {
-      rpcServer = RpcServer.start(proxySource, proxySubscriptions, address, version);
+      rpcServer = RpcServer.start(methods, proxySubscriptions, address);
     } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

@@ -1,9 +1,10 @@
 /// The JSON-RPC proxy of a running node, for wallets and SDKs.
 ///
 /// ```
-/// sendTransaction                 ─▶ SendingService ─▶ leaders
-/// slots, leaders, cluster nodes   ◀─ the node's own blocks, leader schedule and gossip
-/// statuses, all other requests    ◀─ the upstream RPC node (--rpc)
+/// sendTransaction                ─▶ preflight at the upstream node ─▶ SendingService ─▶ leaders
+/// getClusterNodes, getIdentity   ◀─ the node's own gossip table and key
+/// getHealth                      ◀─ both nodes
+/// all other calls                ◀─ the upstream RPC node (--rpc), unchanged
 /// ```
 ///
 /// An execution result is reported only if the upstream node has reported it. Start with

@@ -277,15 +277,6 @@ final class RpcProxyServiceTest {
   }
 
   @Test
-  void acceptsAMinContextSlotThatOnlyUpstreamHasReached() throws Exception {
-    long slot = slot();
-    sendBlock(slot - 3, signature(-2));
-    JsonNode response =
-        post(call(1, "getSlot", Map.of("commitment", "processed", "minContextSlot", slot)));
-    assertTrue(response.path("result").asLong() >= slot, response.toString());
-  }
-
-  @Test
   void pollsSignatureStatusesInBatchesEvenWithoutBlocks() throws Exception {
     var client = new WebSocketClient();
     long initialRequestCount = Collections.frequency(upstreamMethods, "getSignatureStatuses");
@@ -343,12 +334,6 @@ final class RpcProxyServiceTest {
   @Test
   void fetchesEachLeaderScheduleOnce() throws Exception {
     assertEquals("ok", post(call(1, "getHealth")).path("result").asText());
-    assertEquals(
-        8_192,
-        post(call(1, "getLeaderSchedule"))
-            .path("result")
-            .path(LEADER.publicKey().toString())
-            .size());
     assertEquals(
         2,
         Collections.frequency(upstreamMethods, "getLeaderSchedule"),

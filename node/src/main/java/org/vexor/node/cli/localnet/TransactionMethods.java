@@ -1,0 +1,156 @@
+package org.vexor.node.cli.localnet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.bank.Bank;
+import org.vexor.localnet.bank.Outcome;
+import org.vexor.localnet.chain.ChainView;
+import org.vexor.serve.rpc.Commitment;
+import org.vexor.serve.rpc.ErrorJson;
+import org.vexor.serve.rpc.RpcParams;
+import org.vexor.serve.rpc.SendTransactionMethod;
+import org.vexor.serve.rpc.TransactionDecoder;
+import org.vexor.serve.rpc.TransactionStatus;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionView;
+
+/// A localnet's JSON-RPC methods for the statuses, simulation and fees of transactions.
+/// Thread-safe.
+record TransactionMethods(Localnet localnet) {
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+  /// The maximum number of signatures in a `getSignatureStatuses` call, as in Agave.
+  private static final int MAX_SIGNATURES = 256;
+
+  /// The compute units that one system program instruction consumes (Agave's
+  /// DEFAULT_COMPUTE_UNITS).
+  private static final int COMPUTE_UNITS_PER_INSTRUCTION = 150;
+
+  Optional<TransactionStatus> status(Signature signature) {
+    ChainView chain = localnet.view();
+    OptionalLong found = chain.slotOf(signature);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    long slot = found.getAsLong();
+    Commitment reached = Commitment.PROCESSED;
+    for (Commitment commitment : Commitment.values()) {
+      if (slot <= RpcContext.at(chain, commitment).slot()) {
+        reached = commitment;
+      }
+    }
+    long confirmations = chain.blocks().latest().height() - chain.blocks().at(slot).height();
+    Optional<String> error = localnet.banks().flatMap(banks -> banks.at(slot).error(signature));
+    return Optional.of(new TransactionStatus(slot, reached, confirmations, error));
+  }
+
+  JsonNode signatureStatuses(RpcParams params) throws RpcParams.Invalid {
+    params.requireCount(1, 2);
+    if (!params.at(0).isArray()) {
+      throw new RpcParams.Invalid("Invalid params: expected an array of signatures");
+    }
+    if (params.at(0).size() > MAX_SIGNATURES) {
+      throw new RpcParams.Invalid("Too many inputs provided; max " + MAX_SIGNATURES);
+    }
+    // A localnet has no history beyond its recent statuses, so this option is only validated.
+    var _ = RpcParams.flag(params.options(1), "searchTransactionHistory");
+    RpcContext context =
+        RpcContext.at(localnet.view(), params.commitment(1, Commitment.PROCESSED))
+            .requireMinSlot(params.options(1));
+    ArrayNode statuses = JSON.arrayNode();
+    for (JsonNode signature : params.at(0)) {
+      status(Base58Params.signature(signature))
+          .filter(status -> status.slot() <= context.slot())
+          .ifPresentOrElse(status -> statuses.add(statusJson(status)), statuses::addNull);
+    }
+    return context.wrap(statuses);
+  }
+
+  private static ObjectNode statusJson(TransactionStatus status) {
+    ObjectNode json = JSON.objectNode().put("slot", status.slot());
+    if (status.commitment() == Commitment.FINALIZED) {
+      json.putNull("confirmations");
+    } else {
+      json.put("confirmations", status.confirmations());
+    }
+    ErrorJson.put(json, status.error());
+    json.putObject("status").set(status.error().isPresent() ? "Err" : "Ok", json.get("err"));
+    return json.put("confirmationStatus", status.commitment().text());
+  }
+
+  /// Implements `simulateTransaction`, without account states and balances in the result. A
+  /// localnet without account state executes nothing, so only signatures and blockhashes fail.
+  JsonNode simulate(RpcParams params) throws RpcParams.Invalid {
+    RpcContext context = RpcContext.of(localnet.view(), params, 1);
+    JsonNode options = params.options(1);
+    boolean verifies = RpcParams.flag(options, "sigVerify");
+    boolean replacesBlockhash = RpcParams.flag(options, "replaceRecentBlockhash");
+    boolean listsInnerInstructions = RpcParams.flag(options, "innerInstructions");
+    if (verifies && replacesBlockhash) {
+      throw new RpcParams.Invalid("sigVerify may not be used with replaceRecentBlockhash");
+    }
+    TransactionView view = TransactionDecoder.decode(params);
+    Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
+    ObjectNode value;
+    if (verifies && !SendTransactionMethod.hasValidSignatures(view)) {
+      value = SendTransactionMethod.unexecuted("SignatureFailure");
+    } else if (replacesBlockhash) {
+      value = execute(view, context).set("replacementBlockhash", context.latestBlockhash());
+    } else if (!SystemProgram.advancesNonce(view)
+        && !context.isBlockhashValid(Hash.of(view.bytes(), view.blockhashOffset()))) {
+      value = SendTransactionMethod.unexecuted("BlockhashNotFound");
+    } else if (status(signature).filter(status -> status.slot() <= context.slot()).isPresent()) {
+      value = SendTransactionMethod.unexecuted("AlreadyProcessed");
+    } else {
+      value = execute(view, context);
+    }
+    if (listsInnerInstructions && value.hasNonNull("fee")) {
+      value.putArray("innerInstructions"); // the supported programs invoke no others
+    }
+    return context.wrap(value);
+  }
+
+  private ObjectNode execute(TransactionView view, RpcContext context) {
+    ObjectNode value = SendTransactionMethod.unexecuted("");
+    ArrayNode logs = value.putArray("logs");
+    Outcome outcome =
+        localnet
+            .banks()
+            .map(banks -> banks.at(context.slot()).simulate(Transaction.of(view), logs::add))
+            .orElseGet(() -> new Outcome(true, Optional.empty()));
+    ErrorJson.put(value, outcome.error());
+    if (outcome.isCharged()) {
+      value.put("unitsConsumed", COMPUTE_UNITS_PER_INSTRUCTION * view.instructionCount());
+      value.put("fee", Bank.LAMPORTS_PER_SIGNATURE * view.signatureCount());
+    }
+    return value;
+  }
+
+  /// Implements `getFeeForMessage`. The fee depends on the number of required signatures, which is
+  /// the first byte of the message header.
+  JsonNode feeForMessage(RpcParams params) throws RpcParams.Invalid {
+    RpcContext context = RpcContext.of(localnet.view(), params, 1);
+    byte[] message;
+    try {
+      message = Base64.getDecoder().decode(params.text(0, "the message"));
+    } catch (IllegalArgumentException e) {
+      throw new RpcParams.Invalid("invalid base64 encoding: " + e.getMessage());
+    }
+    // A first byte whose high bit is set is a version prefix, which precedes the header.
+    int headerOffset = message.length > 0 && message[0] < 0 ? 1 : 0;
+    if (message.length <= headerOffset) {
+      throw new RpcParams.Invalid("Invalid params: the message is empty");
+    }
+    return context.wrap(
+        JSON.numberNode(Byte.toUnsignedInt(message[headerOffset]) * Bank.LAMPORTS_PER_SIGNATURE));
+  }
+}

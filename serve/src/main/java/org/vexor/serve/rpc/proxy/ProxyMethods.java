@@ -1,0 +1,160 @@
+package org.vexor.serve.rpc.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.serve.rpc.NodeJson;
+import org.vexor.serve.rpc.RpcMethods;
+import org.vexor.serve.rpc.RpcNode;
+import org.vexor.serve.rpc.RpcOutcome;
+import org.vexor.serve.rpc.RpcParams;
+import org.vexor.serve.rpc.SendTransactionMethod;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.rpc.RankMapRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcResponse;
+
+/// The JSON-RPC methods of the proxy. It forwards every call to the upstream node unchanged, unless
+/// the local node adds something and the proxy recognizes the whole request. Thread-safe.
+final class ProxyMethods implements RpcMethods {
+  /// The timeout of a forwarded call. It is below the 120 s after which the HTTP server closes an
+  /// idle connection, so that the client receives the error.
+  private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(100);
+
+  /// The timeout of the calls for a preflight check or a health check, which are cheap.
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+
+  private final LocalNode node;
+  private final RpcClient forwarding;
+  private final RpcClient checking;
+  private final SendTransactionMethod sendTransaction;
+
+  /// What the local node adds to the upstream node. Thread-safe.
+  interface LocalNode extends SendTransactionMethod.Sender {
+    /// Whether some leaders must not receive transactions. The upstream node knows no such rule.
+    boolean restrictsLeaders();
+
+    /// Why transactions cannot be sent or confirmed now; empty if they can.
+    Optional<String> problem();
+
+    Pubkey identity();
+
+    /// The nodes in gossip, this one included.
+    List<RpcNode> clusterNodes();
+  }
+
+  /// Creates the methods.
+  ///
+  /// @param upstream remains the caller's to close
+  ProxyMethods(LocalNode node, RpcClient upstream) {
+    this.node = node;
+    forwarding = upstream.forProxy(FORWARD_TIMEOUT);
+    checking = upstream.forProxy(CHECK_TIMEOUT);
+    sendTransaction = new SendTransactionMethod(this::preflight, node);
+  }
+
+  @Override
+  public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
+    return switch (method) {
+      case "sendTransaction" -> send(params);
+      case String name when name.equals("getHealth") && params.isEmpty() -> health();
+      case String name when name.equals("getIdentity") && params.isEmpty() ->
+          new RpcOutcome.Result(
+              JsonNodeFactory.instance.objectNode().put("identity", node.identity().toString()));
+      case String name when name.equals("getClusterNodes") && params.isEmpty() ->
+          new RpcOutcome.Result(NodeJson.of(node.clusterNodes()));
+      case RankMapRpc.METHOD -> forwardRenamed(method, RankMapRpc.LEGACY_METHOD, params);
+      case RankMapRpc.LEGACY_METHOD -> forwardRenamed(method, RankMapRpc.METHOD, params);
+      default -> forward(method, params);
+    };
+  }
+
+  @Override
+  public boolean buildsLargeResponse(String method) {
+    return method.equals("getClusterNodes");
+  }
+
+  private RpcOutcome forward(String method, RpcParams params) throws RpcException {
+    return switch (forwarding.forward(method, params.list(), params.id())) {
+      case RpcResponse.Result(JsonNode value) -> new RpcOutcome.Result(value);
+      case RpcResponse.Streamed(InputStream body) -> new RpcOutcome.Streamed(body);
+    };
+  }
+
+  /// Forwards a call of a method that has another name in some versions of Agave.
+  private RpcOutcome forwardRenamed(String method, String otherName, RpcParams params)
+      throws RpcException {
+    Optional<RpcOutcome> outcome = forwardIfSupported(method, params);
+    return outcome.isPresent() ? outcome.get() : forward(otherName, params);
+  }
+
+  private Optional<RpcOutcome> forwardIfSupported(String method, RpcParams params)
+      throws RpcException {
+    try {
+      return Optional.of(forward(method, params));
+    } catch (RpcException e) {
+      if (e.code() != RpcException.METHOD_NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// Sends a transaction, or leaves a request that the proxy does not recognize to the upstream
+  /// node. That node sends to any leader, so it is not used while leaders are restricted.
+  private RpcOutcome send(RpcParams params) throws RpcParams.Invalid, IOException {
+    try {
+      Optional<String> unknownOption = SendTransactionMethod.unknownOption(params);
+      if (unknownOption.isPresent()) {
+        throw new RpcParams.Unrecognized(
+            "Invalid params: this proxy does not support the option " + unknownOption.get());
+      }
+      return sendTransaction.send(params);
+    } catch (RpcParams.Unrecognized e) {
+      if (node.restrictsLeaders()) {
+        throw e;
+      }
+      return forwardIfSupported("sendTransaction", params).orElseThrow(() -> e);
+    }
+  }
+
+  private JsonNode preflight(String method, ArrayNode params) throws IOException {
+    try {
+      return checking.call(method, params.valueStream().toArray());
+    } catch (RpcException e) {
+      if (e.code() == RpcException.METHOD_NOT_FOUND) {
+        // Passed on unchanged, the error would say that sendTransaction does not exist.
+        throw new IOException(
+            "not sent: the upstream RPC node has no %s for the preflight check".formatted(method),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  /// Reports the upstream node's error if it is unhealthy, and otherwise the local node's health.
+  private RpcOutcome health() throws RpcException {
+    try {
+      var _ = checking.call("getHealth");
+    } catch (RpcException e) {
+      if (e.code() == RpcException.NO_ANSWER && e.retryAfter().isEmpty()) {
+        return unhealthy("the upstream RPC node is unavailable: " + e.said());
+      }
+      // Some providers do not offer getHealth; their response shows that they are up.
+      if (e.code() != RpcException.METHOD_NOT_FOUND) {
+        throw e;
+      }
+    }
+    return node.problem().map(ProxyMethods::unhealthy).orElseGet(() -> RpcOutcome.of("ok"));
+  }
+
+  private static RpcOutcome unhealthy(String reason) {
+    return RpcOutcome.error(RpcOutcome.NODE_UNHEALTHY, "Node is unhealthy: " + reason);
+  }
+}

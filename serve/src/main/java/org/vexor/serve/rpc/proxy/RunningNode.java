@@ -1,0 +1,63 @@
+package org.vexor.serve.rpc.proxy;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.sending.SendingService;
+import org.vexor.serve.rpc.RpcNode;
+import org.vexor.serve.rpc.SubmitResult;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.tpu.leader.SlotEstimate;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.Submission;
+
+/// Gives the proxy's methods access to a started node's sender and gossip table. Thread-safe.
+///
+/// @param clockNs the node's monotonic clock
+record RunningNode(
+    SendingService sending, GossipNodes gossip, LongSupplier clockNs, boolean restrictsLeaders)
+    implements ProxyMethods.LocalNode {
+  /// The lifetime of a blockhash in slots: 150 blocks, plus 10% for skipped slots.
+  private static final long BLOCKHASH_LIFETIME_SLOTS = 165;
+
+  @Override
+  public SubmitResult submit(Signature signature, byte[] transaction, OptionalInt retries) {
+    Optional<SlotEstimate> estimate = sending.clock().estimate(clockNs.getAsLong());
+    if (estimate.isEmpty()) {
+      return new SubmitResult.Refused("the slot is not known yet");
+    }
+    long lastValidSlot = estimate.get().latest() + BLOCKHASH_LIFETIME_SLOTS;
+    Submission submission =
+        sending
+            .transactions()
+            .submit(
+                SendRequest.of(signature, transaction, lastValidSlot)
+                    .withRetries(retries.orElse(SendRequest.ANY)));
+    return switch (submission) {
+      case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
+      case NO_TARGET ->
+          new SubmitResult.Refused(
+              "no leader is known: " + sending.transactions().plan().troubles());
+      case FULL -> new SubmitResult.Refused("too many transactions are pending; retry later");
+      case CLOSED -> new SubmitResult.Refused("the node is shutting down");
+      default -> new SubmitResult.Refused(submission.name());
+    };
+  }
+
+  @Override
+  public Optional<String> problem() {
+    return sending.problem();
+  }
+
+  @Override
+  public Pubkey identity() {
+    return gossip.identity();
+  }
+
+  @Override
+  public List<RpcNode> clusterNodes() {
+    return gossip.get();
+  }
+}

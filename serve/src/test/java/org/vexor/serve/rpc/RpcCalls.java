@@ -1,0 +1,48 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import org.vexor.serve.http.Refusals;
+
+/// Runs JSON-RPC requests through an [RpcDispatcher], without a server.
+public final class RpcCalls {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final RpcDispatcher dispatcher = new RpcDispatcher(new Refusals());
+  private final RpcMethods methods;
+
+  public RpcCalls(RpcMethods methods) {
+    this.methods = methods;
+  }
+
+  /// Parses JSON in which single quotes stand for double quotes.
+  public static JsonNode json(String text) {
+    return parse(text.replace('\'', '"'));
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Returns the response to a request; JSON null if there is none.
+  public JsonNode dispatch(String request) {
+    byte[] bytes = request.getBytes(StandardCharsets.UTF_8);
+    return parse(dispatcher.executeToString(bytes, methods).orElse("null"));
+  }
+
+  /// Returns the response to a call with ID 7.
+  ///
+  /// @param params as for [#json]
+  public JsonNode call(String method, String params) {
+    return dispatch(
+        json("{'jsonrpc':'2.0','id':7,'method':'%s','params':%s}".formatted(method, params))
+            .toString());
+  }
+}
