@@ -181,6 +181,10 @@ final class ArchitectureTest {
         .should()
         .beFreeOfCycles()
         .ignoreDependency(isFacade(), alwaysTrue())
+        // This package is a part of its parent, apart from it only to stay out of the API.
+        .ignoreDependency(
+            resideInAnyPackage("org.vexor.tpu.landing.internal"),
+            resideInAnyPackage("org.vexor.tpu.landing"))
         .check(vexorClasses);
   }
 

@@ -18,8 +18,8 @@ public final class SavaTransfer {
     var transaction = Transaction.createTx(payer.publicKey(), Sava.instruction(transfer));
     try (var cluster = ClusterSender.connect(arguments[0])) {
       transaction.sign(cluster.rpc().latestBlockhash().blockhash().bytes(), payer);
-      var result = cluster.send(transaction.serialized()).join();
-      System.out.println(transaction.getBase58Id() + " " + result.stage() + " " + result.reason());
+      var outcome = cluster.sendAndConfirm(transaction.serialized()).join();
+      System.out.println(transaction.getBase58Id() + " " + outcome);
     }
   }
 }

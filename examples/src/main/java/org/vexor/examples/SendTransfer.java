@@ -11,6 +11,11 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.tpu.ClusterSender;
+import org.vexor.tpu.history.TransactionOutcome.Expired;
+import org.vexor.tpu.history.TransactionOutcome.Failed;
+import org.vexor.tpu.history.TransactionOutcome.Rejected;
+import org.vexor.tpu.history.TransactionOutcome.Succeeded;
+import org.vexor.tpu.history.TransactionOutcome.Unknown;
 
 /// Sends a transfer to the leaders. Arguments: RPC_URL_OR_CLUSTER PAYER_KEYPAIR_FILE RECIPIENT.
 public final class SendTransfer {
@@ -23,12 +28,15 @@ public final class SendTransfer {
           new MessageBuilder(payer.pubkey())
               .add(SystemProgram.transfer(payer.pubkey(), to, 1_000_000))
               .buildLegacy(blockhash);
-      var result = cluster.send(Transaction.sign(message, List.of(payer))).join();
+      var outcome = cluster.sendAndConfirm(Transaction.sign(message, List.of(payer))).join();
       System.out.println(
-          result
-              .seen()
-              .map(in -> "landed in slot " + in.slot())
-              .orElse("did not land: " + result.reason()));
+          switch (outcome) {
+            case Succeeded succeeded -> "succeeded in slot " + succeeded.slot();
+            case Failed failed -> "failed in slot " + failed.slot() + ": " + failed.error();
+            case Expired expired -> "expired, so it is safe to sign again: " + expired.reason();
+            case Rejected rejected -> "not sent: " + rejected.reason();
+            case Unknown unknown -> "may still land, so do not sign again: " + unknown.reason();
+          });
     }
   }
 }

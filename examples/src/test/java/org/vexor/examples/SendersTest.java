@@ -66,7 +66,7 @@ final class SendersTest {
   @Test
   void aTransferLands() throws Exception {
     try (var sender = ChildProcess.start(SendTransfer.class, url, key, to)) {
-      assertTrue(sender.line("slot").startsWith("landed in slot "));
+      assertTrue(sender.line("slot").startsWith("succeeded in slot "));
       sender.assertEndsQuietly();
     }
     assertTrue(rpc.balance(to) >= 1_000_000);
@@ -93,7 +93,7 @@ final class SendersTest {
   @Test
   void aTransferOfSavaLands() throws Exception {
     try (var sender = ChildProcess.start(SavaTransfer.class, url, key, to)) {
-      assertTrue(sender.line("SEEN").endsWith(" SEEN "));
+      assertTrue(sender.line("[").contains(" Succeeded[slot="));
       sender.assertEndsQuietly();
     }
   }

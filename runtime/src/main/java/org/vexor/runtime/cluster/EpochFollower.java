@@ -42,6 +42,9 @@ public final class EpochFollower implements AutoCloseable {
   /// How far an RPC node may trail turbine before the other URLs are queried.
   private static final long HEAD_TOLERANCE_SLOTS = 32;
 
+  /// How far an RPC node may fall back without causing an evicted epoch to be fetched again.
+  private static final long MAX_LAG_SLOTS = 64;
+
   private final ClusterRpc rpc;
   private final LongSupplier clockNs;
   private final Epochs epochs;
@@ -161,8 +164,10 @@ public final class EpochFollower implements AutoCloseable {
       throw new RpcException(
           source() + " has no leader schedule for epoch " + epoch, RpcException.NO_ANSWER);
     }
-    schedules.evictBefore(Math.min(oldest, epoch - 1));
-    sets.evictBefore(Math.min(oldest, epoch - 1));
+    // Evict late: the next response may come from a lagging node behind a load balancer.
+    long firstKeptEpoch = Math.min(oldestEpoch(Math.max(0, slot - MAX_LAG_SLOTS)), epoch - 1);
+    schedules.evictBefore(firstKeptEpoch);
+    sets.evictBefore(firstKeptEpoch);
     publish(slot);
     terms.refresh(slot);
     boolean moreSets = sets.refresh(oldest, epoch, terms.consensus());

@@ -65,7 +65,15 @@ public final class NodeFeed implements Service, ClusterFeed {
   /// @param leaders ignored: the node verifies shreds with its own leader schedule
   @Override
   public void start(SlotKeys leaders, CompleteBlocks blocks) {
-    onBlock((block, signatures) -> blocks.complete(block.slot(), signatures));
+    onBlock((block, signatures) -> report(block, signatures, blocks));
+  }
+
+  static void report(BlockSummary block, List<Signature> signatures, CompleteBlocks listener) {
+    listener.complete(block.slot(), parentOf(block), block.content().lastEntryHash(), signatures);
+  }
+
+  static long parentOf(BlockSummary block) {
+    return block.parentSlot().orElse(block.slot() - 1);
   }
 
   /// Sets the listener of complete blocks, which runs on the TVU thread.

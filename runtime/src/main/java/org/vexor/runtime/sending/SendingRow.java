@@ -1,10 +1,14 @@
 package org.vexor.runtime.sending;
 
 import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
+import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
 
@@ -21,6 +25,7 @@ final class SendingRow {
     metrics.put("transactions_seen", counts.of(Step.SEEN));
     metrics.put("transactions_expired", counts.of(Step.EXPIRED));
     metrics.put("transactions_open_now", counts.open());
+    service.endings().forEach((reason, count) -> metrics.put("ended_" + name(reason), count));
     metrics.put("retry_pool_overflows", service.poolOverflows());
     metrics.put("dropped_block_events", droppedEvents);
     ComponentStatus.State state =
@@ -33,6 +38,26 @@ final class SendingRow {
             .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
         problem.isPresent() ? "check that the RPC node (--rpc) responds" : "",
         metrics);
+  }
+
+  /// Describes the transactions that have ended without landing between two readings of
+  /// [SendTransactionService#endings]; empty if there are none.
+  static Optional<String> describeLosses(Map<EndReason, Long> before, Map<EndReason, Long> after) {
+    var losses = new StringJoiner(" ");
+    after.forEach(
+        (reason, total) -> {
+          long count = total - before.getOrDefault(reason, 0L);
+          if (count > 0 && reason != EndReason.SUCCEEDED && reason != EndReason.FAILED) {
+            losses.add(name(reason) + "=" + count);
+          }
+        });
+    return losses.length() == 0
+        ? Optional.empty()
+        : Optional.of("transactions that ended without a result in the last minute: " + losses);
+  }
+
+  private static String name(EndReason reason) {
+    return reason.name().toLowerCase(Locale.ROOT);
   }
 
   private static String describe(LeaderPlan plan) {

@@ -1,38 +1,32 @@
 package org.vexor.runtime.sending;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Worker;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
-import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.internal.SendDriver;
 import org.vexor.tpu.leader.FanOut;
 import org.vexor.tpu.leader.LeaderContacts;
+import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.SlotClock;
-import org.vexor.tpu.leader.SlotEstimate;
-import org.vexor.tpu.leader.SlotSource;
-import org.vexor.tpu.leader.Trouble;
-import org.vexor.tpu.leader.TroubleLog;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -49,25 +43,17 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// }
 /// ```
 public final class SendingService implements Service {
-  private static final long TICK_NS = 100_000_000;
-  private static final int MAX_QUEUED_EVENTS = 256;
-
-  /// The slot is requested over RPC after this many slots without a new shred, so that the response
-  /// has arrived when the clock stops relying on shreds.
-  private static final int SHRED_TIMEOUT_SLOTS = 4;
+  private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
   private static final LandingRules RULES =
       new LandingRules(FanOut.DEFAULT, false, "confirmed", true);
 
   private final Transport transport;
   private final HistoryListener listener;
+  private final LandingRules rules;
   private final NodeFeed feed = new NodeFeed();
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
 
-  /// Events from the TVU and finality threads, which must not wait for the transaction pool's lock.
-  private final Queue<Runnable> events = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
-
-  private final LongAdder droppedEvents = new LongAdder();
   private volatile BlockObserver observer = (_, _, _) -> {};
   private volatile Optional<Running> running = Optional.empty();
   private volatile long finalizedSlot = -1;
@@ -97,13 +83,23 @@ public final class SendingService implements Service {
   }
 
   public SendingService(Transport transport, HistoryListener listener) {
+    this(transport, listener, LeaderFilter.ALL);
+  }
+
+  private SendingService(Transport transport, HistoryListener listener, LeaderFilter filter) {
+    this.rules = RULES.withLeaderFilter(filter);
     this.transport = transport;
     this.listener = listener;
   }
 
   /// A service that sends over QUIC, from a dynamic port and with the node's identity.
   public static SendingService overQuic(Routes routes) {
-    return new SendingService(new QuicTransport(routes), HistoryListener.NONE);
+    return overQuic(routes, LeaderFilter.ALL);
+  }
+
+  /// Like [#overQuic(Routes)], but sends only to the leaders that `filter` allows.
+  public static SendingService overQuic(Routes routes, LeaderFilter filter) {
+    return new SendingService(new QuicTransport(routes), HistoryListener.NONE, filter);
   }
 
   @Override
@@ -121,64 +117,49 @@ public final class SendingService implements Service {
     feed.start(node);
     var started = new Running(node);
     running = Optional.of(started);
-    node.supervisor().add(Worker.parking(Worker.agent("sending", started::doWork), started::await));
+    SendDriver driver = started.driver;
+    node.supervisor()
+        .add(Worker.parking(Worker.agent("sending", driver::doWork), driver::awaitWork));
     node.supervisor()
         .add(
-            Worker.parking(
-                    Worker.agent("sending-rpc", started::poll),
-                    () -> LockSupport.parkNanos(TICK_NS / 2))
+            Worker.parking(Worker.agent("sending-rpc", started::pollRpc), driver::awaitRpc)
                 .with(Worker.Policy.BLOCKING));
   }
 
   private void onBlock(BlockSummary block, List<Signature> signatures) {
-    long slot = block.slot();
-    long parentSlot = block.parentSlot().orElse(slot - 1);
-    Optional<Hash> blockhash = block.content().lastEntryHash();
-    enqueue(
-        () -> {
-          blockhash.ifPresent(hash -> transactions().onBlockhash(slot, hash));
-          transactions().onBlock(slot, signatures);
-          observer.onBlock(slot, parentSlot, signatures);
+    running.ifPresent(
+        started -> {
+          NodeFeed.report(block, signatures, started.driver);
+          started.driver.enqueue(
+              () -> observer.onBlock(block.slot(), NodeFeed.parentOf(block), signatures));
         });
   }
 
   private void onFinalized(ChainEntry entry) {
     if (entry instanceof ChainEntry.Block block) {
       finalizedSlot = block.lastSlot();
-      enqueue(() -> transactions().onFinalized(block.lastSlot(), block.parentSlot()));
+      running.ifPresent(
+          started -> started.driver.onFinalized(block.lastSlot(), block.parentSlot()));
     }
-  }
-
-  /// Queues an event, or drops it if the queue is full. A drop only delays a status update, since
-  /// the RPC node reports it too.
-  private void enqueue(Runnable event) {
-    if (!events.offer(event)) {
-      droppedEvents.increment();
-    }
-    running.ifPresent(started -> LockSupport.unpark(started.thread));
   }
 
   /// The parts that exist once the node has started.
   private final class Running {
     private final LongSupplier clockNs;
     private final EpochFollower epochs;
-    private final RpcFollower fallback;
     private final SendTransactionService service;
-    private final TroubleLog troubles;
-    private volatile @Nullable Thread thread;
-    private volatile Optional<String> rpcFailure = Optional.empty();
-    private long tickDueNs;
-    private long pollDueNs;
+    private final SendDriver driver;
+    private final NodeLog log;
+    private Map<EndReason, Long> reportedEndings;
+    private long reportDueNs;
 
     Running(NodeContext node) throws ConfigException {
       clockNs = node.environment()::nanoTime;
       epochs = node.epochs().orElseThrow();
+      log = node.log().named("sending");
       var rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
       SlotLeaders leaders = node.leaders().orElseThrow();
-      fallback = new RpcFollower(rpc, clock, epochs.epochs());
-      troubles = new TroubleLog(node.log().named("sending")::info);
-      tickDueNs = clockNs.getAsLong();
-      pollDueNs = tickDueNs;
+      var follower = new RpcFollower(rpc, clock, epochs.epochs());
       epochs.terms().slotMs().ifPresent(ms -> clock.assume(TimeUnit.MILLISECONDS.toNanos(ms)));
       service =
           new SendTransactionService(
@@ -191,70 +172,34 @@ public final class SendingService implements Service {
                         ? Optional.of(Pubkey.of(key))
                         : Optional.empty();
                   },
-                  LeaderContacts.firstOf(List.of(feed.contacts(), fallback)),
+                  LeaderContacts.firstOf(List.of(feed.contacts(), follower)),
                   clockNs,
                   true),
               transport.open(node),
-              RULES,
+              rules,
               listener);
+      driver =
+          new SendDriver(
+              service,
+              clock,
+              clockNs,
+              feed::newestSlot,
+              Optional.of(new SendDriver.Rpc(follower, feed.contacts(), _ -> {}, log::info)));
+      reportedEndings = service.endings();
+      reportDueNs = clockNs.getAsLong();
       // Clients may submit as soon as the node has started, before any shred or gossip arrives.
-      int _ = fallback.doWork(clockNs);
+      int _ = follower.doWork(clockNs);
       service.doWork();
     }
 
-    int doWork() {
-      int work = 0;
-      for (Runnable event = events.poll(); event != null; event = events.poll()) {
-        event.run();
-        work++;
-      }
+    int pollRpc() {
+      driver.pollRpc();
       long nowNs = clockNs.getAsLong();
-      if (work > 0 || nowNs - tickDueNs >= 0) {
-        tickDueNs = nowNs + TICK_NS;
-        long newest = feed.newestSlot();
-        if (newest >= 0) {
-          boolean _ = clock.observe(SlotSource.SHREDS, newest, nowNs);
-        }
-        service.doWork();
-        int _ = troubles.update(service.plan().troubles());
-      }
-      return work;
-    }
-
-    void await() {
-      thread = Thread.currentThread();
-      LockSupport.parkNanos(tickDueNs - clockNs.getAsLong());
-    }
-
-    int poll() {
-      long nowNs = clockNs.getAsLong();
-      long slotNs = clock.slotNs(nowNs);
-      boolean hasShreds =
-          clock
-              .estimate(nowNs)
-              .filter(now -> now.basis() == SlotEstimate.Basis.SHREDS)
-              .filter(now -> now.ageNs() < SHRED_TIMEOUT_SLOTS * slotNs)
-              .isPresent();
-      boolean needsFallback =
-          !hasShreds
-              || service.plan().targets().stream()
-                  .anyMatch(
-                      leader -> feed.contacts().contact(leader.contact().identity()).isEmpty())
-              || service.plan().troubles().stream().anyMatch(Trouble.NoAddress.class::isInstance);
-      if (needsFallback) {
-        if (hasShreds) {
-          fallback.told(nowNs);
-        }
-        int _ = fallback.doWork(clockNs);
-      }
-      if (nowNs - pollDueNs >= 0) {
-        pollDueNs = nowNs + slotNs;
-        try {
-          service.poll();
-          rpcFailure = fallback.trouble().filter(_ -> needsFallback);
-        } catch (RpcException e) {
-          rpcFailure = Optional.of(String.valueOf(e.getMessage()));
-        }
+      if (nowNs - reportDueNs >= 0) {
+        reportDueNs = nowNs + REPORT_INTERVAL_NS;
+        Map<EndReason, Long> endings = service.endings();
+        SendingRow.describeLosses(reportedEndings, endings).ifPresent(log::info);
+        reportedEndings = endings;
       }
       return 0;
     }
@@ -289,7 +234,8 @@ public final class SendingService implements Service {
   public Optional<String> problem() {
     Running started = started();
     return started
-        .rpcFailure
+        .driver
+        .rpcFailure()
         .or(() -> started.epochs.known().failing())
         .or(
             () ->
@@ -302,7 +248,7 @@ public final class SendingService implements Service {
   public List<ComponentStatus> status() {
     return running.isEmpty()
         ? List.of()
-        : List.of(SendingRow.of(transactions(), problem(), droppedEvents.sum()));
+        : List.of(SendingRow.of(transactions(), problem(), started().driver.droppedEvents()));
   }
 
   @Override

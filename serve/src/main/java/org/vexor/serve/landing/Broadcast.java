@@ -4,34 +4,38 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
-import org.vexor.quic.cache.CacheObserver;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.route.LeaderRoutes;
 import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.ClusterFeed;
-import org.vexor.tpu.send.QuicSender;
+import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.internal.SendDriver;
+import org.vexor.tpu.leader.LeaderFilter;
+import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.send.TransactionSender;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// A transaction sender that finds its target nodes through gossip, without an RPC node. With a
 /// leader schedule it sends to the next leaders. Otherwise it broadcasts to the voters, the nodes
-/// whose votes arrive through gossip, because the leader is one of them. See [#targets].
-/// Thread-safe, except for [#close].
+/// whose votes arrive through gossip, because the leader is one of them. See [#targets]. Not
+/// thread-safe.
 public final class Broadcast implements AutoCloseable {
   /// Transactions go to the leaders of the slots from `SLOTS_BACK` before the newest known slot to
   /// [#SLOTS_AHEAD] after it. Most of the range lies ahead, because the newest known slot can come
@@ -58,10 +62,12 @@ public final class Broadcast implements AutoCloseable {
   private final ClusterLink link;
   private final Optional<SlotLeaders> leaders;
   private final int maxTargets;
-  private final TransactionHistory history;
   private final PortLoops loops;
   private final LeaderRoutes routes;
-  private final QuicSender sender;
+  private final SendTransactionService service;
+  private final SendDriver driver;
+  private final TransactionSender sender;
+  private final LeaderFilter filter;
   private final boolean receivesBlocks;
 
   /// The dependencies and settings of a [Broadcast].
@@ -69,13 +75,13 @@ public final class Broadcast implements AutoCloseable {
   /// @param link the connection to the cluster, not started yet; it is closed when the sender is
   ///   closed or fails to start
   /// @param leaders the configured leader schedule, if any
-  /// @param maxTargets the maximum number of targets per transaction
+  /// @param rules the fanout is the maximum number of targets per transaction
   /// @param local the local address to send from
   /// @param egress the route to the leaders: direct or through a proxy
   public record Dependencies(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
-      int maxTargets,
+      LandingRules rules,
       InetSocketAddress local,
       Egress egress,
       Keypair identity,
@@ -110,32 +116,38 @@ public final class Broadcast implements AutoCloseable {
     public void complete(long slot, List<Signature> signatures) {
       listener.complete(slot, signatures);
     }
+
+    @Override
+    public void complete(
+        long slot, long parentSlot, Optional<Hash> blockhash, List<Signature> signatures) {
+      listener.complete(slot, parentSlot, blockhash, signatures);
+    }
   }
 
   private Broadcast(Dependencies dependencies) {
     link = dependencies.link();
     leaders = dependencies.leaders();
-    maxTargets = dependencies.maxTargets();
+    maxTargets = dependencies.rules().fanOut().leaders();
+    filter = dependencies.rules().leaderFilter();
     receivesBlocks = link.receivesBlocks() && dependencies.knowsLeaders();
-    history =
-        new TransactionHistory(
-            TransactionHistory.DEFAULT_STORIES,
-            System::nanoTime,
-            this::newestSlot,
-            slot -> Optional.empty(),
-            dependencies.listener());
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     routes = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
-    SenderOptions options = SenderOptions.DEFAULT;
-    sender =
-        QuicSender.start(
-            routes.paths(),
-            receivesBlocks ? options : options.withResendEvery(Duration.ZERO),
-            this::targets,
-            history,
-            routes.paths().timer(),
-            new SplittableRandom(),
-            CacheObserver.NONE);
+    var clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
+    var started = new AtomicReference<TransactionSender>();
+    service =
+        SendTransactionService.withoutRpc(
+            clock,
+            System::nanoTime,
+            receivesBlocks,
+            (options, _, listener) ->
+                started.updateAndGet(
+                    _ ->
+                        SendTransactionService.SenderFactory.quic(routes.paths())
+                            .start(options, this::targets, listener)),
+            dependencies.rules(),
+            dependencies.listener());
+    sender = Objects.requireNonNull(started.get());
+    driver = new SendDriver(service, clock, System::nanoTime, this::newestSlot, Optional.empty());
   }
 
   /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters, and returns
@@ -150,7 +162,7 @@ public final class Broadcast implements AutoCloseable {
       awaitVoters(
           dependencies.link(), dependencies.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
       var broadcast = new Broadcast(dependencies);
-      blockListener.listener = broadcast::onBlockComplete;
+      blockListener.listener = broadcast.driver;
       return broadcast;
     } catch (RuntimeException e) {
       dependencies.link().close();
@@ -177,16 +189,6 @@ public final class Broadcast implements AutoCloseable {
       if (count != previousCount) {
         previousCount = count;
         lastChangeNs = System.nanoTime();
-      }
-    }
-  }
-
-  private void onBlockComplete(long slot, List<Signature> signatures) {
-    long nowNs = System.nanoTime();
-    for (Signature signature : signatures) {
-      if (history.seen(
-          signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()))) {
-        boolean _ = sender.landed(signature);
       }
     }
   }
@@ -241,6 +243,7 @@ public final class Broadcast implements AutoCloseable {
       }
       link.contacts()
           .contact(node)
+          .filter(_ -> filter.allows(node))
           .flatMap(contact -> contact.tpu())
           .ifPresent(tpu -> targets.add(new TpuTarget(node, tpu)));
     }
@@ -274,29 +277,28 @@ public final class Broadcast implements AutoCloseable {
 
   /// Sends a transaction.
   public Submission submit(Signature signature, byte[] transaction) {
-    boolean isNew = history.accepted(signature);
-    Submission submission =
-        sender.submit(SendRequest.of(signature, transaction, SendRequest.NO_LIMIT));
-    if (isNew && submission != Submission.ACCEPTED) {
-      history.rejected(signature, submission.name());
-    }
-    return submission;
+    int _ = driver.doWork();
+    return service.submit(SendRequest.of(signature, transaction, SendRequest.NO_LIMIT));
   }
 
   /// The delivery history of submitted transactions.
   public TransactionHistory history() {
-    return history;
+    return service.history();
   }
 
-  /// The number of pending transactions.
-  public int pendingCount() {
-    return sender.pending();
+  /// Resends the submitted transactions until each is in a block that the cluster has built on, or
+  /// 150 blocks have passed, or no block has arrived for a minute.
+  public void awaitEndings() {
+    while ((receivesBlocks ? service.open() : sender.pending()) > 0) {
+      driver.awaitWork();
+      int _ = driver.doWork();
+    }
   }
 
   @Override
   public void close() {
     link.close();
-    sender.close();
+    service.close();
     routes.close();
     loops.close();
   }

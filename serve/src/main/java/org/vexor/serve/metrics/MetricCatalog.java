@@ -262,6 +262,7 @@ public final class MetricCatalog {
                   counter("transactions_seen", "Transactions seen in a block"),
                   counter("transactions_expired", "Transactions that expired"),
                   gauge("transactions_open_now", "Pending transactions"),
+                  counter("ended_REASON", "Transactions that are no longer tracked"),
                   counter(
                       "retry_pool_overflows",
                       "Transactions sent only once because the retry pool was full"),

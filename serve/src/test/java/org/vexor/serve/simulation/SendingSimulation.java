@@ -2,26 +2,23 @@ package org.vexor.serve.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -38,6 +35,7 @@ import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcException;
@@ -49,10 +47,12 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener;
-import org.vexor.tpu.history.Sighting;
-import org.vexor.tpu.history.Stage;
-import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.landing.SendTransactionService;
+import org.vexor.tpu.landing.internal.SendDriver;
+import org.vexor.tpu.leader.FanOut;
+import org.vexor.tpu.leader.RpcFollower;
+import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendListener;
@@ -61,79 +61,77 @@ import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
-/// One run of the sending simulation, determined by a seed. A node's [SendingService] sends
-/// transactions to an [ExecutingChain] with forks and skipped leaders, while at times the RPC node
-/// lags or is down, or turbine fails. The retry logic is the real one, but there is no QUIC
-/// transport: each attempt reaches its leader, or is lost, at the moment it is queued.
+/// One run of the sending simulation, determined by a seed. Transactions are sent to an
+/// [ExecutingChain] with forks and skipped leaders, under [SendingFaults], and checked by
+/// [SendingInvariants]. The retry logic is the real one, but there is no QUIC transport: each
+/// attempt reaches its leader, or is lost, at the moment it is queued.
 final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener {
-  private static final long STEP_NS = 100_000_000;
-  private static final int STEPS_PER_SLOT = 4;
   private static final int SUBMITTING_SLOTS = 200;
-  private static final int MAX_SLOTS = 520;
-  private static final int EPISODE_SLOTS = 50;
+  private static final int MAX_SLOTS = 600;
   private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
   private static final Pubkey PAYER = ScriptedChain.key(5).publicKey();
 
+  private final Sender kind;
   private final SplittableRandom random;
   private final ExecutingChain chain;
+  private final SendingFaults faults;
+  private final SendingInvariants invariants;
   private final MemoryNetwork network;
   private final PacketPort turbine;
-  private final SendingService sending = new SendingService(_ -> this::createSender, this);
   private final Queue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::atNs).thenComparingLong(Task::order));
-  private final Map<Signature, SubmittedTransaction> submitted = new LinkedHashMap<>();
 
   /// The transactions that have reached each leader, by the leader's identity in base58.
   private final Map<String, Map<Signature, Transaction>> inboxes = new HashMap<>();
 
-  private final List<ExecutingChain.Block> broadcastBlocks = new ArrayList<>();
+  private final List<ExecutingChain.Block> blocks = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
-  private final Set<Signature> expired = new HashSet<>();
-  private Episode episode = Episode.HEALTHY;
   private boolean isLeaderDown;
-  private long replayedSlot = ExecutingChain.FIRST_SLOT;
-  private long stepCount;
   private long scheduledTaskCount;
+  private int submittedCount;
 
-  /// The fault that is active during an episode, which is a period of [#EPISODE_SLOTS] slots. The
-  /// last ten slots of each episode are always healthy.
-  private enum Episode {
-    HEALTHY,
-    RPC_LAG,
-    RPC_OUTAGE,
-    TURBINE_OUTAGE
+  /// The owner of the sending service.
+  enum Sender {
+    /// A node, which receives shreds and verifies finality.
+    NODE,
+
+    /// The library and the commands, which have only an RPC node and its slot notifications.
+    CLIENT
   }
 
   private record Task(long atNs, long order, Runnable action) {}
 
-  /// A transaction that was submitted in the simulation step `step`. If `isIgnored` is true, all
-  /// leaders ignore it, as if its fee were too low.
-  private record SubmittedTransaction(
-      Transaction transaction, long step, long lastValidHeight, boolean isIgnored) {}
-
-  private SendingSimulation(long seed) {
+  private SendingSimulation(long seed, Sender kind) {
+    this.kind = kind;
     random = new SplittableRandom(seed);
     chain = new ExecutingChain(random);
+    faults = new SendingFaults(random.split());
+    invariants = new SendingInvariants(chain, faults);
     network = new MemoryNetwork(seed, this::nanoTime);
     turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
   }
 
   /// Runs the simulation, and returns a trace with a line for each state change of each
   /// transaction.
-  static List<String> run(long seed) throws Exception {
-    var simulation = new SendingSimulation(seed);
+  static List<String> run(long seed, Sender kind) throws Exception {
+    var simulation = new SendingSimulation(seed, kind);
     try {
-      simulation.run();
+      switch (kind) {
+        case NODE -> simulation.runNode();
+        case CLIENT -> simulation.runClient();
+      }
       return simulation.trace;
     } catch (AssertionError e) {
+      SendingFaults faults = simulation.faults;
       throw new AssertionError(
-          "seed %d, slot %d, %s: %s"
-              .formatted(seed, simulation.slot(), simulation.episode, e.getMessage()),
+          "seed %d, %s, slot %d, fault %s: %s"
+              .formatted(seed, kind, faults.slot(), faults.fault(), e.getMessage()),
           e);
     }
   }
 
-  private void run() throws Exception {
+  private void runNode() throws Exception {
+    var sending = new SendingService(_ -> this::createSender, this);
     NodeConfig config =
         NodeConfig.builder()
             .environment(this)
@@ -145,74 +143,95 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .log((level, message) -> assertNotEquals(System.Logger.Level.ERROR, level, message))
             .build();
     try (VexorNode node = VexorNode.startEmbedded(config)) {
-      for (;
-          elapsedSlots() < SUBMITTING_SLOTS
-              || sending.transactions().open() > 0
-              || episode != Episode.HEALTHY;
-          stepCount++) {
-        assertTrue(elapsedSlots() < MAX_SLOTS, "timed out waiting for the transactions to end");
-        if (stepCount % STEPS_PER_SLOT == 0) {
-          beginSlot();
-        }
-        for (int cycles = 0; node.doWork() > 0; cycles++) {
-          assertTrue(cycles < 1_000, "the node must become idle within 1,000 cycles");
-        }
-        while (tasks.element().atNs() <= nanoTime()) {
-          tasks.remove().action().run();
-        }
-        if (elapsedSlots() > 20 && elapsedSlots() < SUBMITTING_SLOTS && random.nextInt(6) == 0) {
-          submit();
-        }
-      }
+      run(sending.transactions(), node::doWork, _ -> {});
       // Throws if the node has terminated with a failure.
       node.termination().getNow(null);
-      assertTrue(sending.finalizedSlot().orElse(0) > slot() - 100, "finality must keep up");
-      checkOutcomes();
+      assertTrue(sending.finalizedSlot().orElse(0) > faults.slot() - 100, "finality must keep up");
+      assertEquals(
+          chain.servedSchedules.stream().distinct().toList(),
+          chain.servedSchedules,
+          "a leader schedule was fetched twice");
     }
   }
 
-  private long slot() {
-    return ExecutingChain.FIRST_SLOT + elapsedSlots();
+  private void runClient() {
+    var rpc = new ClusterRpc(rpcClient());
+    var clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
+    var follower = new RpcFollower(rpc, clock, ExecutingChain.EPOCHS);
+    var cluster =
+        new SendTransactionService.Cluster(
+            rpc,
+            clock,
+            slot -> Optional.of(ExecutingChain.leader(slot).publicKey()),
+            follower,
+            this::nanoTime,
+            false);
+    var rules = new LandingRules(FanOut.DEFAULT, false, "confirmed", true);
+    try (var service = new SendTransactionService(cluster, this::createSender, rules, this)) {
+      var source = new SendDriver.Rpc(follower, _ -> Optional.empty(), _ -> {}, _ -> {});
+      var driver = new SendDriver(service, clock, this::nanoTime, () -> -1, Optional.of(source));
+      IntSupplier cycle =
+          () -> {
+            driver.pollRpc();
+            return driver.doWork();
+          };
+      run(service, cycle, driver::onSlot);
+    }
   }
 
-  private long elapsedSlots() {
-    return stepCount / STEPS_PER_SLOT;
+  private void run(SendTransactionService service, IntSupplier cycle, LongConsumer slotListener) {
+    for (; faults.elapsedSlots() < SUBMITTING_SLOTS || !haveAllEnded(service); faults.step()) {
+      if (faults.beginSlot()) {
+        assertTrue(faults.elapsedSlots() < MAX_SLOTS, "not every transaction has ended");
+        produceBlock();
+        invariants.checkStatuses(service);
+        if (!faults.isRpcDown() && faults.fault() != SendingFaults.Fault.WEBSOCKET_OUTAGE) {
+          slotListener.accept(faults.nextRpcSlot());
+        }
+      }
+      for (int cycles = 0; cycle.getAsInt() > 0; cycles++) {
+        assertTrue(cycles < 1_000, "the sender must become idle within 1,000 cycles");
+      }
+      while (tasks.element().atNs() <= nanoTime()) {
+        tasks.remove().action().run();
+      }
+      invariants.afterStep(service);
+      if (faults.elapsedSlots() > 20
+          && faults.elapsedSlots() < SUBMITTING_SLOTS
+          && random.nextInt(faults.isStalled() ? 40 : 6) == 0) {
+        submit(service);
+      }
+    }
+    invariants.checkOutcomes(service);
   }
 
-  private void beginSlot() {
-    if (elapsedSlots() % EPISODE_SLOTS == 0 && elapsedSlots() > 0) {
-      episode = Episode.values()[random.nextInt(Episode.values().length)];
-    } else if (elapsedSlots() % EPISODE_SLOTS == EPISODE_SLOTS - 10) {
-      episode = Episode.HEALTHY;
+  private boolean haveAllEnded(SendTransactionService service) {
+    return faults.healthyNs() > 0
+        && service.endings().values().stream().mapToLong(Long::longValue).sum() >= submittedCount;
+  }
+
+  private void produceBlock() {
+    long slot = faults.slot();
+    boolean mayFail = faults.elapsedSlots() > 8;
+    if (slot % 4 == 0) {
+      isLeaderDown = mayFail && !isLeaderDown && random.nextInt(6) == 0;
     }
-    if (slot() % 4 == 0) {
-      isLeaderDown = elapsedSlots() > 8 && !isLeaderDown && random.nextInt(6) == 0;
-    }
-    Map<Signature, Transaction> inbox = inbox(ExecutingChain.leader(slot()).publicKey().toString());
+    Map<Signature, Transaction> inbox = inbox(ExecutingChain.leader(slot).publicKey().toString());
     if (!isLeaderDown) {
-      boolean isDead = elapsedSlots() > 8 && random.nextInt(8) == 0;
-      ExecutingChain.Block block = chain.produce(slot(), isDead, inbox.values());
-      block
-          .errors()
-          .keySet()
-          .forEach(
-              signature ->
-                  assertTrue(
-                      isDead || !expired.contains(signature), "an expired transaction landed"));
-      if (episode != Episode.TURBINE_OUTAGE) {
-        broadcastBlocks.add(block);
-        block
-            .shreds()
-            .forEach(
-                shred ->
-                    turbine.send(
-                        MemorySegment.ofArray(shred), 0, shred.length, SimulatedCluster.TVU));
+      ExecutingChain.Block block =
+          chain.produce(slot, mayFail && random.nextInt(8) == 0, inbox.values());
+      blocks.add(block);
+      boolean isReceived =
+          kind == Sender.NODE && faults.fault() != SendingFaults.Fault.TURBINE_OUTAGE;
+      invariants.onBlock(block, isReceived);
+      if (isReceived) {
+        for (byte[] shred : block.shreds()) {
+          turbine.send(MemorySegment.ofArray(shred), 0, shred.length, SimulatedCluster.TVU);
+        }
         turbine.flush();
       }
     }
     inbox.clear();
-    replayedSlot = Math.max(replayedSlot, slot() - (episode == Episode.RPC_LAG ? 25 : 0));
-    submitted.keySet().forEach(this::checkStatus);
   }
 
   private Map<Signature, Transaction> inbox(String leader) {
@@ -221,11 +240,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash.
   /// Either blockhash may belong to a dead block.
-  private void submit() {
+  private void submit(SendTransactionService service) {
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
-    int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(broadcastBlocks.size(), 170));
-    ExecutingChain.Block block = broadcastBlocks.get(broadcastBlocks.size() - 1 - blockAge);
+    int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(blocks.size(), 170));
+    ExecutingChain.Block block = blocks.get(blocks.size() - 1 - blockAge);
     // A durable nonce transaction starts with the system program's AdvanceNonceAccount (4).
     if (usesNonce) {
       message.add(
@@ -237,111 +256,31 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     message.add(SystemProgram.transfer(PAYER, PAYER, 1));
     byte[] bytes = new byte[Signature.LENGTH];
     random.nextBytes(bytes);
+    Signature signature = Signature.of(bytes);
     var transaction =
         new Transaction(
-            List.of(Signature.of(bytes)),
+            List.of(signature),
             message.buildLegacy(usesNonce ? ExecutingChain.NONCE : block.blockhash()));
-    long height = (usesNonce ? chain.tip() : block).height();
-    submitted.put(
-        Signature.of(bytes),
-        new SubmittedTransaction(
-            transaction,
-            stepCount,
-            height + ExecutingChain.MAX_BLOCKHASH_AGE,
-            random.nextInt(4) == 0));
+    invariants.onSubmitting(transaction, random.nextInt(4) == 0, usesNonce ? chain.tip() : block);
     assertEquals(
         Submission.ACCEPTED,
-        sending
-            .transactions()
-            .submit(SendRequest.of(Signature.of(bytes), transaction.toByteArray(), slot() + 165)));
+        service.submit(SendRequest.of(signature, transaction.toByteArray(), SendRequest.NO_LIMIT)));
+    invariants.onSubmitted(signature, service.outcome(signature));
+    submittedCount++;
   }
 
   /// Checks each state change, and delivers most send attempts to the leader named in `detail`.
   @Override
   public void step(Signature signature, Step step, String detail) {
-    trace.add(slot() + " " + signature + " " + step);
-    SubmittedTransaction request = Objects.requireNonNull(submitted.get(signature));
-    switch (step) {
-      case QUEUED -> {
-        assertTrue(
-            request.step() == stepCount || chain.tip().height() <= request.lastValidHeight(),
-            "an expired transaction must not be resent");
-        if (!request.isIgnored() && random.nextInt(3) != 0) {
-          inbox(detail.substring(0, detail.indexOf('@'))).put(signature, request.transaction());
-        }
-      }
-      case CONFIRMED, FINALIZED -> checkResult(signature);
-      case EXPIRED -> {
-        assertEquals(
-            Optional.empty(),
-            chain.tip().findBlockWith(signature).map(ExecutingChain.Block::slot),
-            "a transaction reported as expired must not be in the chain");
-        expired.add(signature);
-      }
-      default -> {}
+    trace.add(faults.slot() + " " + step);
+    invariants.onStep(signature, step);
+    SendingInvariants.Submitted request = invariants.get(signature);
+    if (step == Step.QUEUED
+        && !request.isIgnored
+        && !faults.isStalled()
+        && random.nextInt(3) != 0) {
+      inbox(detail.substring(0, detail.indexOf('@'))).put(signature, request.transaction);
     }
-  }
-
-  private TransactionStory historyEntry(Signature signature) {
-    return sending.transactions().history().find(signature).orElseThrow();
-  }
-
-  private static Optional<String> expectedError(ExecutingChain.Block block, Signature signature) {
-    String expectedError = block.errors().get(signature);
-    assertNotNull(expectedError, "the reported block must contain the transaction");
-    return expectedError.isEmpty() ? Optional.empty() : Optional.of('"' + expectedError + '"');
-  }
-
-  /// Checks that the transaction's cached status, at any commitment, has the execution result of
-  /// the block that the status refers to.
-  private void checkStatus(Signature signature) {
-    sending
-        .transactions()
-        .cachedStatus(signature)
-        .ifPresent(
-            status ->
-                assertEquals(
-                    expectedError(
-                        Objects.requireNonNull(chain.blocks.get(status.slot())), signature),
-                    status.error()));
-  }
-
-  private void checkResult(Signature signature) {
-    ExecutingChain.Block block =
-        chain
-            .tip()
-            .findBlockWith(signature)
-            .orElseGet(() -> fail("confirmed but not in the chain"));
-    Sighting reported = historyEntry(signature).seen().orElseThrow();
-    assertEquals(block.slot(), reported.slot());
-    assertEquals(expectedError(block, signature), reported.error());
-  }
-
-  private void checkOutcomes() {
-    submitted.forEach(
-        (signature, request) -> {
-          TransactionStory historyEntry = historyEntry(signature);
-          if (chain.tip().findBlockWith(signature).isPresent()) {
-            assertTrue(
-                LandingRules.DEFAULT.isSatisfiedBy(historyEntry.commitment()),
-                historyEntry.toString());
-            checkResult(signature);
-          } else if (request
-              .transaction()
-              .message()
-              .recentBlockhash()
-              .equals(ExecutingChain.NONCE)) {
-            assertTrue(
-                historyEntry.reason().contains("not resent after 150 blocks"),
-                historyEntry.toString());
-          } else {
-            assertEquals(Stage.EXPIRED, historyEntry.stage(), historyEntry.toString());
-          }
-        });
-    assertEquals(
-        chain.servedSchedules.stream().distinct().toList(),
-        chain.servedSchedules,
-        "a leader schedule was fetched twice");
   }
 
   private TransactionSender createSender(
@@ -368,7 +307,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   @Override
   public long nanoTime() {
-    return stepCount * STEP_NS;
+    return faults.nowNs();
   }
 
   @Override
@@ -388,13 +327,17 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   @Override
   public RpcClient rpcClient(RpcClients configured, boolean hasPriority) {
+    return rpcClient();
+  }
+
+  private RpcClient rpcClient() {
     return RpcClient.inProcess(
         RpcUrl.parse("localhost"),
         (method, parameters) -> {
-          if (episode == Episode.RPC_OUTAGE) {
+          if (faults.isRpcDown()) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
-          return chain.call(method, parameters, replayedSlot);
+          return chain.call(method, parameters, faults.nextRpcSlot());
         });
   }
 }

@@ -18,9 +18,20 @@ final class SendingSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void reportsCorrectResultsAndDoesNotResendAfterExpiry(long seed) throws Exception {
-    List<String> trace = SendingSimulation.run(seed);
-    for (String step : List.of("FINALIZED", "DROPPED", "EXPIRED")) {
+  void aNodeResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
+    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.NODE);
+    assertReaches(trace, "FINALIZED", "DROPPED", "EXPIRED");
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aClientResendsWhileATransactionCanLandAndReportsTrueResults(long seed) throws Exception {
+    List<String> trace = SendingSimulation.run(seed, SendingSimulation.Sender.CLIENT);
+    assertReaches(trace, "FINALIZED", "EXPIRED");
+  }
+
+  private static void assertReaches(List<String> trace, String... steps) {
+    for (String step : steps) {
       assertTrue(
           trace.stream().anyMatch(line -> line.endsWith(step)),
           "no transaction reached the step " + step);

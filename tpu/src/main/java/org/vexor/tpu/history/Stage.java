@@ -17,7 +17,7 @@ public enum Stage {
   SEEN,
   /// Expired without being included in a block.
   EXPIRED,
-  /// No longer sent, and the outcome is unknown; see [TransactionStory#reason].
+  /// No longer awaited, and the outcome is unknown; see [TransactionStory#reason].
   ENDED;
 
   /// Whether the transaction is no longer being sent. It may still be seen in a block afterwards.

@@ -3,6 +3,7 @@ package org.vexor.tpu.history;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.SignatureStatus;
 
 /// The history of one transaction.
 ///
@@ -22,6 +23,8 @@ public record TransactionStory(
     String reason,
     String commitment,
     List<Long> dropped) {
+  private static final List<String> COMMITMENTS = List.of("processed", "confirmed", "finalized");
+
   public TransactionStory {
     attempts = List.copyOf(attempts);
     dropped = List.copyOf(dropped);
@@ -36,5 +39,38 @@ public record TransactionStory(
       Optional<Sighting> seen,
       String reason) {
     this(signature, stage, acceptedNs, attempts, seen, reason, "", List.of());
+  }
+
+  /// Returns the outcome so far. A result below `confirmed` commitment is
+  /// [TransactionOutcome.Unknown], because its fork may be dropped.
+  public TransactionOutcome outcome() {
+    return outcome("confirmed");
+  }
+
+  /// Returns the outcome so far, with a result only if it has reached a commitment level.
+  ///
+  /// @param minCommitment `processed`, `confirmed` or `finalized`
+  public TransactionOutcome outcome(String minCommitment) {
+    int level = COMMITMENTS.indexOf(minCommitment);
+    if (level < 0) {
+      throw new IllegalArgumentException(
+          "invalid commitment '" + minCommitment + "'; use one of " + COMMITMENTS);
+    }
+    if (seen.isPresent()) {
+      Sighting block = seen.get();
+      return COMMITMENTS.indexOf(commitment) >= level
+          ? TransactionOutcome.of(new SignatureStatus(block.slot(), block.error(), commitment, 0))
+          : new TransactionOutcome.Unknown(
+              "it is in slot %d, but no RPC node has reported it as %s"
+                  .formatted(block.slot(), minCommitment));
+    }
+    String detail = reason.replaceFirst("^(EXPIRED|UNKNOWN): ", "");
+    return switch (stage) {
+      case EXPIRED -> new TransactionOutcome.Expired(detail);
+      case REFUSED -> new TransactionOutcome.Rejected(detail);
+      case ENDED -> new TransactionOutcome.Unknown(detail);
+      case ACCEPTED, QUEUED, SENT, ACKNOWLEDGED, SEEN ->
+          new TransactionOutcome.Unknown("it is still being sent");
+    };
   }
 }

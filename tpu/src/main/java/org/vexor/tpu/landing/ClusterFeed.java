@@ -1,6 +1,8 @@
 package org.vexor.tpu.landing;
 
 import java.util.List;
+import java.util.Optional;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.LeaderContacts;
 
@@ -42,5 +44,14 @@ public interface ClusterFeed extends AutoCloseable {
     ///
     /// @param signatures the first signature of each transaction, in order
     void complete(long slot, List<Signature> signatures);
+
+    /// Called instead by a feed that knows more about the block, from which a sender counts blocks
+    /// and detects dropped forks.
+    ///
+    /// @param blockhash the block's last entry hash; empty if it has no entries
+    default void complete(
+        long slot, long parentSlot, Optional<Hash> blockhash, List<Signature> signatures) {
+      complete(slot, signatures);
+    }
   }
 }

@@ -2,7 +2,6 @@ package org.vexor.tpu.landing;
 
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,12 +19,13 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.rpc.SlotFeed;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.landing.internal.SendDriver;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.RpcFollower;
@@ -34,9 +34,7 @@ import org.vexor.tpu.leader.ScheduleKeeper;
 import org.vexor.tpu.leader.ScheduleSource;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.tpu.leader.SlotEstimate;
-import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.leader.Trouble;
-import org.vexor.tpu.leader.TroubleLog;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
@@ -46,8 +44,6 @@ import org.vexor.tpu.send.Submission;
 /// and, optionally, a [ClusterFeed]. It uses the daemon threads `landing`, `landing-rpc` and
 /// `tpu-client`. Thread-safe.
 public final class Landing implements AutoCloseable {
-  private static final long LOOP_INTERVAL_NS = 100_000_000;
-
   /// The slot subscription is opened after this delay, or with the first transaction if that comes
   /// earlier, so that opening it does not slow down startup.
   private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
@@ -58,25 +54,20 @@ public final class Landing implements AutoCloseable {
 
   private final Optional<ClusterFeed> feed;
   private final SlotClock slotClock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
-  private final RpcFollower rpcFollower;
   private final ScheduleBook scheduleBook;
   private final ScheduleKeeper scheduleKeeper;
-  private final TroubleLog troubleLog;
   private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
   private final SendTransactionService service;
+  private final SendDriver driver;
+  private final long createdNs = System.nanoTime();
   private final Thread sendThread = newDaemonThread("landing", this::sendLoop);
   private final Thread rpcThread = newDaemonThread("landing-rpc", this::pollLoop);
   private final Set<Signature> landedEarlier = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile Optional<SlotFeed> slotFeed = Optional.empty();
-  private volatile Optional<String> pollFailure = Optional.empty();
   private volatile boolean closed;
-
-  /// Set by each slot notification. The previous slot's block is then complete, so the RPC thread
-  /// polls the signature statuses at once.
-  private volatile boolean slotBegan;
 
   /// Fetches the epoch schedule and opens the network paths to the leaders. Call [#start] next.
   ///
@@ -102,12 +93,9 @@ public final class Landing implements AutoCloseable {
     ClusterRpc rpc = new ClusterRpc(clusterRpc.client().withoutWaiting());
     rpcClient = rpc.client();
     scheduleBook = new ScheduleBook(epochs);
-    rpcFollower = new RpcFollower(rpc, slotClock, epochs);
+    var rpcFollower = new RpcFollower(rpc, slotClock, epochs);
     scheduleKeeper = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
-    troubleLog = new TroubleLog(problemListener);
-    List<LeaderContacts> contacts = new ArrayList<>();
-    clusterFeed.ifPresent(source -> contacts.add(source.contacts()));
-    contacts.add(rpcFollower);
+    LeaderContacts gossip = feed.map(ClusterFeed::contacts).orElse(_ -> Optional.empty());
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       paths = openPaths.apply(loops);
@@ -121,12 +109,19 @@ public final class Landing implements AutoCloseable {
                 rpc,
                 slotClock,
                 scheduleBook::leader,
-                LeaderContacts.firstOf(contacts),
+                LeaderContacts.firstOf(List.of(gossip, rpcFollower)),
                 System::nanoTime,
                 clusterFeed.filter(ClusterFeed::receivesBlocks).isPresent()),
             SendTransactionService.SenderFactory.quic(paths),
             rules,
             listener);
+    driver =
+        new SendDriver(
+            service,
+            slotClock,
+            System::nanoTime,
+            () -> feed.map(ClusterFeed::newestSlot).orElse(-1L),
+            Optional.of(new SendDriver.Rpc(rpcFollower, gossip, this::upkeep, problemListener)));
   }
 
   private Thread newDaemonThread(String name, Runnable loop) {
@@ -157,14 +152,14 @@ public final class Landing implements AutoCloseable {
   /// Enables a slot subscription over the RPC nodes' WebSockets, in the client's failover order. It
   /// reports a new slot up to one slot earlier than polling does. Call it before [#start].
   public void subscribeSlots() {
-    slotFeed = Optional.of(new SlotFeed(rpcClient, this::onSlot));
+    slotFeed = Optional.of(new SlotFeed(rpcClient, driver::onSlot));
   }
 
   /// Like [#subscribeSlots()], with one fixed URL.
   ///
   /// @param webSocket a `ws` or `wss` URL
   public void subscribeSlots(URI webSocket) {
-    slotFeed = Optional.of(new SlotFeed(webSocket, this::onSlot));
+    slotFeed = Optional.of(new SlotFeed(webSocket, driver::onSlot));
   }
 
   /// Calls [#subscribeSlots(URI)].
@@ -176,15 +171,6 @@ public final class Landing implements AutoCloseable {
     subscribeSlots(webSocket);
   }
 
-  private void onSlot(long slot) {
-    long nowNs = System.nanoTime();
-    boolean _ = slotClock.observe(SlotSource.RPC, slot, nowNs);
-    rpcFollower.told(nowNs);
-    slotBegan = true;
-    LockSupport.unpark(sendThread);
-    LockSupport.unpark(rpcThread);
-  }
-
   /// The number of slot notifications received over the WebSocket.
   public long slotsHeard() {
     return slotFeed.map(SlotFeed::heard).orElse(0L);
@@ -194,7 +180,7 @@ public final class Landing implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the feed cannot bind a port
   public void start() {
-    feed.ifPresent(source -> source.start(this::copyLeaderKey, service::onBlock));
+    feed.ifPresent(source -> source.start(this::copyLeaderKey, driver));
     sendThread.start();
     rpcThread.start();
   }
@@ -205,66 +191,37 @@ public final class Landing implements AutoCloseable {
     return leader.isPresent();
   }
 
-  /// Runs the loop of the sending thread. It never waits for the RPC node, so that retries and
-  /// expiry continue during an outage.
   private void sendLoop() {
     while (!closed) {
-      long newestShredSlot = feed.map(ClusterFeed::newestSlot).orElse(-1L);
-      if (newestShredSlot >= 0) {
-        boolean _ = slotClock.observe(SlotSource.SHREDS, newestShredSlot, System.nanoTime());
-      }
-      service.doWork();
-      LockSupport.parkNanos(LOOP_INTERVAL_NS);
+      int _ = driver.doWork();
+      driver.awaitWork();
     }
   }
 
   private void pollLoop() {
-    long startNs = System.nanoTime();
-    long statusesDueNs = startNs;
-    boolean shouldSubscribe = false;
     while (!closed) {
-      shouldSubscribe =
-          shouldSubscribe
-              || unconfirmedCount() > 0
-              || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
-      if (shouldSubscribe) {
-        slotFeed.ifPresent(subscription -> subscription.doWork(System.nanoTime()));
-      }
-      rpcFollower.doWork(System::nanoTime);
-      long nowNs = System.nanoTime();
-      Optional<SlotEstimate> estimate = slotClock.estimate(nowNs);
-      if (estimate.isPresent() && scheduleKeeper.doWork(estimate.get().slot(), nowNs) > 0) {
-        LockSupport.unpark(sendThread);
-      }
-      troubleLog.update(currentTroubles());
-      if (slotBegan || nowNs - statusesDueNs >= 0) {
-        slotBegan = false;
-        pollStatuses();
-        statusesDueNs = System.nanoTime() + slotClock.slotNs(nowNs);
-      }
-      LockSupport.parkNanos(LOOP_INTERVAL_NS);
+      driver.pollRpc();
+      driver.awaitRpc();
     }
   }
 
-  private void pollStatuses() {
-    try {
-      service.poll();
-      pollFailure = Optional.empty();
-    } catch (RpcException e) {
-      pollFailure = Optional.of(String.valueOf(e.getMessage()));
+  /// Keeps the slot subscription open and the leader schedules loaded.
+  private void upkeep(List<Trouble> troubles) {
+    long nowNs = System.nanoTime();
+    if (nowNs - createdNs > SUBSCRIBE_DELAY_NS || unconfirmedCount() > 0) {
+      slotFeed.ifPresent(subscription -> subscription.doWork(nowNs));
     }
-  }
-
-  private List<Trouble> currentTroubles() {
-    List<Trouble> troubles = new ArrayList<>(service.currentPlan().troubles());
+    Optional<SlotEstimate> estimate = slotClock.estimate(nowNs);
+    if (estimate.isPresent() && scheduleKeeper.doWork(estimate.get().slot(), nowNs) > 0) {
+      driver.refresh();
+    }
     rpcClient.troubles().stream().map(Trouble.NoAnswer::new).forEach(troubles::add);
     slotFeed.flatMap(SlotFeed::trouble).map(Trouble.NoFeed::new).ifPresent(troubles::add);
-    return troubles;
   }
 
   /// Sends a transaction, and tracks it until it is finalized or has expired.
   ///
-  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node
+  /// @param lastValidSlot the slot after which the outcome is reported as unknown if no RPC node
   ///   responds. The transaction is refused if this slot has already passed.
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
@@ -273,6 +230,11 @@ public final class Landing implements AutoCloseable {
   /// Submits a request; see [SendTransactionService#submit].
   public Submission submit(SendRequest request) {
     return service.submit(request);
+  }
+
+  /// Returns the outcome of a submitted transaction; see [SendTransactionService#outcome].
+  public CompletableFuture<TransactionOutcome> outcome(Signature signature) {
+    return service.outcome(signature);
   }
 
   /// Records a transaction that had landed before it was submitted here. It is not sent.
@@ -363,7 +325,7 @@ public final class Landing implements AutoCloseable {
   /// Returns why the slot, the leader addresses, a leader schedule or the signature statuses cannot
   /// be fetched from the RPC node; empty if there is no such failure.
   public Optional<String> rpcTrouble() {
-    return rpcFollower.trouble().or(scheduleKeeper::trouble).or(() -> pollFailure);
+    return driver.rpcFailure().or(scheduleKeeper::trouble);
   }
 
   @Override

@@ -1,56 +1,76 @@
 package org.vexor.tpu.landing;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
 
-/// The state of one transaction in the [TransactionPool]. Guarded by the pool's lock.
+/// The state of one transaction in the [TransactionPool], and the rule that decides whether it is
+/// being resent. Guarded by the pool's lock.
 final class PooledTransaction {
-  /// Marks a slot, slot count or block height that is not known or has no limit.
+  /// Marks a slot or block height that is not known or has no limit.
   static final long UNKNOWN = Long.MAX_VALUE;
 
+  /// The time allowed for the first attempt, including its QUIC handshake. Pausing earlier would
+  /// discard an attempt that is still queued. It is shorter than the retry interval.
+  private static final long FIRST_ATTEMPT_NS = 800_000_000;
+
+  /// How long a block that is neither confirmed nor settled pauses the retries. Its fork may be
+  /// dropped unnoticed, and a copy of an included transaction does no harm.
+  private static final long UNCONFIRMED_PAUSE_NS = 6_000_000_000L;
+
+  /// How many slots the sources of the current slot are assumed to lag behind the client's source
+  /// of a blockhash.
+  private static final int MAX_LAG_SLOTS = 32;
+
   final Signature signature;
+  final byte[] bytes;
   final Lifetime lifetime;
 
   /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
 
-  final long addedNs;
+  /// Completes when the outcome is first reported to the caller.
+  CompletableFuture<TransactionOutcome> outcome;
 
-  /// The request's last valid slot. After it, the transaction is abandoned if no RPC node responds.
-  final long abandonSlot;
+  /// Whether the transaction is resent for at most 150 blocks.
+  private final boolean isLimited;
 
   /// A slot by which the transaction's blockhash or nonce certainly existed.
   final long horizonSlot;
 
-  /// The estimated slot of the latest submission.
-  long submittedSlot;
+  /// The slot after which the 150 blocks are counted: that of the blockhash if it is known, or else
+  /// its horizon; for a durable nonce, that of the latest submission.
+  private long startSlot;
 
-  /// The last slot in which the transaction is resent, assuming that no slot after `submittedSlot`
-  /// is skipped. [#UNKNOWN] if retries are unlimited.
-  long lastRetrySlot;
+  /// The last valid slot that the caller expects. After it, an RPC outage is reported as an unknown
+  /// outcome.
+  long expectedLastSlot;
 
-  /// The total number of slots that the cluster has skipped (slot minus block height), as first
-  /// sampled at or after `submittedSlot`.
-  long skippedAtSubmission = UNKNOWN;
+  long submittedNs;
 
-  /// An upper bound of the blockhash's last valid block height, or [#UNKNOWN].
-  long lastValidBlockHeight = UNKNOWN;
+  /// An upper bound of the last block height at which the transaction is resent, or [#UNKNOWN].
+  private long lastBlockHeight = UNKNOWN;
 
   /// A confirmed slot after which the transaction cannot land; [#UNKNOWN] until it has expired.
   long expiredAtSlot = UNKNOWN;
 
-  /// Retries do not end before this time, because ending them would discard a first attempt that is
-  /// still queued.
-  long firstAttemptUntilNs;
+  boolean isPaused;
 
-  boolean retriesEnded;
+  /// Whether the caller was told that the outcome is unknown. The retries continue.
+  boolean isReportedUnknown;
+
   long lastPolledNs;
 
   /// When the RPC node first reported the transaction in a block. Cleared if that block is dropped.
@@ -59,37 +79,121 @@ final class PooledTransaction {
   /// The block that currently includes the transaction, if any.
   Optional<Sighting> inclusion = Optional.empty();
 
+  /// A later block, on another fork, that also includes the transaction.
+  Optional<Sighting> otherInclusion = Optional.empty();
+
   /// The commitment level reported by the RPC node; empty until that node has executed the
   /// transaction.
   String commitment = "";
 
-  PooledTransaction(SendRequest request, long horizonSlot, long nowNs) {
-    byte[] bytes = request.transaction();
+  private boolean isVerified;
+
+  /// Parses a request. Call [#onSubmitted] next.
+  PooledTransaction(
+      SendRequest request,
+      SlotEstimate estimate,
+      RecentBlocks blocks,
+      LandingRules rules,
+      CompletableFuture<TransactionOutcome> outcome) {
+    this.outcome = outcome;
+    signature = request.signature();
+    bytes = request.transaction();
     var view = new TransactionView();
     boolean isValid = view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE;
-    signature = request.signature();
     // A malformed transaction gets the zero blockhash, which no block has, so it expires.
     lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
     feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
-    abandonSlot = request.lastValidSlot();
-    this.horizonSlot = horizonSlot;
-    addedNs = nowNs;
+    isLimited = lifetime instanceof Lifetime.OfBlockhash || rules.limitsNonceRetries();
+    // The estimate stands still with its source, which may be stuck while the cluster is not.
+    long unreportedSlots =
+        Math.min(estimate.ageNs() / SlotClock.DEFAULT_SLOT_NS, Lifetime.MAX_PROCESSING_AGE);
+    // Not the slot of a received block with this blockhash: an empty block on a dropped fork has
+    // the same blockhash as a later one with the same parent.
+    horizonSlot = estimate.latest() + unreportedSlots + MAX_LAG_SLOTS;
+    startSlot =
+        lifetime instanceof Lifetime.OfBlockhash(Hash blockhash)
+            ? blocks.slotOf(blockhash).orElse(horizonSlot)
+            : horizonSlot;
+  }
+
+  /// Records a first or repeated submission. Each restarts the 150 blocks of a durable nonce.
+  void onSubmitted(SendRequest request, long slot, long nowNs) {
+    submittedNs = nowNs;
+    expectedLastSlot = request.lastValidSlot();
     // Differs from `nowNs`, so that a poll at this same instant includes the transaction.
     lastPolledNs = nowNs - 1;
+    if (lifetime instanceof Lifetime.OfNonce) {
+      startSlot = slot;
+      lastBlockHeight = UNKNOWN;
+    }
+  }
+
+  /// Whether other bytes with the same first signature should be sent instead. Anyone can submit
+  /// those, so they never displace a transaction whose signatures are valid.
+  boolean yieldsTo(byte[] other) {
+    if (Arrays.equals(bytes, other)) {
+      return false;
+    }
+    isVerified = isVerified || hasValidSignatures();
+    return !isVerified;
+  }
+
+  private boolean hasValidSignatures() {
+    var view = new TransactionView();
+    var verifier = new Ed25519Verifier(1);
+    return view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE
+        && view.verify(
+            (data, key, signed, message, length) ->
+                verifier.verify(data, message, length, data, signed, data, key));
   }
 
   boolean isConfirmed() {
     return commitment.equals("confirmed") || commitment.equals("finalized");
   }
 
-  /// Returns how many slots `slot` is past the last retry slot, which is extended by the slots
-  /// skipped since submission. The result is zero or negative while retries should continue.
+  /// Applies the height of the confirmed block at `slot`.
+  void onBlockHeight(long slot, long blockHeight) {
+    if (isLimited && slot >= (lifetime instanceof Lifetime.OfNonce ? startSlot : horizonSlot)) {
+      lastBlockHeight = Math.min(lastBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
+    }
+    if (lifetime instanceof Lifetime.OfBlockhash && blockHeight > lastBlockHeight) {
+      markExpired(slot);
+    }
+  }
+
+  void markExpired(long slot) {
+    expiredAtSlot = Math.min(expiredAtSlot, slot);
+  }
+
+  /// Returns for how many more blocks the transaction is resent; negative after the last one.
   ///
-  /// @param totalSkippedSlots the latest sample of the total number of slots that the cluster has
-  ///   skipped
-  long slotsPastRetries(long slot, long totalSkippedSlots) {
-    long extensionSlots =
-        skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, totalSkippedSlots - skippedAtSubmission);
-    return lastRetrySlot == UNKNOWN ? 0 : slot - lastRetrySlot - extensionSlots;
+  /// @param blockHeight the highest confirmed block height that the RPC node has reported
+  long blocksLeft(ChainView chain, long blockHeight) {
+    return isLimited
+        ? Math.min(
+            lastBlockHeight - blockHeight,
+            Lifetime.MAX_PROCESSING_AGE - chain.blocksAfter(startSlot))
+        : UNKNOWN;
+  }
+
+  boolean hasBlocksLeft(ChainView chain, long blockHeight) {
+    return expiredAtSlot == UNKNOWN && blocksLeft(chain, blockHeight) >= 0;
+  }
+
+  /// Whether the transaction should be resent now. The pool asks repeatedly, so no pause is final.
+  ///
+  /// @param areLeadersUnknown whether the slot has been extrapolated for too long to select leaders
+  boolean shouldSend(ChainView chain, long blockHeight, boolean areLeadersUnknown, long nowNs) {
+    if (inclusion.isPresent() && isHeldBy(inclusion.get(), chain, nowNs)) {
+      return false;
+    }
+    return nowNs - submittedNs < FIRST_ATTEMPT_NS
+        || (hasBlocksLeft(chain, blockHeight) && !areLeadersUnknown);
+  }
+
+  private boolean isHeldBy(Sighting block, ChainView chain, long nowNs) {
+    return isConfirmed()
+        || (!chain.skips(block.slot())
+            && (chain.isSettled(block.slot()) || nowNs - block.atNs() < UNCONFIRMED_PAUSE_NS));
   }
 }

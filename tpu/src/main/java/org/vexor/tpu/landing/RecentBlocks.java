@@ -1,28 +1,43 @@
 package org.vexor.tpu.landing;
 
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 
-/// Records the slots of recent blockhashes, and the recent slots that the finalized chain has
-/// skipped. Thread-safe.
+/// Records the parents and blockhashes of recent blocks, and the recent slots that the finalized
+/// chain has skipped. Thread-safe.
 final class RecentBlocks {
-  /// The maximum number of blockhashes kept, and the number of recent slots for which skips are
-  /// kept.
+  /// The maximum number of blocks kept, and the number of recent slots for which skips are kept.
   private static final int CAPACITY = 1_024;
 
   private final Map<Hash, Long> slotByBlockhash = BoundedMaps.fifo(CAPACITY);
+  private final NavigableMap<Long, Long> parents = new TreeMap<>();
   private final NavigableSet<Long> skippedSlots = new TreeSet<>();
+  private volatile ChainView chain = ChainView.EMPTY;
 
   synchronized void addBlockhash(Hash blockhash, long slot) {
-    slotByBlockhash.merge(blockhash, slot, Math::min);
+    slotByBlockhash.merge(blockhash, slot, Math::max);
   }
 
-  /// Records the slots between a finalized block and its parent as skipped.
+  /// Records a block. One whose parent is not before it is ignored.
+  synchronized void addBlock(long slot, long parentSlot) {
+    if (parentSlot < slot) {
+      parents.put(slot, parentSlot);
+      if (parents.size() > CAPACITY) {
+        parents.pollFirstEntry();
+      }
+      chain = new ChainView(parents);
+    }
+  }
+
+  /// Records a finalized block, and the slots between it and its parent as skipped.
   synchronized void onFinalized(long slot, long parentSlot) {
+    addBlock(slot, parentSlot);
     for (long skippedSlot = Math.max(parentSlot + 1, slot - CAPACITY);
         skippedSlot < slot;
         skippedSlot++) {
@@ -37,13 +52,13 @@ final class RecentBlocks {
     return skippedSlots.contains(slot);
   }
 
-  /// Returns a slot up to which the blockhash is certainly valid, or empty if the blockhash is
-  /// unknown. Each skipped slot extends the validity by one slot, because a blockhash's age is
-  /// counted in blocks.
-  synchronized OptionalLong lastValidSlot(Hash blockhash) {
+  /// Returns the slot of the newest received block with this blockhash.
+  synchronized OptionalLong slotOf(Hash blockhash) {
     Long slot = slotByBlockhash.get(blockhash);
-    return slot == null
-        ? OptionalLong.empty()
-        : OptionalLong.of(slot + Lifetime.MAX_PROCESSING_AGE + skippedSlots.tailSet(slot).size());
+    return slot == null ? OptionalLong.empty() : OptionalLong.of(slot);
+  }
+
+  ChainView chain() {
+    return chain;
   }
 }

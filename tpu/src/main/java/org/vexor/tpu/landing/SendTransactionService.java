@@ -1,9 +1,11 @@
 package org.vexor.tpu.landing;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.vexor.quic.cache.CacheObserver;
@@ -16,6 +18,7 @@ import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderTracker;
@@ -41,19 +44,23 @@ public final class SendTransactionService implements AutoCloseable {
   /// are sent only once.
   public static final int MAX_POOL_SIZE = 65_536;
 
-  private final Cluster cluster;
+  /// The interval at which timeouts are checked while no block arrives.
+  private static final long REVIEW_INTERVAL_NS = 250_000_000;
+
+  private final SlotClock clock;
+  private final LongSupplier clockNs;
+  private final String commitment;
   private final TransactionSender sender;
   private final LeaderTracker tracker;
   private final TpuClient client;
   private final RecentBlocks recentBlocks = new RecentBlocks();
-  private final StatusCache statusCache;
+  private final Outcomes outcomes = new Outcomes();
+  private final Lifecycle lifecycle;
   private final TransactionPool pool;
-  private final StatusPoller statusPoller;
+  private final Optional<StatusCache> statusCache;
+  private final Optional<StatusPoller> statusPoller;
   private final int maxPoolSize;
-  private final LongAdder poolOverflows = new LongAdder();
-
-  /// The upper bound of the slot estimate when the pool's deadlines were last checked.
-  private long lastEstimatedSlot = -1;
+  private long reviewDueNs;
 
   private volatile LeaderPlan plan =
       new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
@@ -105,49 +112,119 @@ public final class SendTransactionService implements AutoCloseable {
       LandingRules rules,
       HistoryListener listener,
       int maxPoolSize) {
-    this.cluster = cluster;
+    this(
+        Optional.of(cluster.rpc()),
+        cluster.clock(),
+        cluster.clockNs(),
+        cluster.leaders(),
+        new LeaderTracker(
+            cluster.clock(),
+            cluster.leaders(),
+            cluster.contacts(),
+            rules.fanOut(),
+            rules.leaderFilter()),
+        cluster.receivesBlocks(),
+        senderFactory,
+        rules,
+        listener,
+        maxPoolSize);
+  }
+
+  private SendTransactionService(
+      Optional<ClusterRpc> rpc,
+      SlotClock clock,
+      LongSupplier clockNs,
+      LongFunction<Optional<Pubkey>> leaders,
+      LeaderTracker tracker,
+      boolean receivesBlocks,
+      SenderFactory senderFactory,
+      LandingRules rules,
+      HistoryListener listener,
+      int maxPoolSize) {
+    this.clock = clock;
+    this.clockNs = clockNs;
+    this.tracker = tracker;
     this.maxPoolSize = maxPoolSize;
-    LongSupplier clockNs = cluster.clockNs();
-    tracker =
-        new LeaderTracker(cluster.clock(), cluster.leaders(), cluster.contacts(), rules.fanOut());
+    commitment = rules.commitment();
+    reviewDueNs = clockNs.getAsLong();
     var history =
         new TransactionHistory(
             TransactionHistory.DEFAULT_STORIES,
             clockNs,
-            () -> cluster.clock().estimate(clockNs.getAsLong()).map(SlotEstimate::slot).orElse(-1L),
-            cluster.leaders(),
+            () -> clock.estimate(clockNs.getAsLong()).map(SlotEstimate::slot).orElse(-1L),
+            leaders,
             listener);
     // The sender's capacity is twice the pool's, to leave space for transactions that are sent only
-    // once. The sender's timeout is longer than the pool's timeouts, so that the pool decides when
-    // a transaction ends.
+    // once. It has no timeout of its own, so that the pool decides when a transaction ends.
     sender =
         senderFactory.start(
             SenderOptions.DEFAULT
-                .withPending(2 * maxPoolSize)
-                .withGiveUpAfter(TransactionPool.MAX_NONCE_AGE.plusHours(1))
+                .withPending(2 * Math.max(maxPoolSize, MAX_POOL_SIZE))
+                .withGiveUpAfter(Duration.ofNanos(Long.MAX_VALUE))
+                .withLeaderFilter(rules.leaderFilter())
                 .withAnyCertificate(_ -> !rules.strictKeys()),
             TpuClient.leaders(tracker, clockNs),
             history);
     client = new TpuClient(sender, tracker, history, clockNs);
+    lifecycle = new Lifecycle(client, sender, outcomes);
+    TransactionPool.Evidence evidence =
+        rpc.isEmpty()
+            ? TransactionPool.Evidence.BLOCKS
+            : receivesBlocks
+                ? TransactionPool.Evidence.RPC_AND_BLOCKS
+                : TransactionPool.Evidence.RPC;
+    pool = new TransactionPool(lifecycle, recentBlocks, rules, evidence);
     statusCache =
-        new StatusCache(
-            cluster.rpc(),
-            recentBlocks,
-            clockNs,
-            () -> cluster.clock().slotNs(clockNs.getAsLong()));
-    pool = new TransactionPool(sender, history, recentBlocks, rules, cluster.receivesBlocks());
-    statusPoller = new StatusPoller(cluster.rpc(), statusCache, pool, clockNs.getAsLong());
+        rpc.map(
+            node ->
+                new StatusCache(
+                    node, recentBlocks, clockNs, () -> clock.slotNs(clockNs.getAsLong())));
+    statusPoller =
+        rpc.map(node -> new StatusPoller(node, statusCache.orElseThrow(), pool, reviewDueNs));
   }
 
-  /// Updates the leader plan, connects to upcoming leaders, and stops retrying transactions that
-  /// are past their last valid slot. Does not block; call it several times per slot.
+  /// Creates a service without an RPC node. It resends a transaction until the received blocks have
+  /// built on it or 150 blocks have passed, and every outcome is [TransactionOutcome.Unknown].
+  ///
+  /// @param senderFactory must ignore its [LeaderSource] argument, and supply the targets itself
+  /// @param receivesBlocks whether the owner calls [#onBlock(long, long, List)]. If not, each
+  ///   transaction is sent once.
+  public static SendTransactionService withoutRpc(
+      SlotClock clock,
+      LongSupplier clockNs,
+      boolean receivesBlocks,
+      SenderFactory senderFactory,
+      LandingRules rules,
+      HistoryListener listener) {
+    LongFunction<Optional<Pubkey>> noLeaders = _ -> Optional.empty();
+    return new SendTransactionService(
+        Optional.empty(),
+        clock,
+        clockNs,
+        noLeaders,
+        new LeaderTracker(clock, noLeaders, _ -> Optional.empty(), rules.fanOut()),
+        receivesBlocks,
+        senderFactory,
+        rules,
+        listener,
+        receivesBlocks ? MAX_POOL_SIZE : 0);
+  }
+
+  /// Updates the leader plan, connects to upcoming leaders, and pauses or resumes retries. Does not
+  /// block; call it several times per slot.
   public void doWork() {
-    LeaderPlan newPlan = client.doWork();
-    plan = newPlan;
-    if (newPlan.estimate().isPresent() && newPlan.estimate().get().latest() != lastEstimatedSlot) {
-      lastEstimatedSlot = newPlan.estimate().get().latest();
-      pool.applyDeadlines(newPlan.estimate().get(), cluster.clockNs().getAsLong());
+    plan = client.doWork();
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - reviewDueNs >= 0) {
+      reviewDueNs = nowNs + REVIEW_INTERVAL_NS;
+      review();
     }
+  }
+
+  private void review() {
+    long nowNs = clockNs.getAsLong();
+    pool.review(clock.estimate(nowNs), nowNs);
+    outcomes.deliver();
   }
 
   /// Queries the RPC node about the transactions in the pool. This method blocks; call it once per
@@ -155,70 +232,84 @@ public final class SendTransactionService implements AutoCloseable {
   ///
   /// @throws RpcException if a request fails; a later call repeats the request
   public void poll() throws RpcException {
-    statusPoller.poll(cluster.clockNs().getAsLong());
+    try {
+      if (statusPoller.isPresent()) {
+        statusPoller.get().poll(clockNs.getAsLong());
+      }
+    } finally {
+      outcomes.deliver();
+    }
   }
 
   /// Sends a transaction, and retries it if the pool has capacity. A duplicate of a pending
-  /// transaction triggers one more send.
+  /// transaction triggers one more send. It replaces the earlier bytes unless their signatures are
+  /// all valid.
   ///
   /// @param request the transaction to send. It is refused if its `lastValidSlot` has already
-  ///   passed. Once it is accepted, that slot ends its tracking only during an RPC outage, because
-  ///   skipped slots can extend the lifetime of a blockhash.
+  ///   passed. That slot never ends its retries, because a blockhash expires by block height;
+  ///   during an RPC outage, it ends the wait for the [#outcome].
   public Submission submit(SendRequest request) {
-    long nowNs = cluster.clockNs().getAsLong();
-    Signature signature = request.signature();
-    Optional<SlotEstimate> estimate = cluster.clock().estimate(nowNs);
-    if (estimate.isEmpty() || request.lastValidSlot() < estimate.get().earliest()) {
-      Submission refusal = estimate.isEmpty() ? Submission.NO_TARGET : Submission.STALE;
-      boolean _ = history().refused(signature, refusal.name());
-      return refusal;
+    long nowNs = clockNs.getAsLong();
+    Optional<SlotEstimate> known =
+        statusPoller.isPresent() ? clock.estimate(nowNs) : Optional.of(slotOfBlocks());
+    if (known.isEmpty()) {
+      return lifecycle.refuse(request, Submission.NO_TARGET);
     }
-    var requestWithoutSlotLimit =
-        new SendRequest(
-            signature,
-            request.transaction(),
-            SendRequest.NO_LIMIT,
-            request.priority(),
-            request.targets(),
-            request.retries());
-    // A transaction in stage ENDED has an unknown outcome, so it may be sent again.
-    history().forgetIfEnded(signature);
+    SlotEstimate estimate = known.get();
+    if (request.lastValidSlot() < estimate.earliest()
+        && estimate.basis() != SlotEstimate.Basis.COASTING) {
+      return lifecycle.refuse(request, Submission.STALE);
+    }
     // Requests without retries are pooled only to record their outcome. They are pooled only while
     // the pool is less than half full, so that they cannot crowd out requests with retries.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
-    if (pool.size() >= capacity && !pool.contains(signature)) {
-      return sendOnce(requestWithoutSlotLimit);
-    }
-    Submission submission = client.submit(requestWithoutSlotLimit);
-    if (submission == Submission.ACCEPTED) {
-      pool.add(request, estimate.get(), nowNs);
-    } else if (submission == Submission.DUPLICATE) {
-      pool.onResubmitted(signature, estimate.get().slot(), nowNs);
-    }
-    return submission;
+    return pool.submit(request, estimate, capacity, nowNs);
   }
 
-  private Submission sendOnce(SendRequest request) {
-    if (request.retries() > 0) {
-      poolOverflows.increment();
-    }
-    boolean isNew = history().accepted(request.signature());
-    Submission submission = sender.submitOnce(request);
-    if (isNew && submission != Submission.ACCEPTED) {
-      history().rejected(request.signature(), submission.name());
-    }
-    return submission;
+  /// The slot from which blocks are counted without an RPC node. The clock may then have no slot,
+  /// or one that an arbitrary voter claims.
+  private SlotEstimate slotOfBlocks() {
+    long slot = recentBlocks.chain().newestSlot();
+    return new SlotEstimate(slot, slot, slot, SlotEstimate.Basis.SHREDS, 0);
+  }
+
+  /// Returns the outcome of a submitted transaction. The future completes when the transaction
+  /// reaches [LandingRules#commitment] or expires, or when its result cannot be determined. It
+  /// never completes exceptionally. It may complete on the thread of [#doWork] or [#poll], which
+  /// must not be blocked.
+  public CompletableFuture<TransactionOutcome> outcome(Signature signature) {
+    return pool.outcome(signature)
+        .map(CompletableFuture::copy)
+        .orElseGet(() -> CompletableFuture.completedFuture(untrackedOutcome(signature)));
+  }
+
+  private TransactionOutcome untrackedOutcome(Signature signature) {
+    return history()
+        .find(signature)
+        .map(
+            story ->
+                story.stage().isOver()
+                    ? story.outcome(commitment)
+                    : new TransactionOutcome.Unknown("it is sent once, and not tracked"))
+        .orElseGet(() -> new TransactionOutcome.Unknown("it is not in the history"));
   }
 
   /// Reports a complete block that the owner received.
   ///
   /// @param signatures the first signature of each transaction
   public void onBlock(long slot, List<Signature> signatures) {
-    pool.onBlock(slot, signatures, cluster.clockNs().getAsLong());
+    pool.onBlock(slot, signatures, clockNs.getAsLong());
   }
 
-  /// Reports the blockhash of a slot, from which the service calculates when to stop retrying the
-  /// transactions that use it.
+  /// Reports a complete block with its parent, from which the service counts blocks and detects
+  /// dropped forks without the RPC node.
+  public void onBlock(long slot, long parentSlot, List<Signature> signatures) {
+    recentBlocks.addBlock(slot, parentSlot);
+    onBlock(slot, signatures);
+  }
+
+  /// Reports the blockhash of a slot, from which the service counts the blocks in which the
+  /// transactions that use it can land.
   public void onBlockhash(long slot, Hash blockhash) {
     recentBlocks.addBlockhash(blockhash, slot);
   }
@@ -228,7 +319,7 @@ public final class SendTransactionService implements AutoCloseable {
   public void onFinalized(long slot, long parentSlot) {
     recentBlocks.onFinalized(slot, parentSlot);
     if (parentSlot + 1 < slot) {
-      pool.revertSkippedInclusions();
+      review();
     }
   }
 
@@ -239,13 +330,15 @@ public final class SendTransactionService implements AutoCloseable {
   ///   node's transaction history
   public ClusterRpc.Statuses statuses(List<Signature> signatures, boolean searchHistory)
       throws RpcException {
-    return statusCache.get(signatures, searchHistory);
+    return statusCache
+        .orElseThrow(() -> new RpcException("there is no RPC node", RpcException.NO_ANSWER))
+        .get(signatures, searchHistory);
   }
 
   /// Returns a cached status that is finalized or was fetched in the last three seconds. Does not
   /// block.
   public Optional<SignatureStatus> cachedStatus(Signature signature) {
-    return statusCache.peek(signature);
+    return statusCache.flatMap(cache -> cache.peek(signature));
   }
 
   /// Returns the selection of leaders that the last [#doWork] computed.
@@ -260,21 +353,26 @@ public final class SendTransactionService implements AutoCloseable {
   /// Returns the number of pooled transactions that have not reached [LandingRules#commitment] yet.
   /// During an RPC outage, a transaction that was seen in a block is counted for only 15 s.
   public int open() {
-    return pool.unconfirmedCount(cluster.clockNs().getAsLong());
+    return pool.unconfirmedCount(clockNs.getAsLong());
   }
 
   /// The number of transactions that were sent only once because the pool was full.
   public long poolOverflows() {
-    return poolOverflows.sum();
+    return lifecycle.overflows();
+  }
+
+  /// The number of transactions that have ended, for each reason.
+  public Map<EndReason, Long> endings() {
+    return outcomes.counts();
   }
 
   /// Computes the leader plan now. [#plan] instead returns the one computed by the last [#doWork].
-  LeaderPlan currentPlan() {
-    return tracker.plan(cluster.clockNs().getAsLong());
+  public LeaderPlan currentPlan() {
+    return tracker.plan(clockNs.getAsLong());
   }
 
   boolean isTracked(Signature signature) {
-    return pool.contains(signature);
+    return pool.outcome(signature).isPresent();
   }
 
   boolean isConnected() {
@@ -282,14 +380,18 @@ public final class SendTransactionService implements AutoCloseable {
   }
 
   boolean expire(Signature signature) {
-    pool.remove(signature);
-    return client.expire(signature);
+    boolean wasPending =
+        pool.end(signature, EndReason.EXPIRED, "reported by the caller")
+            || client.expire(signature);
+    outcomes.deliver();
+    return wasPending;
   }
 
   /// Ends all pending transactions and closes the connections.
   @Override
   public void close() {
     sender.close();
-    pool.clear();
+    pool.close();
+    outcomes.deliver();
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.tpu.landing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -16,6 +17,10 @@ final class StatusPoller {
   private static final int MAX_BATCHES = 4;
 
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
+
+  /// The errors of a node that has no transaction history: Agave's own, and "invalid params" from a
+  /// provider that disables the option. After any other error, the history is still unsearched.
+  private static final Set<Integer> NO_HISTORY_CODES = Set.of(-32011, -32602);
 
   private final ClusterRpc rpc;
   private final StatusCache statusCache;
@@ -114,7 +119,7 @@ final class StatusPoller {
       try {
         response = statusCache.get(signatures, true);
       } catch (RpcException e) {
-        if (e.code() == RpcException.NO_ANSWER) {
+        if (!NO_HISTORY_CODES.contains(e.code())) {
           throw e;
         }
         lookupDescription =

@@ -7,236 +7,281 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
-import org.vexor.solana.Hash;
+import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.history.Sighting;
-import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.TransactionSender;
+import org.vexor.tpu.send.Submission;
 
 /// Tracks submitted transactions until they are finalized or have expired, as Agave's
-/// send-transaction-service does. Retries pause while a block holds a transaction, and resume if
-/// that fork is dropped. Thread-safe; it makes no RPC requests.
+/// send-transaction-service does. It applies blocks, RPC responses and timeouts to them; see
+/// [Lifecycle] for their states. Thread-safe; it makes no RPC requests.
 ///
-/// Ending the retries and reporting expiry are separate decisions. Retries end at a conservative
-/// (early) estimate of the last valid slot. Expiry is reported only when an RPC node has proved it,
-/// because the user may then sign a replacement, and the original must not land as well.
+/// Expiry is reported only when an RPC node has proved it, because the user may then sign a
+/// replacement, and the original must not land as well.
 final class TransactionPool {
   /// The poll interval of transactions that have reached the commitment that [LandingRules]
   /// requires; others are polled each slot.
   private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
 
   /// [#unconfirmedCount] stops counting an included transaction once both its inclusion and the
-  /// last RPC response are older than this.
+  /// last response are older than this.
   private static final long CONFIRMATION_TIMEOUT_NS = 15_000_000_000L;
 
-  /// After an RPC outage of this length, transactions past their last valid slot are abandoned.
+  /// After an outage of this length, the outcome of a transaction past its expected last slot is
+  /// unknown. Without any slot for this long, retries pause.
   private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
 
-  /// The age at which a transaction that has neither been finalized nor expired is abandoned, for
-  /// example because the cluster has halted.
-  private static final long MAX_AGE_NS = Duration.ofMinutes(30).toNanos();
+  /// The age at which the outcome of any transaction with a limited number of blocks is unknown,
+  /// for example because the cluster has halted.
+  private static final long OUTCOME_TIMEOUT_NS = Duration.ofMinutes(30).toNanos();
 
-  /// The age at which a durable-nonce transaction with unlimited retries is abandoned.
-  static final Duration MAX_NONCE_AGE = Duration.ofDays(7);
+  /// The age at which a transaction is removed, even if it could still land.
+  private static final Duration MAX_AGE = Duration.ofDays(7);
 
   /// If this node receives blocks, how long an RPC status is ignored so that the inclusion can
   /// first be recorded from turbine. An RPC node reports a transaction before its block is
   /// complete.
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
-  /// The time allowed for the first attempt, including its QUIC handshake, before retries may be
-  /// ended. It is shorter than the retry interval, so no retry is sent during this time.
-  private static final long FIRST_ATTEMPT_NS = 800_000_000;
-
   /// How many slots the RPC node must be past a block received from turbine before a missing status
   /// means that the fork was dropped. An RPC node may report a slot before it has replayed the
   /// whole block.
   private static final int REPLAY_SLOTS = 4;
 
-  /// How many slots the RPC node is assumed to lag at most, when it is the only source of the
-  /// current slot.
-  private static final int MAX_RPC_LAG_SLOTS = 32;
+  /// For how many blocks after its last retry a transaction is still tracked, if its expiry cannot
+  /// be proved.
+  private static final int LINGER_BLOCKS = 16;
 
-  /// For how many slots a durable-nonce transaction is still polled after its last retry slot.
-  private static final int NONCE_LINGER_SLOTS = 32;
-
-  private final TransactionSender sender;
-  private final TransactionHistory history;
+  private final Lifecycle lifecycle;
   private final RecentBlocks blocks;
   private final LandingRules rules;
-  private final boolean receivesBlocks;
+  private final Evidence evidence;
 
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
-  /// When the RPC node last returned statuses, or when the pool last ceased to be empty.
-  private long lastRpcResponseNs;
+  /// When the RPC node last returned statuses or, without one, a block arrived; or when the pool
+  /// last ceased to be empty.
+  private long lastResponseNs;
 
-  /// The total number of slots that the cluster has skipped (slot minus block height).
-  private long skippedSlots;
+  private long confirmedHeight;
+  private boolean areLeadersUnknown;
 
-  TransactionPool(
-      TransactionSender sender,
-      TransactionHistory history,
-      RecentBlocks blocks,
-      LandingRules rules,
-      boolean receivesBlocks) {
-    this.sender = sender;
-    this.history = history;
+  /// The sources that report inclusions.
+  enum Evidence {
+    RPC,
+    BLOCKS,
+    RPC_AND_BLOCKS
+  }
+
+  TransactionPool(Lifecycle lifecycle, RecentBlocks blocks, LandingRules rules, Evidence evidence) {
+    this.lifecycle = lifecycle;
     this.blocks = blocks;
     this.rules = rules;
-    this.receivesBlocks = receivesBlocks;
+    this.evidence = evidence;
   }
 
-  /// Tracks a request that the sender has accepted.
-  void add(SendRequest request, SlotEstimate estimate, long nowNs) {
-    long maxLagSlots = estimate.basis() == SlotEstimate.Basis.SHREDS ? 0 : MAX_RPC_LAG_SLOTS;
-    var entry = new PooledTransaction(request, estimate.latest() + maxLagSlots, nowNs);
-    synchronized (this) {
-      lastRpcResponseNs = entries.isEmpty() ? nowNs : lastRpcResponseNs;
-      scheduleRetries(entry, estimate.slot(), nowNs);
-      entries.putLast(entry.signature, entry);
-    }
-  }
-
-  private void scheduleRetries(PooledTransaction entry, long slot, long nowNs) {
-    entry.firstAttemptUntilNs = nowNs + FIRST_ATTEMPT_NS;
-    long maxRetrySlot = slot + Lifetime.MAX_PROCESSING_AGE;
-    entry.submittedSlot = slot;
-    entry.skippedAtSubmission = PooledTransaction.UNKNOWN;
-    entry.lastRetrySlot =
-        switch (entry.lifetime) {
-          case Lifetime.OfBlockhash(Hash blockhash) ->
-              blocks.lastValidSlot(blockhash).orElse(maxRetrySlot);
-          case Lifetime.OfNonce _ ->
-              rules.limitsNonceRetries() ? maxRetrySlot : PooledTransaction.UNKNOWN;
-        };
-  }
-
-  /// Handles a repeated submission. If the transaction's retries have ended and it can still land,
-  /// restarts them and sends it once more.
-  synchronized void onResubmitted(Signature signature, long slot, long nowNs) {
+  /// Sends a transaction, and tracks it if the pool holds fewer than `capacity`.
+  synchronized Submission submit(
+      SendRequest request, SlotEstimate estimate, int capacity, long nowNs) {
+    Signature signature = request.signature();
     PooledTransaction entry = entries.get(signature);
-    if (entry != null
-        && entry.retriesEnded
-        && entry.inclusion.isEmpty()
-        && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
-      entry.retriesEnded = false;
-      scheduleRetries(entry, slot, nowNs);
-      boolean _ = sender.resume(signature);
-      // Send explicitly, because resume() sends nothing if no retry is left.
-      boolean _ = sender.again(signature);
+    if (entry != null) {
+      Submission submission = lifecycle.reopen(entry) ? Submission.ACCEPTED : Submission.DUPLICATE;
+      resubmit(entry, request, estimate, nowNs);
+      return submission;
     }
+    if (entries.size() >= capacity) {
+      return lifecycle.sendOnce(request);
+    }
+    Submission submission = lifecycle.begin(request);
+    if (submission == Submission.ACCEPTED) {
+      lastResponseNs = entries.isEmpty() ? nowNs : lastResponseNs;
+      add(request, estimate, new CompletableFuture<>())
+          .onSubmitted(request, estimate.slot(), nowNs);
+    }
+    return submission;
   }
 
-  synchronized void remove(Signature signature) {
-    entries.remove(signature);
+  private PooledTransaction add(
+      SendRequest request, SlotEstimate estimate, CompletableFuture<TransactionOutcome> outcome) {
+    var entry = new PooledTransaction(request, estimate, blocks, rules, outcome);
+    entries.putLast(entry.signature, entry);
+    return entry;
   }
 
-  synchronized void clear() {
-    entries.clear();
+  private void resubmit(
+      PooledTransaction previous, SendRequest request, SlotEstimate estimate, long nowNs) {
+    PooledTransaction entry = previous;
+    if (previous.inclusion.isEmpty() && previous.yieldsTo(request.transaction())) {
+      entry = add(request, estimate, previous.outcome);
+      entry.isPaused = previous.isPaused;
+    }
+    entry.onSubmitted(request, estimate.slot(), nowNs);
+    lifecycle.resubmit(entry, withBytes(request, entry.bytes), shouldSend(entry, nowNs));
   }
 
-  synchronized boolean contains(Signature signature) {
-    return entries.containsKey(signature);
+  private static SendRequest withBytes(SendRequest request, byte[] bytes) {
+    return new SendRequest(
+        request.signature(),
+        bytes,
+        request.lastValidSlot(),
+        request.priority(),
+        request.targets(),
+        request.retries());
   }
 
-  synchronized int size() {
-    return entries.size();
+  private boolean shouldSend(PooledTransaction entry, long nowNs) {
+    return entry.shouldSend(blocks.chain(), confirmedHeight, areLeadersUnknown, nowNs);
   }
 
-  /// The number of transactions that have neither reached the required commitment nor timed out
-  /// waiting for it.
+  private void updateRetries(PooledTransaction entry, long nowNs) {
+    lifecycle.setSending(entry, shouldSend(entry, nowNs));
+  }
+
+  private void end(PooledTransaction entry, EndReason reason, String detail) {
+    entries.remove(entry.signature);
+    lifecycle.end(entry, reason, detail);
+  }
+
+  /// Ends a tracked transaction; returns false if there is none with this signature.
+  synchronized boolean end(Signature signature, EndReason reason, String detail) {
+    Optional<PooledTransaction> entry = Optional.ofNullable(entries.get(signature));
+    entry.ifPresent(found -> end(found, reason, detail));
+    return entry.isPresent();
+  }
+
+  synchronized void close() {
+    List.copyOf(entries.values())
+        .forEach(entry -> end(entry, EndReason.CLOSED, "the sender was closed"));
+  }
+
+  /// Returns the outcome of a tracked transaction; empty if there is none with this signature.
+  synchronized Optional<CompletableFuture<TransactionOutcome>> outcome(Signature signature) {
+    return Optional.ofNullable(entries.get(signature)).map(entry -> entry.outcome);
+  }
+
+  /// The number of transactions for which a caller still waits.
   synchronized int unconfirmedCount(long nowNs) {
-    int unconfirmedCount = 0;
+    int count = 0;
     for (PooledTransaction entry : entries.values()) {
       long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
-      boolean timedOut =
-          Math.min(nowNs - lastRpcResponseNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
-      unconfirmedCount += rules.isSatisfiedBy(entry.commitment) || timedOut ? 0 : 1;
+      long waitedNs = Math.min(nowNs - lastResponseNs, nowNs - includedNs);
+      count += isAwaited(entry) && waitedNs <= CONFIRMATION_TIMEOUT_NS ? 1 : 0;
     }
-    return unconfirmedCount;
+    return count;
+  }
+
+  private boolean isAwaited(PooledTransaction entry) {
+    return !entry.isReportedUnknown && !rules.isSatisfiedBy(entry.commitment);
   }
 
   /// Pauses the retries of the transactions in a received block. Their execution results are
   /// unknown until the RPC node reports them.
   synchronized void onBlock(long slot, List<Signature> signatures, long nowNs) {
+    lastResponseNs = evidence == Evidence.BLOCKS ? nowNs : lastResponseNs;
     if (entries.isEmpty() || blocks.isSkipped(slot)) {
       return;
     }
+    var sighting = new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty());
     for (Signature signature : signatures) {
       PooledTransaction entry = entries.get(signature);
       if (entry != null && entry.inclusion.isEmpty()) {
-        recordInclusion(entry, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()));
+        lifecycle.include(entry, sighting);
+        updateRetries(entry, nowNs);
+      } else if (entry != null && entry.inclusion.get().slot() != slot) {
+        entry.otherInclusion = Optional.of(sighting);
       }
     }
   }
 
-  /// Reverts the inclusion of transactions whose slots the finalized chain has skipped, and resumes
-  /// their retries unless those have ended.
-  synchronized void revertSkippedInclusions() {
-    for (PooledTransaction entry : entries.values()) {
-      entry
-          .inclusion
-          .filter(inclusion -> blocks.isSkipped(inclusion.slot()))
-          .ifPresent(inclusion -> revertInclusion(entry, inclusion));
-    }
-  }
-
-  private void recordInclusion(PooledTransaction entry, Sighting sighting) {
-    entry.inclusion = Optional.of(sighting);
-    boolean _ = sender.rest(entry.signature);
-    boolean _ = history.seen(entry.signature, sighting);
-  }
-
-  private void revertInclusion(PooledTransaction entry, Sighting inclusion) {
-    entry.inclusion = Optional.empty();
-    entry.firstReportedNs = OptionalLong.empty();
-    entry.commitment = "";
-    String reason = "the fork of slot " + inclusion.slot() + " was dropped";
-    history.dropped(entry.signature, entry.retriesEnded ? reason : reason + "; resending");
-    if (!entry.retriesEnded) {
-      boolean _ = sender.resume(entry.signature);
-    }
-  }
-
-  private void endRetries(PooledTransaction entry) {
-    if (!entry.retriesEnded) {
-      entry.retriesEnded = true;
-      boolean _ = sender.rest(entry.signature);
-    }
-  }
-
-  /// Ends the retries that are past their last slot, and abandons transactions that timed out.
-  synchronized void applyDeadlines(SlotEstimate estimate, long nowNs) {
-    boolean isOutage = nowNs - lastRpcResponseNs >= OUTAGE_TIMEOUT_NS;
+  /// Applies the received blocks and the timeouts to every transaction, and pauses or resumes its
+  /// retries.
+  synchronized void review(Optional<SlotEstimate> estimate, long nowNs) {
+    areLeadersUnknown =
+        estimate
+            .filter(slot -> slot.basis() == SlotEstimate.Basis.COASTING)
+            .filter(slot -> slot.ageNs() > OUTAGE_TIMEOUT_NS)
+            .isPresent();
+    long earliestSlot = estimate.map(SlotEstimate::earliest).orElse(0L);
+    ChainView chain = blocks.chain();
     for (PooledTransaction entry : List.copyOf(entries.values())) {
-      long slotsPast = entry.slotsPastRetries(estimate.latest(), skippedSlots);
-      boolean isUnlimited = entry.lastRetrySlot == PooledTransaction.UNKNOWN;
-      boolean isIncluded = entry.inclusion.isPresent();
-      if (slotsPast > 0 && (isIncluded || nowNs - entry.firstAttemptUntilNs >= 0)) {
-        endRetries(entry);
+      if (entry.inclusion.filter(block -> isDropped(block.slot(), chain)).isPresent()) {
+        dropInclusion(entry);
       }
-      if (!isIncluded && isOutage && entry.abandonSlot < estimate.earliest()) {
-        abandon(entry, "its last valid slot has passed, and no RPC node reports its status");
-      } else if (!isIncluded
-          && slotsPast > NONCE_LINGER_SLOTS
-          && entry.lifetime instanceof Lifetime.OfNonce) {
-        abandon(entry, "not resent after 150 blocks; it can land until its nonce is advanced");
-      } else if (nowNs - entry.addedNs > (isUnlimited ? MAX_NONCE_AGE.toNanos() : MAX_AGE_NS)) {
-        abandon(entry, "timed out: the RPC node reported neither finality nor expiry");
+      if (!endIfFinished(entry, chain, nowNs)) {
+        updateRetries(entry, nowNs);
+        if (isAwaited(entry)) {
+          timeout(entry, chain, earliestSlot, nowNs)
+              .ifPresent(reason -> lifecycle.reportUnknown(entry, reason));
+        }
       }
     }
   }
 
-  private void abandon(PooledTransaction entry, String reason) {
-    entries.remove(entry.signature);
-    history.givenUp(entry.signature, "UNKNOWN: " + reason);
-    boolean _ = sender.cancel(entry.signature);
+  private boolean isDropped(long slot, ChainView chain) {
+    return blocks.isSkipped(slot)
+        || (evidence == Evidence.BLOCKS && chain.skips(slot) && chain.isSettled(slot));
+  }
+
+  private void dropInclusion(PooledTransaction entry) {
+    long slot = entry.inclusion.orElseThrow().slot();
+    Optional<Sighting> other = entry.otherInclusion;
+    boolean resends = other.isEmpty() && entry.hasBlocksLeft(blocks.chain(), confirmedHeight);
+    lifecycle.drop(
+        entry, "the fork of slot " + slot + " was dropped" + (resends ? "; resending" : ""));
+    other.ifPresent(sighting -> lifecycle.include(entry, sighting));
+  }
+
+  /// Ends a transaction for which no RPC result can be expected, and returns whether it did.
+  private boolean endIfFinished(PooledTransaction entry, ChainView chain, long nowNs) {
+    boolean isIncluded = entry.inclusion.isPresent();
+    long blocksLeft = entry.blocksLeft(chain, confirmedHeight);
+    long ageNs = nowNs - entry.submittedNs;
+    if (evidence == Evidence.BLOCKS
+        && isIncluded
+        && chain.isSettled(entry.inclusion.get().slot())) {
+      end(entry, EndReason.INCLUDED, "it is in a block, but only an RPC node knows its result");
+    } else if (!isIncluded
+        && blocksLeft < -LINGER_BLOCKS
+        && entry.lifetime instanceof Lifetime.OfNonce) {
+      end(
+          entry,
+          EndReason.RETRIES_EXHAUSTED,
+          "not resent after 150 blocks; it can land until its nonce is advanced");
+    } else if (!isIncluded && blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
+      end(
+          entry,
+          EndReason.RETRIES_EXHAUSTED,
+          "its blockhash expired, and no received block has it");
+    } else if (ageNs > (blocksLeft < 0 ? OUTCOME_TIMEOUT_NS : MAX_AGE.toNanos())) {
+      end(
+          entry,
+          EndReason.TIMED_OUT,
+          "timed out: the RPC node reported neither finality nor expiry");
+    }
+    return !entries.containsKey(entry.signature);
+  }
+
+  /// Returns why the caller should stop waiting for the outcome, if it should.
+  private Optional<String> timeout(
+      PooledTransaction entry, ChainView chain, long earliestSlot, long nowNs) {
+    long silenceNs = nowNs - lastResponseNs;
+    if (silenceNs >= OUTAGE_TIMEOUT_NS && evidence == Evidence.BLOCKS) {
+      return Optional.of("no block has arrived for 60 s");
+    }
+    if (silenceNs >= OUTAGE_TIMEOUT_NS && entry.expectedLastSlot < earliestSlot) {
+      return Optional.of("its last valid slot has passed, and no RPC node reports its status");
+    }
+    return nowNs - entry.submittedNs > OUTCOME_TIMEOUT_NS
+            && entry.blocksLeft(chain, confirmedHeight) != PooledTransaction.UNKNOWN
+        ? Optional.of("timed out: the RPC node reported neither finality nor expiry")
+        : Optional.empty();
   }
 
   /// Returns the next batch of signatures whose status is due, and marks them as polled at `nowNs`.
@@ -262,7 +307,7 @@ final class TransactionPool {
   /// the node has passed its slot and has no status for the transaction.
   synchronized void onStatuses(
       List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
-    lastRpcResponseNs = nowNs;
+    lastResponseNs = nowNs;
     for (int i = 0; i < signatures.size(); i++) {
       PooledTransaction entry = entries.get(signatures.get(i));
       Optional<SignatureStatus> status = statuses.each().get(i);
@@ -272,7 +317,8 @@ final class TransactionPool {
         Sighting inclusion = entry.inclusion.get();
         int replaySlots = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
         if (statuses.slot() >= inclusion.slot() + replaySlots) {
-          revertInclusion(entry, inclusion);
+          dropInclusion(entry);
+          updateRetries(entry, nowNs);
         }
       }
     }
@@ -284,27 +330,16 @@ final class TransactionPool {
     }
     long reportedNs = entry.firstReportedNs.orElse(nowNs);
     entry.firstReportedNs = OptionalLong.of(reportedNs);
-    if (receivesBlocks && entry.inclusion.isEmpty() && nowNs - reportedNs < TURBINE_GRACE_NS) {
+    if (evidence == Evidence.RPC_AND_BLOCKS
+        && entry.inclusion.isEmpty()
+        && nowNs - reportedNs < TURBINE_GRACE_NS) {
       return;
     }
-    boolean isOtherBlock =
-        entry
-            .inclusion
-            .filter(
-                previous ->
-                    previous.slot() != status.slot()
-                        || (previous.via() == Sighting.Via.RPC
-                            && !previous.error().equals(status.error())))
-            .isPresent();
-    if (isOtherBlock) {
-      history.dropped(entry.signature, "it landed in slot " + status.slot() + " instead");
-    }
-    recordInclusion(entry, new Sighting(status.slot(), Sighting.Via.RPC, nowNs, status.error()));
-    entry.commitment = status.commitment();
-    history.reached(entry.signature, status.commitment());
+    lifecycle.onStatus(entry, status, rules.isSatisfiedBy(status.commitment()), nowNs);
     if (status.commitment().equals("finalized")) {
-      entries.remove(entry.signature);
-      boolean _ = sender.landed(entry.signature);
+      end(entry, status.error().isEmpty() ? EndReason.SUCCEEDED : EndReason.FAILED, "");
+    } else {
+      updateRetries(entry, nowNs);
     }
   }
 
@@ -323,19 +358,8 @@ final class TransactionPool {
   /// Applies the height of the confirmed block at `slot`, and marks all transactions whose
   /// blockhash is too old for that height as expired.
   synchronized void onBlockHeight(long slot, long blockHeight) {
-    skippedSlots = slot - blockHeight;
-    for (PooledTransaction entry : entries.values()) {
-      if (entry.skippedAtSubmission == PooledTransaction.UNKNOWN && slot >= entry.submittedSlot) {
-        entry.skippedAtSubmission = skippedSlots;
-      }
-      if (entry.lifetime instanceof Lifetime.OfBlockhash && slot >= entry.horizonSlot) {
-        entry.lastValidBlockHeight =
-            Math.min(entry.lastValidBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
-      }
-      if (blockHeight > entry.lastValidBlockHeight) {
-        markExpired(entry, slot);
-      }
-    }
+    confirmedHeight = blockHeight;
+    entries.values().forEach(entry -> entry.onBlockHeight(slot, blockHeight));
   }
 
   /// Marks all transactions with this blockhash or nonce as expired, after the RPC node reported it
@@ -343,14 +367,9 @@ final class TransactionPool {
   synchronized void onExpiredLifetime(Lifetime lifetime, long slot) {
     for (PooledTransaction entry : entries.values()) {
       if (entry.lifetime.equals(lifetime)) {
-        markExpired(entry, slot);
+        entry.markExpired(slot);
       }
     }
-  }
-
-  private void markExpired(PooledTransaction entry, long slot) {
-    entry.expiredAtSlot = Math.min(entry.expiredAtSlot, slot);
-    endRetries(entry);
   }
 
   /// Returns the next batch of transactions that can no longer land. The caller must still check
@@ -367,16 +386,15 @@ final class TransactionPool {
   /// nothing if that node had not yet reached the slot at which the transaction expired.
   ///
   /// @param contextSlot the context slot of the response that had no status
-  /// @param evidence describes the failed lookup, for the history
+  /// @param lookup describes the failed lookup, for the history
   /// @return whether the transaction was reported
-  synchronized boolean expire(PooledTransaction entry, long contextSlot, String evidence) {
+  synchronized boolean expire(PooledTransaction entry, long contextSlot, String lookup) {
     if (contextSlot < entry.expiredAtSlot
         || entry.inclusion.isPresent()
-        || !entries.remove(entry.signature, entry)) {
+        || !entry.equals(entries.get(entry.signature))) {
       return false;
     }
-    history.expired(entry.signature, "EXPIRED: " + entry.lifetime.expiryReason() + "; " + evidence);
-    boolean _ = sender.expire(entry.signature);
+    end(entry, EndReason.EXPIRED, entry.lifetime.expiryReason() + "; " + lookup);
     return true;
   }
 }

@@ -7,9 +7,9 @@
 /// RPC: statuses, block height, validity ─▶ StatusPoller ─┘
 /// ```
 ///
-/// A transaction's retries pause when it is seen in a received block, but only the RPC node reports
-/// its execution result. A transaction is reported as expired only if an RPC node has passed the
-/// slot at which it expired and still does not find it.
+/// Retries end by block height alone. They pause when a transaction is seen in a received block,
+/// but only the RPC node reports its execution result. A transaction is reported as expired only if
+/// an RPC node has passed the slot at which it expired and still does not find it.
 ///
 /// Entry types: [Landing], and [SendTransactionService] for a node that has its own cluster state.
 @NullMarked

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import org.vexor.quic.cache.CacheObserver;
 import org.vexor.quic.path.Timer;
 import org.vexor.solana.Hash;
@@ -29,10 +33,14 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.solana.transaction.AccountMeta;
+import org.vexor.solana.transaction.Instruction;
 import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.HistoryListener.Step;
+import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.SlotClock;
@@ -43,6 +51,7 @@ import org.vexor.tpu.send.SendListener;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
+import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
 /// The base class for tests of [SendTransactionService]. It runs the service and its real retry
@@ -50,12 +59,12 @@ import org.vexor.tpu.send.TransactionSender;
 /// this class. No leader is reachable, so an attempt counts as sent when it is queued.
 abstract class SendTransactionFixture {
   static final JsonMapper JSON = new JsonMapper();
-  private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
+  static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
   static final int POOL_SIZE = 400;
   static final Pubkey PAYER = Pubkey.of(new byte[Pubkey.LENGTH]);
   static final String EXECUTION_ERROR = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
 
-  private final SlotClock clock = new SlotClock(SLOT_NS);
+  final SlotClock clock = new SlotClock(SLOT_NS);
   private final PriorityQueue<ScheduledTask> timerTasks =
       new PriorityQueue<>(Comparator.comparingLong(ScheduledTask::atNs));
   final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
@@ -81,32 +90,53 @@ abstract class SendTransactionFixture {
   long skippedSlots;
 
   long slot = 1_000;
-  private long nowNs;
+  long nowNs;
   private int transactionCount;
 
-  final SendTransactionService service =
-      new SendTransactionService(
-          new SendTransactionService.Cluster(
-              new ClusterRpc(RpcClient.inProcess(RpcUrl.parse("localhost"), this::respond)),
-              clock,
-              _ -> Optional.of(PAYER),
-              leader ->
-                  Optional.of(
-                      new LeaderContact(
-                          leader,
-                          Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)),
-                          Optional.empty(),
-                          Optional.empty())),
-              () -> nowNs,
-              false),
-          this::startSender,
-          LandingRules.DEFAULT,
-          this::onStep,
-          POOL_SIZE);
+  /// The error of a search of the transaction history, if [#rpcHasHistory] is false. The default is
+  /// "transaction history is not available".
+  int historyErrorCode = -32011;
+
+  boolean isNonceUsed;
+
+  /// The bytes that the sender has for each transaction.
+  final Map<Signature, byte[]> sentBytes = new HashMap<>();
+
+  final ClusterRpc rpc =
+      new ClusterRpc(RpcClient.inProcess(RpcUrl.parse("localhost"), this::respond));
+  final SendTransactionService service;
 
   private record ScheduledTask(long atNs, Runnable action) {}
 
   SendTransactionFixture() {
+    this(TransactionPool.Evidence.RPC, LandingRules.DEFAULT);
+  }
+
+  SendTransactionFixture(TransactionPool.Evidence evidence, LandingRules rules) {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    var cluster =
+        new SendTransactionService.Cluster(
+            rpc,
+            clock,
+            _ -> Optional.of(PAYER),
+            leader ->
+                Optional.of(
+                    new LeaderContact(
+                        leader, Optional.of(address), Optional.empty(), Optional.empty())),
+            () -> nowNs,
+            evidence == TransactionPool.Evidence.RPC_AND_BLOCKS);
+    service =
+        evidence == TransactionPool.Evidence.BLOCKS
+            ? SendTransactionService.withoutRpc(
+                clock,
+                () -> nowNs,
+                true,
+                (options, _, listener) ->
+                    startSender(options, () -> List.of(new TpuTarget(PAYER, address)), listener),
+                rules,
+                this::onStep)
+            : new SendTransactionService(
+                cluster, this::startSender, rules, this::onStep, POOL_SIZE);
     advanceSlots(1);
   }
 
@@ -124,14 +154,25 @@ abstract class SendTransactionFixture {
             timerTasks.add(new ScheduledTask(nowNs + delay.toNanos(), task));
           }
         };
-    return QuicSender.start(
-        _ -> new CompletableFuture<>(),
-        options.withUnreachableTimeout(Duration.ZERO),
-        leaders,
-        listener,
-        timer,
-        new SplittableRandom(1),
-        CacheObserver.NONE);
+    TransactionSender sender =
+        QuicSender.start(
+            _ -> new CompletableFuture<>(),
+            options.withUnreachableTimeout(Duration.ZERO),
+            leaders,
+            listener,
+            timer,
+            new SplittableRandom(1),
+            CacheObserver.NONE);
+    return (TransactionSender)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {TransactionSender.class},
+            (_, method, arguments) -> {
+              if (arguments != null && arguments[0] instanceof SendRequest request) {
+                sentBytes.put(request.signature(), request.transaction());
+              }
+              return method.invoke(sender, arguments);
+            });
   }
 
   private void onStep(Signature signature, Step step, String detail) {
@@ -147,17 +188,20 @@ abstract class SendTransactionFixture {
     long rpcSlot = slot - rpcLagSlots;
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
     if (isRpcDown || (searchesHistory && !rpcHasHistory)) {
-      // -32011 is the RPC error "transaction history is not available".
-      throw new RpcException("refused", isRpcDown ? RpcException.NO_ANSWER : -32011);
+      throw new RpcException("refused", isRpcDown ? RpcException.NO_ANSWER : historyErrorCode);
     }
     if (method.equals("getEpochInfo")) {
       return JSON.valueToTree(
           Map.of("absoluteSlot", rpcSlot, "blockHeight", rpcSlot - skippedSlots));
     }
+    if (method.equals("getSlot") || method.equals("getClusterNodes")) {
+      return JSON.valueToTree(method.equals("getSlot") ? rpcSlot : List.of());
+    }
     Object value =
         switch (method) {
           case "isBlockhashValid" ->
               isBlockhashValid.test(Hash.fromBase58(params.path(0).asText()));
+          case "getAccountInfo" -> Map.of("data", List.of(nonceAccount()));
           case "getBalance" -> payerBalance;
           default ->
               StreamSupport.stream(params.path(0).spliterator(), false)
@@ -171,23 +215,87 @@ abstract class SendTransactionFixture {
     return JSON.valueToTree(Map.of("context", Map.of("slot", rpcSlot), "value", value));
   }
 
+  /// An initialized nonce account that holds the nonce `hash(0)` until it is used.
+  private String nonceAccount() {
+    var data = ByteBuffer.allocate(80).put(4, (byte) 1).put(40, hash(isNonceUsed ? 1 : 0).bytes());
+    return Base64.getEncoder().encodeToString(data.array());
+  }
+
   /// Advances the clock slot by slot. In each slot, runs the service, its due timer tasks and one
   /// RPC poll.
   void advanceSlots(int slots) {
     for (int i = 0; i < slots; i++) {
       slot++;
-      nowNs += SLOT_NS;
-      boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs);
-      service.doWork();
-      while (timerTasks.element().atNs() <= nowNs) {
-        timerTasks.remove().action().run();
-      }
-      try {
-        service.poll();
-      } catch (RpcException e) {
-        assertTrue(isRpcDown, e.toString());
-      }
+      boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs + SLOT_NS);
+      run(SLOT_NS);
     }
+  }
+
+  /// Like [#advanceSlots], and reports each slot's block, which is empty and builds on the last.
+  void advanceBlocks(int blocks) {
+    for (int i = 0; i < blocks; i++) {
+      service.onBlock(slot + 1, slot, List.of());
+      advanceSlots(1);
+    }
+  }
+
+  /// Lets time pass without a new slot. Unless it is down, the RPC node reports the last one.
+  void stall(Duration duration) {
+    long stepNs = Math.max(SLOT_NS, duration.toNanos() / 2_000);
+    for (long endNs = nowNs + duration.toNanos(); nowNs < endNs; ) {
+      if (!isRpcDown) {
+        boolean _ = clock.observe(SlotSource.RPC, slot, nowNs + stepNs);
+      }
+      run(stepNs);
+    }
+  }
+
+  private void run(long durationNs) {
+    nowNs += durationNs;
+    service.doWork();
+    while (timerTasks.element().atNs() <= nowNs) {
+      timerTasks.remove().action().run();
+    }
+    try {
+      service.poll();
+    } catch (RpcException e) {
+      assertTrue(isRpcDown || e.code() == historyErrorCode, e.toString());
+    }
+  }
+
+  /// Returns how often the transaction is sent while `action` runs.
+  int sendsDuring(Signature signature, Runnable action) {
+    int before = sendSlots(signature).size();
+    action.run();
+    return sendSlots(signature).size() - before;
+  }
+
+  /// Returns the transaction's outcome, or null if it has none yet.
+  @Nullable TransactionOutcome outcome(Signature signature) {
+    return service.outcome(signature).getNow(null);
+  }
+
+  /// Returns the counters of endings that are not zero.
+  Map<EndReason, Long> endings() {
+    Map<EndReason, Long> endings = new EnumMap<>(service.endings());
+    endings.values().removeIf(count -> count == 0);
+    return endings;
+  }
+
+  /// Returns a request for a durable-nonce transaction without an expected last slot.
+  SendRequest newNonceRequest() {
+    Signature signature = newRequest().signature();
+    var advanceNonce =
+        new Instruction(
+            Pubkey.ZERO,
+            List.of(AccountMeta.writable(Pubkey.of(hash(7).bytes()))),
+            Octets.of(new byte[] {4, 0, 0, 0}));
+    var message =
+        new MessageBuilder(Pubkey.of(hash(8).bytes())).add(advanceNonce).buildLegacy(hash(0));
+    return SendRequest.of(
+        signature,
+        new Transaction(List.of(signature), message).toByteArray(),
+        SendRequest.NO_LIMIT);
   }
 
   static Hash hash(int number) {

@@ -105,15 +105,15 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     List<Signature> signatures =
         Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE).toList();
     long submittedSlot = slot;
-    advanceSlots(150);
+    // The newest blockhash that a client can have is 33 slots ahead of the estimate.
+    advanceSlots(183);
     assertEquals(POOL_SIZE, service.open());
-    advanceSlots(12);
+    advanceSlots(9);
     for (Signature signature : signatures) {
       assertEquals(Stage.EXPIRED, story(signature).stage());
-      assertTrue(
-          sendSlots(signature).size() > 15
-              && sendSlots(signature).getLast() <= submittedSlot + 150);
+      assertTrue(sendSlots(signature).getLast() >= submittedSlot + 176);
     }
+    assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
   }
 
   @Test
@@ -130,11 +130,12 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void aKnownBlockhashEndsRetriesOnTimeDuringAnOutage() {
-    service.onBlockhash(slot - 100, hash(1));
+    service.onBlockhash(slot, hash(1));
+    advanceBlocks(100);
     long lastValidSlot = slot + 50;
     isRpcDown = true;
     Signature signature = submit(newRequest());
-    advanceSlots(100);
+    advanceBlocks(100);
     assertTrue(
         sendSlots(signature).size() > 5 && sendSlots(signature).getLast() <= lastValidSlot,
         sendSlots(signature).toString());
@@ -144,7 +145,8 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void aResubmissionIsSentAfterTheRetriesHaveEnded() {
-    service.onBlockhash(slot - 150, hash(1));
+    service.onBlockhash(slot, hash(1));
+    advanceBlocks(151);
     SendRequest request = newRequest();
     Signature signature = submit(request);
     advanceSlots(20);
@@ -158,9 +160,9 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     rpcLagSlots = 60;
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
-    advanceSlots(55);
+    advanceSlots(92);
     assertEquals(1, service.open());
-    advanceSlots(15);
+    advanceSlots(6);
     assertEquals(Stage.EXPIRED, story(signature).stage());
   }
 
@@ -169,7 +171,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     isBlockhashValid = _ -> false;
     Signature signature = submit(newRequest());
     archivedStatuses.put(signature, status(5, "finalized"));
-    advanceSlots(20);
+    advanceSlots(40);
     assertEquals("finalized", story(signature).commitment());
   }
 
@@ -179,7 +181,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     payerBalance = 0;
     rpcHasHistory = false;
     Signature signature = submit(newRequest());
-    advanceSlots(20);
+    advanceSlots(40);
     assertEquals(
         "EXPIRED: its blockhash expired; the RPC node has no transaction history, and found it in"
             + " no recent block; its fee payer "

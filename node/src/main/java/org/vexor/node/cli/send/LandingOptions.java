@@ -233,6 +233,13 @@ public final class LandingOptions {
     }
     int maxTargets =
         leaderCount(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+    var rules =
+        new LandingRules(
+            FanOut.DEFAULT.withLeaders(maxTargets),
+            false,
+            "confirmed",
+            true,
+            rules().leaderFilter());
     Broadcast sender;
     try {
       sender =
@@ -240,7 +247,7 @@ public final class LandingOptions {
               new Broadcast.Dependencies(
                   linkOptions.createLinkWithoutRpc(Keypair.generate(), messages),
                   schedule,
-                  maxTargets,
+                  rules,
                   linkOptions.defaultBindAddress().toSocketAddress(),
                   egress,
                   identity,

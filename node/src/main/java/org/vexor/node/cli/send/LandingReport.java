@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.vexor.solana.Signature;
@@ -15,6 +16,7 @@ import org.vexor.tpu.history.Attempt;
 import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
@@ -31,46 +33,49 @@ final class LandingReport {
   /// Tests whether a transaction had already landed before this command was run.
   private final Predicate<Signature> landedBefore;
 
-  /// Tests whether a commitment level, such as `confirmed`, counts as success.
-  private final Predicate<String> isSufficientCommitment;
+  /// The commitment level that a result must have; empty without an RPC node.
+  private final Optional<String> commitment;
 
   /// Creates a report for a sender without an RPC node, for which inclusion in a block counts as
   /// success.
   ///
   /// @param signatures the transactions, in the order in which they are reported
   LandingReport(TransactionHistory history, List<Signature> signatures) {
-    this(history, signatures, _ -> false, _ -> true);
+    this(history, signatures, _ -> false, Optional.empty());
   }
 
   /// Creates a report for a sender with an RPC node. Success then requires an execution result at
   /// the commitment level that `rules` specify.
   LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
-    this(landing.history(), signatures, landing::hadAlreadyLanded, rules::isSatisfiedBy);
+    this(landing.history(), signatures, landing::hadAlreadyLanded, Optional.of(rules.commitment()));
   }
 
   private LandingReport(
       TransactionHistory history,
       List<Signature> signatures,
       Predicate<Signature> landedBefore,
-      Predicate<String> isSufficientCommitment) {
+      Optional<String> commitment) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
     this.landedBefore = landedBefore;
-    this.isSufficientCommitment = isSufficientCommitment;
+    this.commitment = commitment;
   }
 
   /// Whether every transaction has landed at the required commitment level and without a known
   /// execution error.
   boolean isSuccess() {
     return signatures.stream()
-        .allMatch(
-            signature ->
-                history
-                    .find(signature)
-                    .filter(story -> isSufficientCommitment.test(story.commitment()))
-                    .flatMap(TransactionStory::seen)
-                    .filter(inclusion -> inclusion.error().isEmpty())
-                    .isPresent());
+        .allMatch(signature -> history.find(signature).filter(this::isSuccess).isPresent());
+  }
+
+  private boolean isSuccess(TransactionStory story) {
+    return commitment.isPresent()
+        ? outcome(story) instanceof TransactionOutcome.Succeeded
+        : story.seen().isPresent();
+  }
+
+  private TransactionOutcome outcome(TransactionStory story) {
+    return story.outcome(commitment.orElse("confirmed"));
   }
 
   /// Prints one JSON line for each transaction that the history contains. The field `double` marks
@@ -85,12 +90,13 @@ final class LandingReport {
     out.flush();
   }
 
-  private static ObjectNode toJson(TransactionStory story, boolean isDuplicate) {
+  private ObjectNode toJson(TransactionStory story, boolean isDuplicate) {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
             .put("signature", story.signature().toString())
-            .put("stage", story.stage().name().toLowerCase(Locale.ROOT));
+            .put("stage", story.stage().name().toLowerCase(Locale.ROOT))
+            .put("outcome", outcome(story).getClass().getSimpleName().toLowerCase(Locale.ROOT));
     story
         .seen()
         .ifPresent(
@@ -154,7 +160,10 @@ final class LandingReport {
         firstSlot = Math.min(firstSlot, inclusion.get().slot());
         lastSlot = Math.max(lastSlot, inclusion.get().slot());
         failedCount += inclusion.get().error().isPresent() ? 1 : 0;
-        unconfirmedCount += isSufficientCommitment.test(story.get().commitment()) ? 0 : 1;
+        unconfirmedCount +=
+            commitment.isPresent() && outcome(story.get()) instanceof TransactionOutcome.Unknown
+                ? 1
+                : 0;
       }
     }
     int landedCount = stageCounts.getOrDefault(Stage.SEEN, 0);

@@ -19,15 +19,23 @@ final class Preflight {
 
   private Preflight() {}
 
-  /// Simulates a transaction. If the RPC call fails, the simulation is skipped.
+  /// Simulates a transaction. Does nothing if the RPC node does not offer the method.
   ///
-  /// @throws UserException if the simulation reports an error that is not in [#IGNORED_ERRORS]
+  /// @throws UserException if the request fails, or the simulation reports an error that is not in
+  ///   [#IGNORED_ERRORS]
   static void check(ClusterRpc rpc, byte[] transaction) throws UserException {
     Optional<JsonNode> failedSimulation;
     try {
       failedSimulation = rpc.simulateTransaction(transaction);
     } catch (RpcException e) {
-      return;
+      if (e.code() == RpcException.METHOD_NOT_FOUND) {
+        return;
+      }
+      throw new UserException(
+          "not sent, because the preflight simulation could not be run: "
+              + e.getMessage()
+              + "; try again, or use --skip-preflight",
+          e);
     }
     if (failedSimulation.isPresent()
         && !IGNORED_ERRORS.contains(failedSimulation.get().path("err").asText())) {

@@ -131,9 +131,7 @@ public final class SendCommand implements Callable<Integer> {
       for (int i = 0; i < parsedTransactions.size(); i++) {
         Submission _ = broadcast.submit(signatures.get(i), parsedTransactions.get(i).bytes());
       }
-      while (broadcast.pendingCount() > 0) {
-        LockSupport.parkNanos(POLL_INTERVAL_NS);
-      }
+      broadcast.awaitEndings();
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       printReport(report, signatures, out);
       if (broadcast.receivesBlocks() && !broadcast.hasReceivedBlock()) {

@@ -1,0 +1,111 @@
+package org.vexor.serve.simulation;
+
+import java.util.random.RandomGenerator;
+
+/// The clock and the faults of a [SendingSimulation]. Time passes in steps, and slots at a pace
+/// that the faults change. Each episode has one fault, and ends with ten healthy slots.
+final class SendingFaults {
+  static final long STEP_NS = 100_000_000;
+  private static final int STEPS_PER_SLOT = 4;
+  private static final int EPISODE_SLOTS = 50;
+  private static final int HEALTHY_SLOTS = 10;
+  static final int LAG_SLOTS = 25;
+
+  /// Longer than a blockhash lasts at the normal pace, and than the sender's outage timeout.
+  private static final int MAX_STALL_STEPS = 1_000;
+
+  enum Fault {
+    NONE,
+    RPC_LAG,
+    RPC_OUTAGE,
+    TURBINE_OUTAGE,
+
+    /// A load balancer passes each request to a current or a lagging RPC node.
+    RPC_BALANCER,
+
+    /// Slot notifications stop without an error.
+    WEBSOCKET_OUTAGE,
+
+    /// The cluster produces no block for a while, and the RPC node responds.
+    STALL,
+
+    /// The cluster and the RPC node are suspended for a while.
+    PAUSE,
+    SLOW,
+    FAST
+  }
+
+  private final RandomGenerator random;
+  private Fault fault = Fault.NONE;
+  private long stepCount;
+  private long elapsedSlots = -1;
+  private long nextSlotStep;
+  private long replayedSlot = ExecutingChain.FIRST_SLOT;
+  private long healthySinceNs;
+
+  SendingFaults(RandomGenerator random) {
+    this.random = random;
+  }
+
+  void step() {
+    stepCount++;
+    healthySinceNs = fault == Fault.NONE ? healthySinceNs : nowNs();
+  }
+
+  /// Begins the next slot if it is due, and returns whether it did.
+  boolean beginSlot() {
+    if (stepCount < nextSlotStep) {
+      return false;
+    }
+    elapsedSlots++;
+    if (elapsedSlots % EPISODE_SLOTS == 0 && elapsedSlots > 0) {
+      fault = Fault.values()[random.nextInt(Fault.values().length)];
+    } else if (elapsedSlots % EPISODE_SLOTS == EPISODE_SLOTS - HEALTHY_SLOTS || isStalled()) {
+      fault = Fault.NONE;
+    }
+    nextSlotStep =
+        stepCount
+            + switch (fault) {
+              case STALL, PAUSE -> random.nextInt(30, MAX_STALL_STEPS);
+              case SLOW -> random.nextInt(8, 13);
+              case FAST -> 2;
+              default -> STEPS_PER_SLOT;
+            };
+    replayedSlot = Math.max(replayedSlot, slot() - (fault == Fault.RPC_LAG ? LAG_SLOTS : 0));
+    return true;
+  }
+
+  Fault fault() {
+    return fault;
+  }
+
+  boolean isStalled() {
+    return fault == Fault.STALL || fault == Fault.PAUSE;
+  }
+
+  boolean isRpcDown() {
+    return fault == Fault.RPC_OUTAGE || fault == Fault.PAUSE;
+  }
+
+  /// The slot that the RPC node which gets the next request has replayed.
+  long nextRpcSlot() {
+    return replayedSlot - (fault == Fault.RPC_BALANCER && random.nextBoolean() ? LAG_SLOTS : 0);
+  }
+
+  /// For how long there has been no fault.
+  long healthyNs() {
+    return fault == Fault.NONE ? nowNs() - healthySinceNs : 0;
+  }
+
+  long nowNs() {
+    return stepCount * STEP_NS;
+  }
+
+  long elapsedSlots() {
+    return elapsedSlots;
+  }
+
+  long slot() {
+    return ExecutingChain.FIRST_SLOT + Math.max(0, elapsedSlots);
+  }
+}

@@ -1,0 +1,244 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.tpu.history.HistoryListener.Step;
+import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.history.TransactionStory;
+import org.vexor.tpu.landing.SendTransactionService;
+
+/// The guarantees that a [SendingSimulation] checks: an accepted transaction is resent for as long
+/// as it can land and not much longer, and every reported result is true.
+final class SendingInvariants {
+  private static final long SECOND_NS = 1_000_000_000L;
+
+  /// The retry interval of 2 s, plus the sender's ticks.
+  private static final long MAX_RETRY_GAP_NS = 2_400_000_000L;
+
+  /// How long a block that is not confirmed may pause the retries.
+  private static final long MAX_PAUSE_NS = 6 * SECOND_NS;
+
+  /// Retries may pause once no source has reported a slot for this long.
+  private static final long BLIND_NS = 60 * SECOND_NS;
+
+  /// The time in which the sender must have recovered from a fault.
+  private static final long RECOVERY_NS = 3 * SECOND_NS;
+
+  /// How far the sender's count of received blocks may be off, because of dead forks.
+  private static final int FORK_BLOCKS = 4;
+
+  /// For how many blocks an expired transaction may be resent if only a faulty RPC node can tell.
+  /// That node may be stuck instead of stalled, so its word counts only after another lifetime.
+  private static final int MAX_LATE_BLOCKS = 300;
+
+  private final ExecutingChain chain;
+  private final SendingFaults faults;
+  private final Map<Signature, Submitted> submitted = new LinkedHashMap<>();
+  private long lastSlotNs;
+  private long lastBlindNs;
+
+  /// The newest slot of a block that the sender did not receive.
+  private long lastMissedSlot = -1;
+
+  /// A submitted transaction.
+  static final class Submitted {
+    final Transaction transaction;
+
+    /// Whether all leaders ignore it, as if its fee were too low.
+    final boolean isIgnored;
+
+    /// The block after which it is valid for 150 blocks.
+    private final ExecutingChain.Block origin;
+
+    private final long submittedHeight;
+    private final long submittedNs;
+    private CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
+    private long excusedUntilNs;
+    private boolean hasLanded;
+    private boolean isExpired;
+
+    private Submitted(
+        Transaction transaction,
+        boolean isIgnored,
+        ExecutingChain.Block origin,
+        long height,
+        long nowNs) {
+      this.transaction = transaction;
+      this.isIgnored = isIgnored;
+      this.origin = origin;
+      submittedHeight = height;
+      submittedNs = nowNs;
+      excusedUntilNs = nowNs;
+    }
+
+    private boolean usesNonce() {
+      return transaction.message().recentBlockhash().equals(ExecutingChain.NONCE);
+    }
+
+    private long lastValidHeight() {
+      return origin.height() + ExecutingChain.MAX_BLOCKHASH_AGE;
+    }
+  }
+
+  SendingInvariants(ExecutingChain chain, SendingFaults faults) {
+    this.chain = chain;
+    this.faults = faults;
+  }
+
+  void onSubmitting(Transaction transaction, boolean isIgnored, ExecutingChain.Block origin) {
+    submitted.put(
+        transaction.signatures().getFirst(),
+        new Submitted(transaction, isIgnored, origin, chain.tip().height(), faults.nowNs()));
+  }
+
+  void onSubmitted(Signature signature, CompletableFuture<TransactionOutcome> outcome) {
+    get(signature).outcome = outcome;
+  }
+
+  Submitted get(Signature signature) {
+    return Objects.requireNonNull(submitted.get(signature));
+  }
+
+  void onBlock(ExecutingChain.Block block, boolean isReceived) {
+    lastMissedSlot = isReceived ? lastMissedSlot : block.slot();
+    lastSlotNs = faults.nowNs();
+    if (!block.isDead()) {
+      for (Signature signature : block.errors().keySet()) {
+        assertFalse(get(signature).isExpired, "an expired transaction landed");
+        get(signature).hasLanded = true;
+      }
+    }
+  }
+
+  void onStep(Signature signature, Step step) {
+    Submitted request = get(signature);
+    long nowNs = faults.nowNs();
+    switch (step) {
+      case QUEUED -> {
+        request.excusedUntilNs = Math.max(request.excusedUntilNs, nowNs);
+        long lateBlocks =
+            chain.tip().height() - Math.max(request.lastValidHeight(), request.submittedHeight);
+        assertTrue(
+            lateBlocks <= (lastMissedSlot < request.origin.slot() ? FORK_BLOCKS : MAX_LATE_BLOCKS),
+            () -> "a transaction was resent " + lateBlocks + " blocks after its expiry");
+      }
+      case SEEN -> request.excusedUntilNs = nowNs + MAX_PAUSE_NS;
+      case DROPPED -> request.excusedUntilNs = nowNs;
+      case EXPIRED -> {
+        assertFalse(request.hasLanded, "a transaction reported as expired is in the chain");
+        request.isExpired = true;
+      }
+      default -> {}
+    }
+  }
+
+  /// Checks the retries and the slot estimate.
+  void afterStep(SendTransactionService service) {
+    long nowNs = faults.nowNs();
+    if (faults.isStalled() && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
+      lastBlindNs = nowNs;
+    }
+    submitted.forEach(
+        (signature, request) -> {
+          long gapNs = nowNs - Math.max(request.excusedUntilNs, lastBlindNs + RECOVERY_NS);
+          assertFalse(
+              gapNs > MAX_RETRY_GAP_NS && canLand(request),
+              () -> describeStop(service, signature, request));
+        });
+    if (faults.healthyNs() > RECOVERY_NS) {
+      long estimate = service.plan().estimate().orElseThrow().slot();
+      assertTrue(Math.abs(estimate - faults.slot()) <= 5, () -> "estimated slot " + estimate);
+    }
+  }
+
+  private String describeStop(
+      SendTransactionService service, Signature signature, Submitted request) {
+    TransactionStory story = service.history().find(signature).orElseThrow();
+    return "not resent although it can land for %d more blocks: %s '%s', last sent at slot %d, nonce %b, estimate %s"
+        .formatted(
+            request.lastValidHeight() - chain.tip().height(),
+            story.stage(),
+            story.reason(),
+            story.attempts().getLast().slot(),
+            request.usesNonce(),
+            service.plan().estimate());
+  }
+
+  private boolean canLand(Submitted request) {
+    // As in Agave, the 150 blocks of a durable nonce begin at the RPC node's height.
+    int toleranceBlocks = FORK_BLOCKS + (request.usesNonce() ? SendingFaults.LAG_SLOTS : 0);
+    return !request.hasLanded
+        && !request.origin.isDead()
+        && chain.tip().height() + toleranceBlocks <= request.lastValidHeight();
+  }
+
+  /// Checks that each cached status, at any commitment, has the execution result of its block.
+  void checkStatuses(SendTransactionService service) {
+    for (Signature signature : submitted.keySet()) {
+      service
+          .cachedStatus(signature)
+          .ifPresent(
+              status ->
+                  assertEquals(
+                      expectedError(
+                          Objects.requireNonNull(chain.blocks.get(status.slot())), signature),
+                      status.error()));
+    }
+  }
+
+  private static Optional<String> expectedError(ExecutingChain.Block block, Signature signature) {
+    String expectedError = block.errors().get(signature);
+    assertNotNull(expectedError, "the reported block must contain the transaction");
+    return expectedError.isEmpty() ? Optional.empty() : Optional.of('"' + expectedError + '"');
+  }
+
+  /// Checks the outcomes that the callers got, and the history.
+  void checkOutcomes(SendTransactionService service) {
+    submitted.forEach(
+        (signature, request) -> {
+          assertTrue(request.outcome.isDone(), "a caller has no outcome");
+          checkOutcome(signature, request, request.outcome.join());
+          checkOutcome(
+              signature, request, service.history().find(signature).orElseThrow().outcome());
+        });
+    assertEquals(
+        submitted.size(),
+        service.endings().values().stream().mapToLong(Long::longValue).sum(),
+        "every ending must be counted");
+  }
+
+  private void checkOutcome(Signature signature, Submitted request, TransactionOutcome outcome) {
+    String commitment =
+        switch (outcome) {
+          case TransactionOutcome.Succeeded result -> result.commitment();
+          case TransactionOutcome.Failed result -> result.commitment();
+          default -> "";
+        };
+    if (request.hasLanded) {
+      ExecutingChain.Block block = chain.tip().findBlockWith(signature).orElseThrow();
+      var status =
+          new SignatureStatus(block.slot(), expectedError(block, signature), commitment, 0);
+      assertEquals(TransactionOutcome.of(status), outcome);
+      assertTrue(commitment.equals("confirmed") || commitment.equals("finalized"), commitment);
+    } else if (request.usesNonce()) {
+      assertEquals(
+          new TransactionOutcome.Unknown(
+              "not resent after 150 blocks; it can land until its nonce is advanced"),
+          outcome);
+    } else if (!(outcome instanceof TransactionOutcome.Expired)) {
+      fail("submitted at " + request.submittedNs + " ns, and not expired: " + outcome);
+    }
+  }
+}

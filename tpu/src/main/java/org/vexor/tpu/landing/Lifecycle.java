@@ -1,0 +1,183 @@
+package org.vexor.tpu.landing;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.tpu.client.TpuClient;
+import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.Submission;
+import org.vexor.tpu.send.TransactionSender;
+
+/// The state transitions of a transaction. Each keeps the sender, the history, the caller's outcome
+/// and the counters consistent. [TransactionPool] decides when they happen, and holds its lock.
+///
+/// ```
+///           begin             include              onStatus
+/// request ─────────▶ pending ─────────▶ included ──────────▶ executed ──▶ SUCCEEDED, FAILED
+///  │  │               │   ▲    drop        │ │                  │
+///  │  ▼               │   └────────────────┴─│──────────────────┘
+///  │ SENT_ONCE        ▼                      ▼
+///  ▼                 EXPIRED,               INCLUDED (no RPC node)
+/// REJECTED           RETRIES_EXHAUSTED                any state ──▶ TIMED_OUT, CLOSED
+/// ```
+///
+/// Whether a transaction is being resent is not a state: [PooledTransaction#shouldSend] derives it.
+final class Lifecycle {
+  private final TpuClient client;
+  private final TransactionSender sender;
+  private final TransactionHistory history;
+  private final Outcomes outcomes;
+  private final LongAdder overflows = new LongAdder();
+
+  Lifecycle(TpuClient client, TransactionSender sender, Outcomes outcomes) {
+    this.client = client;
+    this.sender = sender;
+    this.history = client.history();
+    this.outcomes = outcomes;
+  }
+
+  /// Refuses a request before it reaches the sender.
+  Submission refuse(SendRequest request, Submission refusal) {
+    boolean _ = history.refused(request.signature(), refusal.name());
+    return counted(refusal);
+  }
+
+  /// Sends a transaction that the pool will track.
+  Submission begin(SendRequest request) {
+    boolean _ = sender.cancel(request.signature()); // an earlier copy that is being sent once
+    history.forgetIfEnded(request.signature());
+    return counted(client.submit(withoutSlotLimit(request)));
+  }
+
+  /// Sends a transaction that the pool will not track.
+  Submission sendOnce(SendRequest request) {
+    history.forgetIfEnded(request.signature());
+    boolean isNew = history.accepted(request.signature());
+    Submission submission = sender.submitOnce(withoutSlotLimit(request));
+    if (submission == Submission.ACCEPTED) {
+      outcomes.count(EndReason.SENT_ONCE);
+      overflows.add(request.retries() > 0 ? 1 : 0);
+    } else if (submission == Submission.DUPLICATE) {
+      boolean _ = sender.replace(request) && sender.again(request.signature());
+    } else if (isNew) {
+      history.rejected(request.signature(), submission.name());
+    }
+    return counted(submission);
+  }
+
+  private Submission counted(Submission submission) {
+    if (submission != Submission.ACCEPTED && submission != Submission.DUPLICATE) {
+      outcomes.count(EndReason.REJECTED);
+    }
+    return submission;
+  }
+
+  /// The sender would end a transaction by the estimated slot, which says nothing about its block
+  /// height.
+  private static SendRequest withoutSlotLimit(SendRequest request) {
+    return new SendRequest(
+        request.signature(),
+        request.transaction(),
+        SendRequest.NO_LIMIT,
+        request.priority(),
+        request.targets(),
+        request.retries());
+  }
+
+  /// The number of transactions that asked for retries and were sent only once.
+  long overflows() {
+    return overflows.sum();
+  }
+
+  /// Starts a new history and outcome if the outcome was reported as unknown, and returns whether
+  /// it was.
+  boolean reopen(PooledTransaction entry) {
+    if (!entry.isReportedUnknown) {
+      return false;
+    }
+    entry.isReportedUnknown = false;
+    entry.outcome = new CompletableFuture<>();
+    history.forgetIfEnded(entry.signature);
+    boolean _ = history.accepted(entry.signature);
+    return true;
+  }
+
+  /// Gives a tracked transaction the bytes and retries of `request`, and sends it if `isSending`.
+  void resubmit(PooledTransaction entry, SendRequest request, boolean isSending) {
+    boolean _ = sender.replace(request);
+    setSending(entry, isSending);
+    // Send explicitly, because resuming sends nothing if no retry is left.
+    boolean _ = sender.again(entry.signature);
+  }
+
+  /// Pauses the retries, or resumes them with an attempt.
+  void setSending(PooledTransaction entry, boolean isSending) {
+    if (entry.isPaused == isSending) {
+      entry.isPaused = !isSending;
+      boolean _ = isSending ? sender.resume(entry.signature) : sender.rest(entry.signature);
+    }
+  }
+
+  void include(PooledTransaction entry, Sighting sighting) {
+    entry.inclusion = Optional.of(sighting);
+    boolean _ = history.seen(entry.signature, sighting);
+  }
+
+  /// Reverts an inclusion.
+  void drop(PooledTransaction entry, String reason) {
+    entry.inclusion = Optional.empty();
+    entry.otherInclusion = Optional.empty();
+    entry.firstReportedNs = OptionalLong.empty();
+    entry.commitment = "";
+    history.dropped(entry.signature, reason);
+  }
+
+  /// Records an execution result.
+  ///
+  /// @param isOutcome whether its commitment is the one that the caller waits for
+  void onStatus(PooledTransaction entry, SignatureStatus status, boolean isOutcome, long nowNs) {
+    if (entry.inclusion.filter(previous -> contradicts(status, previous)).isPresent()) {
+      drop(entry, "it landed in slot " + status.slot() + " instead");
+    }
+    long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
+    include(entry, new Sighting(status.slot(), Sighting.Via.RPC, includedNs, status.error()));
+    entry.commitment = status.commitment();
+    history.reached(entry.signature, status.commitment());
+    if (isOutcome) {
+      outcomes.report(entry, TransactionOutcome.of(status));
+    }
+  }
+
+  private static boolean contradicts(SignatureStatus status, Sighting previous) {
+    return previous.slot() != status.slot()
+        || (previous.via() == Sighting.Via.RPC && !previous.error().equals(status.error()));
+  }
+
+  /// Tells the caller to stop waiting. The transaction stays tracked, and is resent if it can land.
+  void reportUnknown(PooledTransaction entry, String reason) {
+    entry.isReportedUnknown = true;
+    history.givenUp(entry.signature, "UNKNOWN: " + reason);
+    outcomes.report(entry, new TransactionOutcome.Unknown(reason));
+  }
+
+  /// Ends a transaction that the pool has removed.
+  void end(PooledTransaction entry, EndReason reason, String detail) {
+    outcomes.count(reason);
+    switch (reason) {
+      case SUCCEEDED, FAILED -> client.settled(entry.signature);
+      case EXPIRED -> {
+        client.expired(entry.signature, "EXPIRED: " + detail);
+        outcomes.report(entry, new TransactionOutcome.Expired(detail));
+      }
+      default -> {
+        client.giveUp(entry.signature, "UNKNOWN: " + detail);
+        outcomes.report(entry, new TransactionOutcome.Unknown(detail));
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package org.vexor.tpu.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Signature;
+import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.landing.internal.SendDriver;
+import org.vexor.tpu.leader.LeaderContact;
+import org.vexor.tpu.leader.RpcFollower;
+import org.vexor.tpu.leader.Trouble;
+
+final class SendDriverTest extends SendTransactionFixture {
+  private final List<String> log = new ArrayList<>();
+  private final List<Trouble> ownTroubles = new ArrayList<>();
+  private boolean isLeaderInGossip = true;
+  private long newestShredSlot = slot;
+  private final SendDriver driver =
+      new SendDriver(
+          service,
+          clock,
+          () -> nowNs,
+          () -> newestShredSlot,
+          Optional.of(
+              new SendDriver.Rpc(
+                  new RpcFollower(rpc, clock),
+                  leader ->
+                      Optional.of(
+                              new LeaderContact(
+                                  leader, Optional.empty(), Optional.empty(), Optional.empty()))
+                          .filter(_ -> isLeaderInGossip),
+                  troubles -> troubles.addAll(ownTroubles),
+                  log::add)));
+
+  /// Runs both cycles for some slots, and returns how often a method was requested.
+  private int requests(String method, int slots, boolean hasShreds) {
+    requestedMethods.clear();
+    for (int i = 0; i < 2 * slots; i++) {
+      slot += i % 2;
+      nowNs += SLOT_NS / 2;
+      newestShredSlot = hasShreds ? slot : newestShredSlot;
+      int _ = driver.doWork();
+      driver.pollRpc();
+    }
+    return Collections.frequency(requestedMethods, method);
+  }
+
+  @Test
+  void asksForTheSlotOnlyWhileNoShredsArrive() {
+    assertEquals(0, requests("getSlot", 20, true));
+    assertEquals(slot, service.plan().estimate().orElseThrow().slot());
+    assertEquals(0, requests("getSlot", 3, false));
+    assertEquals(10, requests("getSlot", 10, false), 1);
+  }
+
+  @Test
+  void asksForAddressesButNotForEachSlotWhileGossipLacksALeader() {
+    isLeaderInGossip = false;
+    assertEquals(1, requests("getClusterNodes", 4, true));
+    assertEquals(0, requests("getSlot", 20, true));
+  }
+
+  @Test
+  void pollsStatusesOncePerSlotAndAfterEachNotification() {
+    submit(newRequest());
+    assertEquals(10, requests("getSignatureStatuses", 10, true));
+    submit(newRequest());
+    requestedMethods.clear();
+    driver.onSlot(slot + 1);
+    driver.pollRpc();
+    assertEquals(List.of("getSignatureStatuses"), requestedMethods);
+    assertEquals(1, driver.doWork());
+  }
+
+  @Test
+  void notificationsReplacePollingOfTheSlot() {
+    int _ = requests("getSlot", 12, false);
+    driver.onSlot(slot);
+    assertEquals(0, requests("getSlot", 7, false));
+    assertTrue(requests("getSlot", 3, false) > 0);
+  }
+
+  @Test
+  void reportsFailuresUntilTheyEnd() {
+    isRpcDown = true;
+    int _ = requests("", 4, true);
+    assertEquals(Optional.empty(), driver.rpcFailure(), "nothing was needed");
+    int _ = requests("", 12, false);
+    assertTrue(driver.rpcFailure().isPresent());
+    assertTrue(log.getFirst().contains("estimated from the clock"), log.toString());
+    int _ = requests("", 8, true);
+    assertEquals(Optional.empty(), driver.rpcFailure());
+    submit(newRequest());
+    ownTroubles.add(new Trouble.NoFeed("closed"));
+    int _ = requests("", 1, true);
+    assertTrue(driver.rpcFailure().isPresent());
+    assertTrue(log.getLast().endsWith("closed"), log.toString());
+  }
+
+  @Test
+  void appliesBlocksInItsOwnCycleAndCountsThoseThatDoNotFit() {
+    Signature first = submit(newRequest());
+    Signature second = submit(newRequest());
+    driver.complete(slot, slot - 1, Optional.of(hash(9)), List.of(first));
+    driver.complete(slot + 1, List.of(second));
+    driver.onFinalized(slot + 1, slot - 1);
+    assertEquals(Optional.empty(), story(second).seen());
+    assertEquals(3, driver.doWork());
+    assertEquals(List.of(slot), story(first).dropped());
+    assertEquals(Stage.SEEN, story(second).stage());
+
+    for (int i = 0; i < 257; i++) {
+      driver.refresh();
+    }
+    assertEquals(1, driver.droppedEvents());
+  }
+}

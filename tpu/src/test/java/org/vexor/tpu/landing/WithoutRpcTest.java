@@ -1,0 +1,90 @@
+package org.vexor.tpu.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionOutcome.Unknown;
+import org.vexor.tpu.leader.FanOut;
+
+/// Tests a service that has only the received blocks as evidence.
+final class WithoutRpcTest extends SendTransactionFixture {
+  WithoutRpcTest() {
+    super(
+        TransactionPool.Evidence.BLOCKS,
+        new LandingRules(FanOut.DEFAULT, false, "confirmed", true));
+  }
+
+  @Test
+  void aTransactionEndsOnceEightBlocksHaveBuiltOnIt() {
+    Signature signature = submit(newRequest());
+    service.onBlock(slot, slot - 1, List.of(signature));
+    advanceBlocks(7);
+    assertEquals(1, service.open());
+    advanceBlocks(1);
+    assertEquals(Map.of(EndReason.INCLUDED, 1L), endings());
+    assertEquals(Stage.SEEN, story(signature).stage());
+    assertInstanceOf(Unknown.class, outcome(signature));
+    assertEquals(List.of(), requestedMethods);
+    assertThrows(RpcException.class, () -> service.statuses(List.of(signature), false));
+  }
+
+  @Test
+  void aTransactionOnADroppedForkIsResent() {
+    Signature signature = submit(newRequest());
+    long deadSlot = slot;
+    service.onBlock(deadSlot, deadSlot - 1, List.of(signature));
+    advanceSlots(1);
+    service.onBlock(slot, deadSlot - 1, List.of());
+    assertEquals(1, sendsDuring(signature, () -> advanceBlocks(1)));
+    assertEquals(Stage.SEEN, story(signature).stage());
+    advanceBlocks(7);
+    assertEquals(List.of(deadSlot), story(signature).dropped());
+    assertEquals(1, service.open());
+  }
+
+  @Test
+  void aTransactionOnBothForksEndsInTheWinningOne() {
+    Signature signature = submit(newRequest());
+    service.onBlock(slot, slot - 1, List.of(signature));
+    advanceSlots(1);
+    long winningSlot = slot;
+    service.onBlock(winningSlot, winningSlot - 2, List.of(signature));
+    advanceBlocks(8);
+    assertEquals(winningSlot, story(signature).seen().orElseThrow().slot());
+    assertEquals(Map.of(EndReason.INCLUDED, 1L), endings());
+  }
+
+  @Test
+  void aTransactionThatIsInNoBlockEndsAsUnknownByBlockCount() {
+    service.onBlockhash(slot, hash(1));
+    Signature signature = submit(newRequest());
+    for (int i = 0; i < 2; i++) {
+      stall(Duration.ofSeconds(59));
+      advanceBlocks(83);
+    }
+    assertNull(outcome(signature));
+    advanceBlocks(1);
+    assertEquals(
+        new Unknown("its blockhash expired, and no received block has it"), outcome(signature));
+    assertEquals(Map.of(EndReason.RETRIES_EXHAUSTED, 1L), endings());
+  }
+
+  @Test
+  void aMinuteWithoutBlocksEndsTheWait() {
+    advanceSlots(300);
+    Signature signature = submit(newRequest());
+    advanceSlots(239);
+    assertNull(outcome(signature));
+    advanceSlots(1);
+    assertEquals(new Unknown("no block has arrived for 60 s"), outcome(signature));
+  }
+}
