@@ -145,7 +145,7 @@ final class AlpenglowVoteRunner {
             .map(close -> "connection closed with " + close)
             .orElse(
                 validator.wasSent()
-                    ? "the vote was sent, but the connection did not stay open to confirm it"
+                    ? "sent, but unconfirmed when the connection closed or the timeout expired"
                     : "no QUIC connection before the timeout");
     return validator
         .address()

@@ -75,7 +75,7 @@ public final class AlpenglowVoteSender {
   ///
   /// @param address empty if the validator was not found in gossip
   /// @param close the reason for which the validator last closed a connection
-  /// @param wasSent whether a copy was sent, although the validator did not keep the connection
+  /// @param wasSent whether at least one copy of the vote was sent
   public record Unreached(
       Pubkey identity,
       Optional<InetSocketAddress> address,
