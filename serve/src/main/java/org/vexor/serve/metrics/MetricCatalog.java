@@ -198,6 +198,17 @@ public final class MetricCatalog {
               "aggregator",
               List.of(counter("connections", "Connections that the aggregator accepted"))),
           entry(
+              "rpc_subscriptions",
+              List.of(
+                  gauge("active", "Subscriptions of the RPC proxy's clients"),
+                  gauge("upstream_active", "Subscriptions at the RPC node, after merging"),
+                  gauge("upstream_connected", "1 while the RPC node's WebSocket responds"),
+                  counter("upstream_connections", "WebSocket connections to an RPC node"),
+                  counter("upstream_failures", "WebSocket connections and attempts that failed"),
+                  counter(
+                      "interrupted_clients",
+                      "Clients disconnected because they may have missed notifications"))),
+          entry(
               "routes",
               List.of(
                   gauge("peers_direct_now", "Leaders last reached directly"),

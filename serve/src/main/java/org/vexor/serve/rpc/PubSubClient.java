@@ -1,127 +1,279 @@
 package org.vexor.serve.rpc;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 
-/// A WebSocket client and its subscriptions. Thread-safe.
+/// A WebSocket client and its subscriptions. Not thread-safe.
 final class PubSubClient {
+  /// The limits apply separately to signature subscriptions and to all others, so that account
+  /// subscriptions cannot prevent a confirmation.
   static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  private static final long THROTTLE_DELAY_NS = 1_000_000_000L;
+  static final int MAX_TOTAL_SUBSCRIPTIONS = 20_000;
 
-  private final SocketClient socket;
+  /// The longest time that the close of an interrupted client waits for its signature
+  /// subscriptions. A blockhash is valid for about a minute.
+  static final Duration MAX_CLOSE_DELAY = Duration.ofSeconds(90);
 
-  /// Counts the clients that are disconnected for exceeding a limit.
-  private final Refusals refusals;
+  static final String INTERRUPTED =
+      "the subscriptions at the upstream RPC node were interrupted; notifications may have been missed";
 
-  /// The task that cancels each subscription, by subscription ID.
-  private final Map<Long, Runnable> subscriptions = new HashMap<>();
+  /// What all clients share.
+  static final class Shared {
+    final Scheduler scheduler;
+    final Refusals refusals;
+    final Counts counts = new Counts();
+    long lastSubscriptionId;
+    long interruptedClients;
 
-  /// The IDs of new subscriptions that have not been sent to the client yet. The notifications of
-  /// these subscriptions wait in `heldNotifications`.
-  private final Set<Long> unsentIds = new HashSet<>();
-
-  private final List<String> heldNotifications = new ArrayList<>();
-  private long heldBytes;
-  private boolean isClosed;
-  private volatile boolean wasRefused;
-
-  PubSubClient(SocketClient socket, Refusals refusals) {
-    this.socket = socket;
-    this.refusals = refusals;
+    Shared(Scheduler scheduler, Refusals refusals) {
+      this.scheduler = scheduler;
+      this.refusals = refusals;
+    }
   }
 
-  synchronized boolean isFull() {
-    return subscriptions.size() >= MAX_SUBSCRIPTIONS;
-  }
+  /// Numbers of subscriptions, including those that await their response.
+  static final class Counts {
+    int signatures;
+    int others;
 
-  /// Adds a subscription with the task that cancels it. If the client has already disconnected,
-  /// runs that task instead.
-  void add(long id, Runnable cancel) {
-    synchronized (this) {
-      if (!isClosed) {
-        subscriptions.put(id, cancel);
-        return;
+    private int of(Topic topic) {
+      return topic.isSignature() ? signatures : others;
+    }
+
+    private void add(Topic topic, int delta) {
+      if (topic.isSignature()) {
+        signatures += delta;
+      } else {
+        others += delta;
       }
     }
-    cancel.run();
   }
 
-  /// Cancels a subscription; returns false if it does not exist.
-  boolean remove(long id) {
-    Runnable cancel;
-    synchronized (this) {
-      cancel = subscriptions.remove(id);
+  private final SocketClient socket;
+  private final Shared shared;
+  private final Counts counts = new Counts();
+  private final Set<Subscription> subscriptions = new LinkedHashSet<>();
+  private final Map<Long, Subscription> byId = new HashMap<>();
+  private final Map<Object, Subscription> byKey = new HashMap<>();
+  private final Set<PubSubReply> incompleteReplies = new HashSet<>();
+
+  /// The hash codes of the topics whose latest request was refused.
+  private final Set<Integer> refusedTopics = new HashSet<>();
+
+  /// Present once the client is interrupted.
+  private Optional<Runnable> cancelCloseTimer = Optional.empty();
+
+  private boolean isClosed;
+
+  PubSubClient(SocketClient socket, Shared shared) {
+    this.socket = socket;
+    this.shared = shared;
+  }
+
+  /// Creates a subscription, which is then granted or refused; empty if a limit is reached.
+  Optional<Subscription> open(Topic topic, PubSubReply.Call call) {
+    if (counts.of(topic) >= MAX_SUBSCRIPTIONS
+        || shared.counts.of(topic) >= MAX_TOTAL_SUBSCRIPTIONS) {
+      return Optional.empty();
     }
-    if (cancel != null) {
-      cancel.run();
+    var subscription = new Subscription(topic, call);
+    subscriptions.add(subscription);
+    counts.add(topic, 1);
+    shared.counts.add(topic, 1);
+    return Optional.of(subscription);
+  }
+
+  /// Whether the latest request for this topic was refused.
+  boolean wasRefused(Topic topic) {
+    return refusedTopics.contains(topic.hashCode());
+  }
+
+  Optional<Subscription> find(long id) {
+    return Optional.ofNullable(byId.get(id));
+  }
+
+  /// Records the outcome of a call, and sends its reply if that is now complete.
+  void respond(PubSubReply.Call call, RpcOutcome outcome) {
+    PubSubReply reply = call.reply();
+    reply.complete(call, outcome);
+    if (reply.isComplete()) {
+      incompleteReplies.remove(reply);
+      reply.drain().forEach(socket::send);
+      closeIfInterrupted();
     }
-    return cancel != null;
   }
 
-  /// Cancels all subscriptions, including any that are added later.
-  void close() {
-    List<Long> ids;
-    synchronized (this) {
-      isClosed = true;
-      ids = List.copyOf(subscriptions.keySet());
+  /// Counts a reply against the client's buffer limit until it is complete.
+  void await(PubSubReply reply) {
+    if (!reply.isComplete()) {
+      incompleteReplies.add(reply);
+      checkBufferLimit();
     }
-    ids.forEach(this::remove);
   }
 
-  /// Holds back the notifications of a new subscription until [#respond] has sent its ID.
-  synchronized void holdNotifications(long id) {
-    unsentIds.add(id);
-  }
-
-  /// Sends a notification of the subscription `id`, or holds it if that ID has not been sent yet.
-  /// Disconnects the client if the held notifications exceed the buffer limit.
-  synchronized void send(long id, String notification) {
-    if (!unsentIds.contains(id)) {
-      socket.send(notification);
-    } else if (heldBytes <= HttpLimits.DEFAULT.clientBufferBytes()) {
-      heldNotifications.add(notification);
-      heldBytes += notification.length();
-    } else {
-      refusals.add(Refusals.Limit.CLIENT_BUFFER);
+  private void checkBufferLimit() {
+    long heldChars = incompleteReplies.stream().mapToLong(PubSubReply::heldChars).sum();
+    if (heldChars > HttpLimits.DEFAULT.clientBufferBytes()) {
+      shared.refusals.add(Refusals.Limit.CLIENT_BUFFER);
+      close();
       socket.close();
     }
   }
 
-  /// Sends the response to a request, if there is a response, and then all held notifications.
-  synchronized void respond(Optional<String> response) {
-    response.ifPresent(socket::send);
-    heldNotifications.forEach(socket::send);
-    heldNotifications.clear();
-    heldBytes = 0;
-    unsentIds.clear();
-  }
-
-  /// Records whether the client's latest attempt to subscribe at the upstream RPC node was refused;
-  /// see [#throttle].
-  void setRefused(boolean isRefused) {
-    wasRefused = isRefused;
-  }
-
-  /// Blocks for one second if the client's previous upstream subscription was refused. This limits
-  /// the request rate of client SDKs, which retry a refused subscription immediately.
-  void throttle() {
-    if (wasRefused) {
-      LockSupport.parkNanos(THROTTLE_DELAY_NS);
+  /// Disconnects the client, because it may have missed notifications. An SDK takes a second or
+  /// more to reconnect, and reports a transaction as expired if its blockhash expires in that time.
+  /// So the close waits until the signature subscriptions, which miss nothing, have been notified.
+  private void interrupt() {
+    if (cancelCloseTimer.isEmpty()) {
+      cancelCloseTimer =
+          Optional.of(shared.scheduler.schedule(MAX_CLOSE_DELAY, this::closeAsInterrupted));
+      closeIfInterrupted();
     }
   }
 
-  /// Disconnects the client with a reason, because one of its subscriptions has failed.
-  void closeWithError(String reason) {
-    socket.closeWithError(reason);
+  private void closeIfInterrupted() {
+    if (cancelCloseTimer.isPresent()
+        && counts.signatures == 0
+        && incompleteReplies.stream().noneMatch(PubSubReply::holdsNotifications)) {
+      closeAsInterrupted();
+    }
+  }
+
+  private void closeAsInterrupted() {
+    if (!isClosed) {
+      shared.interruptedClients++;
+      close();
+      socket.closeWithError(INTERRUPTED);
+    }
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// Ends all subscriptions.
+  void close() {
+    isClosed = true;
+    cancelCloseTimer.ifPresent(Runnable::run);
+    incompleteReplies.clear();
+    List.copyOf(subscriptions).forEach(Subscription::end);
+  }
+
+  /// A subscription of this client, from its request to its end. Once it has ended, its methods do
+  /// nothing. As a listener, it passes on what the upstream node sends.
+  final class Subscription implements UpstreamFeed.Listener {
+    private final Topic topic;
+    private final PubSubReply.Call call;
+    private long id = -1;
+    private @Nullable Object key;
+    private Runnable release = () -> {};
+
+    private Subscription(Topic topic, PubSubReply.Call call) {
+      this.topic = topic;
+      this.call = call;
+    }
+
+    Topic topic() {
+      return topic;
+    }
+
+    boolean isOpen() {
+      return subscriptions.contains(this);
+    }
+
+    /// Sets the task that runs when the subscription ends.
+    void onEnd(Runnable task) {
+      release = task;
+    }
+
+    /// Responds with the subscription's ID. If the client has a subscription with an equal key,
+    /// this one ends and the response has that one's ID, as in Agave.
+    @Override
+    public void onGranted(Object newKey) {
+      if (!isOpen()) {
+        return;
+      }
+      refusedTopics.remove(topic.hashCode());
+      Subscription existing = byKey.putIfAbsent(newKey, this);
+      if (existing == null) {
+        key = newKey;
+        id = ++shared.lastSubscriptionId;
+        byId.put(id, this);
+      } else {
+        end();
+      }
+      respond(call, RpcOutcome.of(existing == null ? id : existing.id));
+    }
+
+    @Override
+    public void onRefused(RpcOutcome error) {
+      if (isOpen()) {
+        if (refusedTopics.size() == MAX_SUBSCRIPTIONS) {
+          refusedTopics.clear();
+        }
+        refusedTopics.add(topic.hashCode());
+        end();
+        respond(call, error);
+      }
+    }
+
+    @Override
+    public void onNotification(Notification notification) {
+      if (!isOpen()) {
+        return;
+      }
+      String text =
+          "{\"jsonrpc\":\"2.0\",\"method\":"
+              + TextNode.valueOf(notification.method())
+              + ",\"params\":{\"result\":"
+              + notification.result()
+              + ",\"subscription\":"
+              + id
+              + "}}";
+      if (call.reply().isComplete()) {
+        socket.send(text);
+      } else {
+        call.reply().hold(text);
+        incompleteReplies.add(call.reply());
+        checkBufferLimit();
+      }
+      if (notification.isFinal()) {
+        end();
+        closeIfInterrupted();
+      }
+    }
+
+    @Override
+    public void onInterrupted() {
+      if (isOpen()) {
+        if (topic.isSignature()) {
+          closeAsInterrupted(); // nothing polls its status, so the client must subscribe again
+        } else {
+          interrupt();
+        }
+      }
+    }
+
+    void end() {
+      if (subscriptions.remove(this)) {
+        counts.add(topic, -1);
+        shared.counts.add(topic, -1);
+        byId.remove(id);
+        byKey.remove(key);
+        release.run();
+      }
+    }
   }
 }

@@ -174,9 +174,7 @@ final class RpcDispatcher {
   /// Whether a method changes state. Calls of such methods run in the order of their batch, and are
   /// exempt from the concurrency limits.
   private static boolean hasSideEffects(String method) {
-    return method.equals("sendTransaction")
-        || method.endsWith("Subscribe")
-        || method.endsWith("Unsubscribe");
+    return method.equals("sendTransaction");
   }
 
   /// Runs a call, or refuses it if its concurrency limit is reached. A streamed response keeps its

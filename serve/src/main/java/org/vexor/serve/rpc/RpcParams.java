@@ -69,14 +69,6 @@ public record RpcParams(JsonNode list, JsonNode id) {
     return optionalText(at(index), name).orElseThrow(() -> wrongType(name, "a string"));
   }
 
-  /// Returns the integer parameter at `index`; empty if it is absent or is not a 64-bit integer.
-  OptionalLong number(int index) {
-    JsonNode node = at(index);
-    return node.isIntegralNumber() && node.canConvertToLong()
-        ? OptionalLong.of(node.longValue())
-        : OptionalLong.empty();
-  }
-
   /// Returns the options object at `index`; a node without members if it is absent or null.
   public JsonNode options(int index) throws Unrecognized {
     if (!isAbsent(at(index)) && !at(index).isObject()) {

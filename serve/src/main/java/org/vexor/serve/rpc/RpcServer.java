@@ -6,6 +6,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.vexor.serve.http.HttpCall;
@@ -33,10 +35,11 @@ public final class RpcServer implements AutoCloseable {
       InetSocketAddress bindAddress,
       HttpSite site)
       throws IOException {
-    this.methods = methods;
     refusals = site.refusals();
     dispatcher = new RpcDispatcher(refusals);
-    var pubSub = new PubSub(subscriptions, methods, dispatcher, refusals);
+    var subscribers = new Subscribers(subscriptions, Scheduler.SYSTEM, refusals);
+    this.methods = new ExpiryGuard(methods, subscribers);
+    var pubSub = new PubSub(subscribers, this::executeToString);
     site.on("POST", "/", this::handlePost)
         .on("OPTIONS", "/", RpcServer::corsPreflight)
         .get("/health", _ -> withCors(ServerResponse.of("text/plain", health())))
@@ -49,7 +52,7 @@ public final class RpcServer implements AutoCloseable {
                     new InetSocketAddress(bindAddress.getAddress(), bindAddress.getPort() + 1))
                 .limit(bindAddress.getPort() == 0 ? 1 : 2)
                 .toArray(InetSocketAddress[]::new));
-    subscriptions.attach(pubSub);
+    subscriptions.attach(subscribers);
   }
 
   /// Starts the server.
@@ -81,6 +84,10 @@ public final class RpcServer implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException("JSON-RPC " + e.getMessage(), e);
     }
+  }
+
+  private Optional<String> executeToString(String request) {
+    return dispatcher.executeToString(request.getBytes(StandardCharsets.UTF_8), methods);
   }
 
   private ServerResponse handlePost(HttpCall call) {

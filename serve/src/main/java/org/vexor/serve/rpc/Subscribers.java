@@ -1,27 +1,301 @@
 package org.vexor.serve.rpc;
 
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.rpc.PubSubClient.Subscription;
+import org.vexor.serve.rpc.SignatureSubscriptions.Watch;
+import org.vexor.serve.rpc.SubscriptionParams.SignatureParams;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.RpcException;
 
-/// The interface through which a [SubscriptionSource] notifies the WebSocket subscribers.
-/// Thread-safe.
-public interface Subscribers {
-  /// Notifies the `slotSubscribe` subscriptions, unless this slot or a higher one was reported
-  /// before. Does not block.
-  void onSlot(SlotNotification slot);
+/// The WebSocket clients and their subscriptions. Signature subscriptions are served by
+/// [SignatureSubscriptions], and all others are forwarded by the [UpstreamFeed]. A source without
+/// an upstream node also has slot subscriptions.
+///
+/// Thread-safe: this object's lock guards all subscription state, and nothing blocks under it.
+public final class Subscribers {
+  /// The delay before a request is executed that was refused the last time. web3.js repeats a
+  /// refused request at once and without limit.
+  static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /// Whether any client has subscribed to slots.
-  boolean hasSlotSubscriptions();
+  private static final int MAX_SIGNATURES_PER_CALL = 256;
 
-  /// Reports the transactions of a block that has been received, but not executed. Each
-  /// subscription to one of these signatures that has set `enableReceivedNotification` is sent a
-  /// `receivedSignature` notification. Does not block.
-  void onReceived(long slot, List<Signature> signatures);
+  /// The error of an Agave node that keeps no transaction history.
+  private static final int HISTORY_NOT_AVAILABLE = -32011;
 
-  /// Fetches the statuses of subscribed signatures with [SubscriptionSource#currentStatuses], and
-  /// notifies each subscription whose transaction has reached the requested commitment. If there
-  /// are very many subscriptions, one call covers only some of them, and the next call continues
-  /// with the others. Blocks during the fetch.
-  void pollSignatures() throws IOException;
+  /// The unsubscribe methods that every Agave node has. Each ends a subscription of any kind.
+  private static final Set<String> UNSUBSCRIBE_METHODS =
+      Set.of(
+          "accountUnsubscribe",
+          "logsUnsubscribe",
+          "programUnsubscribe",
+          "rootUnsubscribe",
+          "signatureUnsubscribe",
+          "slotUnsubscribe",
+          "slotsUpdatesUnsubscribe",
+          "voteUnsubscribe");
+
+  private static final RpcOutcome METHOD_NOT_FOUND =
+      RpcOutcome.error(RpcOutcome.METHOD_NOT_FOUND, "Method not found");
+  private static final JsonMapper MAPPER = new JsonMapper();
+
+  private final SubscriptionSource source;
+  private final PubSubClient.Shared shared;
+  private final Optional<UpstreamFeed> feed;
+  private final SignatureSubscriptions signatures;
+  private final Map<SocketClient, PubSubClient> clients = new HashMap<>();
+  private final Set<Subscription> slotSubscriptions = new LinkedHashSet<>();
+  private long newestSlot = -1;
+  private volatile Optional<String> pollFailure = Optional.empty();
+
+  /// A snapshot for monitoring.
+  ///
+  /// @param upstreamSubscriptions the subscriptions at the upstream node, after merging
+  /// @param interruptedClients the clients that were disconnected because they may have missed
+  ///   notifications
+  /// @param pollFailure why the latest poll of signature statuses failed
+  public record Status(
+      int subscriptions,
+      int upstreamSubscriptions,
+      long interruptedClients,
+      Optional<String> pollFailure) {}
+
+  Subscribers(SubscriptionSource source, Scheduler scheduler, Refusals refusals) {
+    this.source = source;
+    Scheduler locking = (delay, task) -> scheduler.schedule(delay, () -> runLocked(task));
+    shared = new PubSubClient.Shared(locking, refusals);
+    feed = source.upstream().map(upstream -> new UpstreamFeed(upstream, locking));
+    signatures = new SignatureSubscriptions(feed);
+  }
+
+  private synchronized void runLocked(Runnable task) {
+    task.run();
+  }
+
+  synchronized void add(SocketClient socket) {
+    clients.put(socket, new PubSubClient(socket, shared));
+  }
+
+  synchronized void remove(SocketClient socket) {
+    Optional.ofNullable(clients.remove(socket)).ifPresent(PubSubClient::close);
+  }
+
+  /// Starts the subscribe and unsubscribe calls of one message, and responds when all have ended.
+  ///
+  /// @param otherResponses the comma-separated responses to the other calls of a batch
+  synchronized void execute(
+      SocketClient socket,
+      List<JsonNode> requests,
+      boolean isBatch,
+      Optional<String> otherResponses) {
+    PubSubClient client = clients.get(socket);
+    if (client == null) {
+      return;
+    }
+    var reply = new PubSubReply(requests.size(), isBatch, otherResponses);
+    for (int i = 0; i < requests.size() && !client.isClosed(); i++) {
+      var call = new PubSubReply.Call(reply, i, requests.get(i).path("id"));
+      execute(client, requests.get(i), call).ifPresent(outcome -> client.respond(call, outcome));
+    }
+    client.await(reply);
+  }
+
+  /// Returns the outcome of a call, or empty if a [Subscription] responds to it.
+  private Optional<RpcOutcome> execute(
+      PubSubClient client, JsonNode request, PubSubReply.Call call) {
+    String method = request.path("method").asText();
+    JsonNode params = request.path("params");
+    String text = request.toString();
+    // An unpaired surrogate cannot be sent, and would fail the upstream connection.
+    if ((params.isValueNode() && !params.isNull())
+        || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+      return Optional.of(RpcOutcome.error(RpcOutcome.INVALID_REQUEST, "Invalid request"));
+    }
+    if (text.getBytes(StandardCharsets.UTF_8).length > UpstreamFeed.MAX_REQUEST_BYTES) {
+      shared.refusals.add(Refusals.Limit.MESSAGE_SIZE);
+      return Optional.of(UpstreamFeed.tooLong());
+    }
+    if (method.endsWith("Unsubscribe")) {
+      return Optional.of(unsubscribe(client, method, params));
+    }
+    var topic = new Topic(method, params.toString());
+    Optional<Subscription> opened = client.open(topic, call);
+    if (opened.isEmpty()) {
+      shared.refusals.add(Refusals.Limit.SUBSCRIPTIONS);
+      return Optional.of(
+          RpcOutcome.error(
+              RpcOutcome.INTERNAL_ERROR,
+              "too many subscriptions: the limit is %d per client and %d in total"
+                  .formatted(
+                      PubSubClient.MAX_SUBSCRIPTIONS, PubSubClient.MAX_TOTAL_SUBSCRIPTIONS)));
+    }
+    Subscription subscription = opened.get();
+    if (client.wasRefused(topic)) {
+      subscription.onEnd(shared.scheduler.schedule(RETRY_DELAY, () -> subscribe(subscription)));
+    } else {
+      subscribe(subscription);
+    }
+    return Optional.empty();
+  }
+
+  private static RpcOutcome unsubscribe(PubSubClient client, String method, JsonNode params) {
+    RpcOutcome error;
+    try {
+      Optional<Subscription> subscription = client.find(SubscriptionParams.subscriptionId(params));
+      if (subscription.isPresent()
+          && (UNSUBSCRIBE_METHODS.contains(method)
+              || subscription.get().topic().unsubscribeMethod().equals(method))) {
+        subscription.get().end();
+        return RpcOutcome.of(true);
+      }
+      error = RpcOutcome.error(RpcOutcome.INVALID_PARAMS, "Invalid subscription id.");
+    } catch (RpcParams.Invalid e) {
+      error = e.outcome();
+    }
+    return UNSUBSCRIBE_METHODS.contains(method) ? error : METHOD_NOT_FOUND;
+  }
+
+  private void subscribe(Subscription subscription) {
+    if (!subscription.isOpen()) {
+      return; // it ended while the retry delay expired
+    }
+    Topic topic = subscription.topic();
+    JsonNode params = PubSub.parse(topic.params());
+    boolean canForward = feed.filter(UpstreamFeed::isAvailable).isPresent();
+    try {
+      if (topic.isSignature()
+          && (!canForward || SubscriptionParams.hasOnlyKnownSignatureOptions(params))) {
+        SignatureParams parsed = SubscriptionParams.signature(params);
+        signatures.add(subscription, parsed, source.cachedStatus(parsed.signature()));
+      } else if (feed.isPresent()) {
+        forward(subscription, feed.get());
+      } else if (topic.method().equals("slotSubscribe")) {
+        SubscriptionParams.requireNone(params);
+        slotSubscriptions.add(subscription);
+        subscription.onEnd(() -> slotSubscriptions.remove(subscription));
+        subscription.onGranted(topic.method());
+      } else {
+        subscription.onRefused(METHOD_NOT_FOUND);
+      }
+    } catch (RpcParams.Invalid e) {
+      if (canForward) {
+        forward(subscription, feed.get());
+      } else {
+        subscription.onRefused(e.outcome());
+      }
+    }
+  }
+
+  private static void forward(Subscription subscription, UpstreamFeed upstream) {
+    subscription.onEnd(() -> upstream.unsubscribe(subscription.topic(), subscription));
+    upstream.subscribe(subscription.topic(), subscription);
+  }
+
+  /// Reports that a connection of [SubscriptionSource#upstream] is open.
+  public synchronized void onUpstreamOpen() {
+    feed.orElseThrow().onOpen();
+  }
+
+  /// Handles a message from the open upstream connection.
+  public void onUpstreamMessage(String text) {
+    try {
+      JsonNode message = MAPPER.readTree(text);
+      runLocked(() -> feed.orElseThrow().onMessage(message));
+    } catch (JacksonException _) {
+      source.upstream().orElseThrow().disconnect("a message is not valid JSON");
+    }
+  }
+
+  /// Reports that an upstream connection or an attempt has failed.
+  ///
+  /// @param reason for the clients, without secrets
+  /// @param isFailingOver whether another node is tried at once
+  public synchronized void onUpstreamClose(String reason, boolean isFailingOver) {
+    feed.orElseThrow().onClose(reason, isFailingOver);
+  }
+
+  /// Notifies the local slot subscriptions, unless this slot or a higher one was reported before.
+  public synchronized void onSlot(SlotNotification slot) {
+    if (slot.slot() > newestSlot) {
+      newestSlot = slot.slot();
+      ObjectNode result = MAPPER.createObjectNode();
+      result.put("parent", slot.parent()).put("root", slot.root()).put("slot", slot.slot());
+      var notification = Notification.of("slotNotification", result);
+      List.copyOf(slotSubscriptions).forEach(each -> each.onNotification(notification));
+    }
+  }
+
+  /// Reports the transactions of a block that has been received, but not executed, to the
+  /// subscriptions that have set `enableReceivedNotification`.
+  public synchronized void onReceived(long slot, List<Signature> blockSignatures) {
+    signatures.onReceived(slot, blockSignatures);
+  }
+
+  /// Fetches the statuses of subscribed signatures, and notifies each subscription whose
+  /// transaction has reached its commitment. Blocks during the fetch. A failure is reported in
+  /// [#status].
+  public void pollSignatures() {
+    List<Watch> due;
+    synchronized (this) {
+      due = signatures.nextToPoll();
+    }
+    try {
+      for (int from = 0; from < due.size(); from += MAX_SIGNATURES_PER_CALL) {
+        poll(due.subList(from, Math.min(due.size(), from + MAX_SIGNATURES_PER_CALL)));
+      }
+      pollFailure = Optional.empty();
+    } catch (IOException e) {
+      pollFailure = Optional.of(String.valueOf(e.getMessage()));
+      runLocked(signatures::onPollFailed);
+    }
+  }
+
+  private void poll(List<Watch> batch) throws IOException {
+    List<Signature> polled = batch.stream().map(Watch::signature).toList();
+    boolean searchesHistory;
+    synchronized (this) {
+      searchesHistory = batch.stream().anyMatch(Watch::hasMissedPoll);
+    }
+    List<Optional<TransactionStatus>> statuses;
+    try {
+      statuses = source.currentStatuses(polled, searchesHistory);
+    } catch (RpcException e) {
+      if (e.code() != HISTORY_NOT_AVAILABLE) {
+        throw e;
+      }
+      statuses = source.currentStatuses(polled, false);
+    }
+    synchronized (this) {
+      for (int i = 0; i < batch.size(); i++) {
+        batch.get(i).onPolled(statuses.get(i));
+      }
+    }
+  }
+
+  /// Whether a subscribed transaction may have been confirmed without a notification, because
+  /// neither polls nor the upstream WebSocket work.
+  synchronized boolean mayOweConfirmation() {
+    return signatures.isBehind();
+  }
+
+  public synchronized Status status() {
+    return new Status(
+        shared.counts.signatures + shared.counts.others,
+        feed.map(UpstreamFeed::channelCount).orElse(0),
+        shared.interruptedClients,
+        pollFailure);
+  }
 }

@@ -3,7 +3,8 @@
 ///
 /// ```
 /// POST /      ─▶ RpcDispatcher ─▶ RpcMethods             the proxy's, or the localnet's
-/// WebSocket / ─▶ PubSub ◀─ Subscribers ◀─ SubscriptionSource
+/// WebSocket / ─▶ PubSub ─▶ Subscribers ─┬▶ UpstreamFeed            one shared upstream connection
+///                                       └▶ SignatureSubscriptions  also polls the SubscriptionSource
 /// ```
 ///
 /// The batch size and the numbers of concurrent calls and subscriptions are limited, and long

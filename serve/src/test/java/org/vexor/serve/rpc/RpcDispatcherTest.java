@@ -24,7 +24,7 @@ import org.vexor.serve.http.Refusals;
 final class RpcDispatcherTest {
   private static final String BATCH =
       """
-      [{"id":0,"method":"sendTransaction"}, {"id":1,"method":"slotSubscribe"},
+      [{"id":0,"method":"sendTransaction"}, {"id":1,"method":"sendTransaction"},
        {"id":2,"method":"getBlock"}, {"id":3,"method":"sendTransaction"}]
       """;
 
@@ -111,10 +111,10 @@ final class RpcDispatcherTest {
             .executeToString(BATCH.getBytes(StandardCharsets.UTF_8), methods)
             .orElseThrow();
     JsonNode responses = new JsonMapper().readTree(text);
-    assertEquals(List.of("sendTransaction", "slotSubscribe"), executed);
+    assertEquals(List.of("sendTransaction", "sendTransaction"), executed);
     assertEquals(List.of("0", "1", "2", "3"), responses.findValuesAsText("id"));
     assertEquals("sendTransaction", responses.at("/0/result").asText(), text);
-    assertEquals("slotSubscribe", responses.at("/1/result").asText(), text);
+    assertEquals("sendTransaction", responses.at("/1/result").asText(), text);
     assertTrue(responses.at("/2/error/message").asText().startsWith(message), text);
     assertTrue(responses.at("/3/error/message").asText().startsWith(message), text);
   }

@@ -35,7 +35,6 @@ final class RpcServerTest {
   private final FakeSubscriptions subscriptions = new FakeSubscriptions();
   private final HttpClient http = HttpClient.newHttpClient();
   private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-  private final BlockingQueue<String> closeFrames = new LinkedBlockingQueue<>();
   private RpcServer server;
   private String address = "";
 
@@ -72,13 +71,6 @@ final class RpcServerTest {
                   WebSocket socket, CharSequence text, boolean last) {
                 messages.add(text.toString());
                 socket.request(1);
-                return null;
-              }
-
-              @Override
-              public @Nullable CompletionStage<?> onClose(
-                  WebSocket socket, int status, String reason) {
-                closeFrames.add(status + " " + reason);
                 return null;
               }
             })
@@ -148,29 +140,6 @@ final class RpcServerTest {
   }
 
   @Test
-  void relaysOtherSubscriptions() throws Exception {
-    WebSocket socket = connect();
-    socket
-        .sendText(
-            "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true)
-        .join();
-    long id = nextMessage().path("result").asLong(-1);
-    JsonNode notification = nextMessage();
-    assertEquals("rootNotification", notification.path("method").asText());
-    assertEquals(id, notification.at("/params/subscription").asLong());
-    assertEquals(5, notification.at("/params/result/0").asInt());
-    socket
-        .sendText(
-            "{\"jsonrpc\":\"2.0\",\"id\":2,\"method\":\"rootUnsubscribe\",\"params\":[%d]}"
-                .formatted(id),
-            true)
-        .join();
-    assertTrue(nextMessage().path("result").asBoolean());
-    assertEquals(1, subscriptions.cancelledSubscriptions.get());
-    socket.abort();
-  }
-
-  @Test
   void allowsAnyCorsOrigin() throws Exception {
     HttpResponse<String> preflight =
         http.send(
@@ -230,17 +199,5 @@ final class RpcServerTest {
     assertTrue(
         String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());
-  }
-
-  @Test
-  void closesTheWebSocketWhenARelayedSubscriptionFails() throws Exception {
-    WebSocket socket = connect();
-    socket
-        .sendText(
-            "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"rootSubscribe\",\"params\":[5]}", true)
-        .join();
-    assertTrue(nextMessage().has("result"));
-    subscriptions.failSubscription.accept("refused");
-    assertEquals("1011 refused", closeFrames.poll(2, TimeUnit.MINUTES));
   }
 }

@@ -1,7 +1,5 @@
 package org.vexor.node.cli.localnet;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.chain.ChainView;
@@ -29,22 +27,18 @@ final class LocalnetSubscriptions implements SubscriptionSource {
 
   @Override
   public void attach(Subscribers subscribers) {
-    chainView.onBlock(_ -> publish(subscribers));
+    chainView.onBlock(
+        block -> {
+          subscribers.onReceived(block.slot(), block.transactions());
+          publish(subscribers);
+        });
     chainView.onFinal(() -> publish(subscribers));
   }
 
-  /// Notifies subscribers of the latest slot and of signature statuses. It locks `subscribers`,
-  /// because blocks and votes arrive on several threads.
   private void publish(Subscribers subscribers) {
-    synchronized (subscribers) {
-      RecentBlocks.Block latest = chainView.blocks().latest();
-      subscribers.onSlot(
-          new SlotNotification(latest.slot(), latest.parent(), chainView.rootedSlot()));
-      try {
-        subscribers.pollSignatures();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e); // unreachable: the statuses are in memory
-      }
-    }
+    RecentBlocks.Block latest = chainView.blocks().latest();
+    subscribers.onSlot(
+        new SlotNotification(latest.slot(), latest.parent(), chainView.rootedSlot()));
+    subscribers.pollSignatures();
   }
 }

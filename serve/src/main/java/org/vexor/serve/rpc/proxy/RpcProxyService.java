@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -64,7 +65,7 @@ public final class RpcProxyService implements Service {
             node.rpcClient().orElseThrow());
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);
-    sending.onBlock(proxySubscriptions::onBlock);
+    sending.onBlock((slot, _, signatures) -> proxySubscriptions.onBlock(slot, signatures));
     RpcServer rpcServer;
     try {
       rpcServer = RpcServer.start(methods, proxySubscriptions, address);
@@ -72,7 +73,7 @@ public final class RpcProxyService implements Service {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     server = Optional.of(rpcServer);
-    node.supervisor().add(proxySubscriptions.worker());
+    proxySubscriptions.workers().forEach(node.supervisor()::add);
     node.supervisor().watch("rpc", rpcServer.executor());
     Endpoint endpoint = Endpoint.of(rpcServer.address());
     node.log()
@@ -101,7 +102,9 @@ public final class RpcProxyService implements Service {
 
   @Override
   public List<ComponentStatus> status() {
-    return sending.status();
+    Optional<ComponentStatus> row =
+        server.flatMap(_ -> subscriptions).map(ProxySubscriptions::status);
+    return Stream.concat(sending.status().stream(), row.stream()).toList();
   }
 
   @Override

@@ -5,6 +5,7 @@
 /// getClusterNodes, getIdentity   ◀─ the node's own gossip table and key
 /// getHealth                      ◀─ both nodes
 /// all other calls                ◀─ the upstream RPC node (--rpc), unchanged
+/// subscriptions                  ◀─ its WebSocket (UpstreamSocket); signatures also by polling
 /// ```
 ///
 /// An execution result is reported only if the upstream node has reported it. Start with

@@ -255,25 +255,6 @@ final class RpcProxyServiceTest {
     upstreamStatuses.put(
         signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
     assertEquals("Failed", client.nextMessage().at("/params/result/value/err").asText());
-
-    // A block far in the future does not become the current slot.
-    client.request(
-        call(
-            4,
-            "signatureSubscribe",
-            signature(-3).toString(),
-            Map.of("commitment", "processed", "enableReceivedNotification", true)));
-    sendBlock(slot + 3_000, signature(-3));
-    assertEquals("receivedSignature", client.nextMessage().at("/params/result/value").asText());
-    assertTrue(
-        post(call(5, "getSlot", Map.of("commitment", "processed"))).path("result").asLong()
-            <= slot());
-
-    // The node receives no further block, so later slots come from upstream.
-    client.request(call(2, "slotSubscribe"));
-    assertTrue(client.nextMessage().at("/params/result/slot").asLong() > slot);
-    assertTrue(
-        post(call(3, "getSlot", Map.of("commitment", "processed"))).path("result").asLong() > slot);
   }
 
   @Test

@@ -1,0 +1,135 @@
+package org.vexor.serve.rpc.proxy;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.ReconnectingWebSocket;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.serve.rpc.Subscribers;
+import org.vexor.serve.rpc.SubscriptionSource;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.WebSockets;
+
+/// The proxy's WebSocket to the upstream RPC nodes, with its log lines and its status row.
+/// Thread-safe. Call [#attach] before [#doWork] and [#status].
+final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable {
+  /// A message must be able to hold an account, which has up to 10 MiB of data and grows by a third
+  /// in base64. The backoff is short, because subscriptions are refused while it lasts.
+  private static final ReconnectingWebSocket.Options OPTIONS =
+      new ReconnectingWebSocket.Options(
+          /* connectTimeout= */ Duration.ofSeconds(5),
+          /* pingInterval= */ Duration.ofSeconds(5),
+          /* pongTimeout= */ Duration.ofSeconds(10),
+          /* minBackoff= */ Duration.ofMillis(250),
+          /* maxBackoff= */ Duration.ofSeconds(5),
+          /* maxMessageChars= */ 32 << 20,
+          /* maxQueuedChars= */ 8 << 20);
+
+  private static final String FIX =
+      "check that the RPC node serves WebSocket; if it has its own URL, set --ws";
+
+  private final ReconnectingWebSocket socket;
+  private final NodeLog log;
+  private volatile Optional<Subscribers> subscribers = Optional.empty();
+
+  UpstreamSocket(RpcClient client, NodeLog log) {
+    this.log = log;
+    socket =
+        new ReconnectingWebSocket(
+            Connector.SYSTEM, () -> WebSockets.servers(client), OPTIONS, new Listener());
+  }
+
+  void attach(Subscribers newSubscribers) {
+    subscribers = Optional.of(newSubscribers);
+  }
+
+  int doWork(long nowNs) {
+    return socket.doWork(nowNs);
+  }
+
+  @Override
+  public boolean send(String text) {
+    return socket.send(text);
+  }
+
+  @Override
+  public void disconnect(String reason) {
+    socket.disconnect(reason);
+  }
+
+  @Override
+  public String redact(String text) {
+    return socket.redact(text);
+  }
+
+  ComponentStatus status() {
+    ReconnectingWebSocket.Status connection = socket.status();
+    Subscribers.Status clients = subscribers.orElseThrow().status();
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("active", clients.subscriptions());
+    metrics.put("upstream_active", clients.upstreamSubscriptions());
+    metrics.put("upstream_connected", connection.failure().isEmpty() ? 1 : 0);
+    metrics.put("upstream_connections", socket.connections());
+    metrics.put("upstream_failures", socket.failures());
+    metrics.put("interrupted_clients", clients.interruptedClients());
+    String why =
+        describe(connection)
+            + clients
+                .pollFailure()
+                .map(reason -> "; cannot poll signature statuses: " + reason)
+                .orElse("");
+    String fix =
+        connection.failure().isPresent()
+            ? FIX
+            : clients.pollFailure().map(_ -> "check that the RPC node (--rpc) responds").orElse("");
+    return new ComponentStatus(
+        "RPC subscriptions",
+        fix.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+        why,
+        "%d subscriptions, %d upstream"
+            .formatted(clients.subscriptions(), clients.upstreamSubscriptions()),
+        fix,
+        metrics);
+  }
+
+  private static String describe(ReconnectingWebSocket.Status status) {
+    String server = status.server().isEmpty() ? "the RPC node" : status.server();
+    return status
+        .failure()
+        .map(reason -> "cannot forward subscriptions to " + server + ": " + reason)
+        .orElse("forwarding subscriptions to " + server);
+  }
+
+  @Override
+  public void close() {
+    socket.close();
+  }
+
+  private final class Listener implements ReconnectingWebSocket.Listener {
+    @Override
+    public void onOpen() {
+      subscribers.orElseThrow().onUpstreamOpen();
+    }
+
+    @Override
+    public void onMessage(String text) {
+      subscribers.orElseThrow().onUpstreamMessage(text);
+    }
+
+    @Override
+    public void onClose(String reason, boolean isFailingOver) {
+      subscribers.orElseThrow().onUpstreamClose(reason, isFailingOver);
+    }
+
+    @Override
+    public void onStatusChange(ReconnectingWebSocket.Status status) {
+      if (status.failure().isPresent()) {
+        log.warn(describe(status) + "; retrying");
+      } else {
+        log.info(describe(status));
+      }
+    }
+  }
+}
