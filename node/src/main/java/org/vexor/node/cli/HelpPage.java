@@ -54,6 +54,7 @@ final class HelpPage extends Help {
           Map.entry("LookupTableOptions", "Streaming"),
           Map.entry("LedgerOptions", "Ledger"),
           Map.entry("RpcProxyOptions", "RPC proxy"),
+          Map.entry("LeaderListOptions", "Leader lists"),
           Map.entry("MasqueOptions", "MASQUE proxy"),
           Map.entry("ProxyAccessOptions", "MASQUE proxy"),
           Map.entry("EventsOption", "Monitoring"),

@@ -44,13 +44,16 @@ final class FileOptionsTest {
 
   /// The configuration keys of the path options that this test skips, because they name an output,
   /// a directory, a socket, an executable or a file that Vexor writes. The key `like` is skipped
-  /// because it names a transaction file, which `TransactionFilesTest` covers.
+  /// because it names a transaction file, which `TransactionFilesTest` covers, and `LeaderListTest`
+  /// covers the leader lists.
   private static final Set<String> SKIPPED_KEYS =
       Set.of(
           "access_log",
           "contacts",
           "events",
           "guard",
+          "leader_allowlist",
+          "leader_denylist",
           "ledger",
           "like",
           "log",

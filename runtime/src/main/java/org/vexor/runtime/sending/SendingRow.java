@@ -11,6 +11,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
+import org.vexor.tpu.leader.Trouble;
 
 /// The `TPU client` row of the node's status.
 final class SendingRow {
@@ -27,16 +28,21 @@ final class SendingRow {
     metrics.put("transactions_open_now", counts.open());
     service.endings().forEach((reason, count) -> metrics.put("ended_" + name(reason), count));
     metrics.put("retry_pool_overflows", service.poolOverflows());
+    metrics.put("excluded_attempts", service.history().excludedAttempts());
     metrics.put("dropped_block_events", droppedEvents);
     ComponentStatus.State state =
         problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY;
+    boolean isExcluded =
+        plan.targets().isEmpty()
+            && plan.troubles().stream().anyMatch(Trouble.Excluded.class::isInstance);
+    String fix = isExcluded ? "check the leader list" : "check that the RPC node (--rpc) responds";
     return new ComponentStatus(
         "TPU client",
-        plan.targets().isEmpty() ? ComponentStatus.State.OFF : state,
+        plan.targets().isEmpty() && !isExcluded ? ComponentStatus.State.OFF : state,
         problem.orElseGet(() -> describe(plan)),
         "%d transactions, %d landed, %d pending"
             .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
-        problem.isPresent() ? "check that the RPC node (--rpc) responds" : "",
+        problem.isPresent() ? fix : "",
         metrics);
   }
 

@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -43,6 +46,9 @@ public final class Broadcast implements AutoCloseable {
   private static final int SLOTS_BACK = 1;
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
+
+  /// How far the range is extended to reach a leader that the filter allows.
+  private static final int MAX_SLOTS_AHEAD = 1_024;
 
   /// Discovery of the voters ends when no new one has appeared for this long. A short time suffices
   /// because every voter votes in every slot.
@@ -230,12 +236,25 @@ public final class Broadcast implements AutoCloseable {
       if (leaders.get().leader(slot, leaderKey) && !leaderKeys.contains(Pubkey.of(leaderKey))) {
         leaderKeys.add(Pubkey.of(leaderKey));
       }
+      if (slot == lastSlot
+          && slot < newestKnownSlot + MAX_SLOTS_AHEAD
+          && !leaderKeys.isEmpty()
+          && leaderKeys.stream().noneMatch(filter::allows)) {
+        lastSlot += Epochs.LEADER_WINDOW_SLOTS;
+      }
     }
     return leaderKeys;
   }
 
-  /// Returns the first `maxTargets` of `nodes` whose TPU address is known.
+  /// Returns the first `maxTargets` of `nodes` whose TPU address is known, and is not that of an
+  /// excluded one of `nodes` or of the voters.
   private List<TpuTarget> resolveTargets(List<Pubkey> nodes) {
+    Set<InetSocketAddress> excludedAddresses =
+        Stream.concat(nodes.stream(), link.voters().all().stream())
+            .filter(node -> !filter.allows(node))
+            .flatMap(
+                node -> link.contacts().contact(node).flatMap(contact -> contact.tpu()).stream())
+            .collect(Collectors.toSet());
     List<TpuTarget> targets = new ArrayList<>();
     for (Pubkey node : nodes) {
       if (targets.size() == maxTargets) {
@@ -245,6 +264,7 @@ public final class Broadcast implements AutoCloseable {
           .contact(node)
           .filter(_ -> filter.allows(node))
           .flatMap(contact -> contact.tpu())
+          .filter(tpu -> !excludedAddresses.contains(tpu))
           .ifPresent(tpu -> targets.add(new TpuTarget(node, tpu)));
     }
     return targets;

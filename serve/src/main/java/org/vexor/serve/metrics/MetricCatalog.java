@@ -267,8 +267,17 @@ public final class MetricCatalog {
                   gauge("stalled", "Stalled threads"),
                   counter("exceptions", "Exceptions in supervised threads"))),
           entry(
+              "leader_list",
+              List.of(
+                  gauge("identities", "Identities in the leader list in effect"),
+                  counter(
+                      "reload_failures", "Changes of the leader list that could not be applied"))),
+          entry(
               "tpu_client",
               List.of(
+                  counter(
+                      "excluded_attempts",
+                      "Queued attempts that were dropped because the leader list excluded their leader"),
                   counter("transactions_accepted", "Transactions accepted for sending"),
                   counter("transactions_seen", "Transactions seen in a block"),
                   counter("transactions_expired", "Transactions that expired"),

@@ -35,6 +35,7 @@ public final class TransactionHistory implements SendListener {
 
   private final HistoryStripe[] stripes = new HistoryStripe[STRIPES];
   private final LeaderTable leaders = new LeaderTable(MAX_LEADERS);
+  private final LongAdder excludedAttempts = new LongAdder();
   private final TargetLabels labels = new TargetLabels();
   private final LongAdder[] counts = new LongAdder[Step.values().length];
   private final LongSupplier clockNs;
@@ -164,8 +165,16 @@ public final class TransactionHistory implements SendListener {
     emit(signature, Step.ACKNOWLEDGED, labels.of(target));
   }
 
+  /// The number of attempts that were lost as [LossReason#EXCLUDED].
+  public long excludedAttempts() {
+    return excludedAttempts.sum();
+  }
+
   @Override
   public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
+    if (reason == LossReason.EXCLUDED) {
+      excludedAttempts.increment();
+    }
     String description = detail.isEmpty() ? reason.name() : reason + ": " + detail;
     stripe(signature)
         .withEntry(

@@ -77,8 +77,8 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
     return new LeaderList(file, true, log, System::nanoTime).start();
   }
 
-  /// Opens a list that allows all leaders except those in `file`. A reload rejects a blank file,
-  /// which a failed download leaves behind; to clear the list, leave a comment in it.
+  /// Opens a list that allows all leaders except those in `file`. A blank file is invalid, because
+  /// a failed download leaves one behind; to clear the list, leave a comment in it.
   ///
   /// @param log as for [#allow]
   /// @throws IOException if the file cannot be read or is invalid
@@ -112,12 +112,7 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
     }
     applied = lastRead;
     try {
-      Set<Pubkey> parsed = parse(applied);
-      if (!isAllowlist && applied.text().isBlank() && !identities.isEmpty()) {
-        throw new IllegalArgumentException(
-            "the file is blank; to clear the list, leave a comment in it");
-      }
-      identities = parsed;
+      identities = parse(applied);
       reloadFailure = Optional.empty();
       log.accept(problem().map(why -> "warning: " + why).orElse("reloaded the " + this));
     } catch (IllegalArgumentException e) {
@@ -138,9 +133,13 @@ public final class LeaderList implements LeaderFilter, AutoCloseable {
     }
   }
 
-  private static Set<Pubkey> parse(Snapshot snapshot) {
+  private Set<Pubkey> parse(Snapshot snapshot) {
     if (snapshot.failure().isPresent()) {
       throw new IllegalArgumentException(snapshot.failure().get());
+    }
+    if (!isAllowlist && snapshot.text().isBlank()) {
+      throw new IllegalArgumentException(
+          "the file is blank; to deny no leader, put a comment in it");
     }
     return LeaderListFormat.parse(snapshot.text());
   }

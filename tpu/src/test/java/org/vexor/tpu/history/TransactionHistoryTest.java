@@ -61,6 +61,13 @@ final class TransactionHistoryTest {
   }
 
   @Test
+  void countsExcludedAttempts() {
+    history.lost(signature(1), FIRST_LEADER, LossReason.EXCLUDED, "");
+    history.lost(signature(1), FIRST_LEADER, LossReason.QUEUE_FULL, "");
+    assertEquals(1, history.excludedAttempts());
+  }
+
+  @Test
   void recordsEveryStep() {
     Signature signature = signature(1);
     assertTrue(history.accepted(signature));

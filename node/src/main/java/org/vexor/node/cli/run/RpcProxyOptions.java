@@ -1,14 +1,18 @@
 package org.vexor.node.cli.run;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.tpu.leader.LeaderList;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `--rpc-bind` option, which enables the node's JSON-RPC proxy. The proxy is a front end for
@@ -23,11 +27,21 @@ final class RpcProxyOptions {
               + " (default ADDR: 127.0.0.1)")
   private @Nullable String bindAddress;
 
+  @Mixin private final LeaderListOptions leaderListOptions = new LeaderListOptions();
+
+  /// Validates the options and opens the leader list, if one is set. The caller closes it.
+  Optional<LeaderList> openLeaderList(ClusterOptions cluster, PrintWriter messages)
+      throws UserException {
+    validate(cluster);
+    return leaderListOptions.open(messages);
+  }
+
   /// Creates the RPC proxy service, or returns empty if `--rpc-bind` is not set.
   ///
   /// @param routes supplies the routes over which transactions are sent: direct, or through a
   ///   MASQUE proxy
-  Optional<RpcProxyService> service(ClusterOptions cluster, SendingService.Routes routes)
+  Optional<RpcProxyService> service(
+      ClusterOptions cluster, SendingService.Routes routes, Optional<LeaderList> leaderList)
       throws UserException {
     if (bindAddress == null) {
       return Optional.empty();
@@ -35,7 +49,8 @@ final class RpcProxyOptions {
     validate(cluster);
     try {
       return Optional.of(
-          new RpcProxyService(MetricsOption.address(bindAddress), BuildVersion.version(), routes));
+          new RpcProxyService(
+              MetricsOption.address(bindAddress), BuildVersion.version(), routes, leaderList));
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--rpc-bind: " + e.getMessage(), e);
     }
@@ -45,6 +60,10 @@ final class RpcProxyOptions {
   /// and an RPC node.
   void validate(ClusterOptions cluster) throws UserException {
     if (bindAddress == null) {
+      if (leaderListOptions.isSet()) {
+        throw new UserException(
+            "--leader-allowlist and --leader-denylist need --rpc-bind PORT, without which the node sends no transactions");
+      }
       return;
     }
     if (!cluster.hasEntrypoints()) {

@@ -22,6 +22,7 @@ import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.tpu.leader.LeaderList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -63,10 +64,12 @@ public final class RunCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     masqueOptions.requireNoBypass();
     NodeConfig.Builder config = nodeOptions.configure().log(ProcessLog.of(messages));
+    Optional<LeaderList> leaderList = rpcProxyOptions.openLeaderList(nodeOptions.cluster, messages);
     masqueOptions
         .enabledConfig()
         .ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
-    try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
+    try (var _ = leaderList.orElse(null);
+        var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
         var signals = new NodeSignals(EXTRA_SHUTDOWN_TIME);
         var _ = eventsOption.open(config, LogOptions.isTerse(spec));
         var startup = new StartupMonitor();
@@ -74,8 +77,9 @@ public final class RunCommand implements Callable<Integer>, Validated {
             MasqueClientStarter.begin(masqueOptions, nodeOptions.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy, startup);
       Optional<RpcProxyService> rpcProxyService =
-          rpcProxyOptions.service(nodeOptions.cluster, environment::routes);
+          rpcProxyOptions.service(nodeOptions.cluster, environment::routes, leaderList);
       rpcProxyService.ifPresent(config::service);
+      leaderList.map(LeaderListService::new).ifPresent(config::service);
       config
           .environment(environment)
           .service(signals.service())

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
+import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.RpcUrls;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
@@ -29,6 +30,8 @@ import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.leader.FanOut;
+import org.vexor.tpu.leader.LeaderFilter;
+import org.vexor.tpu.leader.LeaderList;
 import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -95,6 +98,18 @@ public final class LandingOptions {
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
+  private Optional<LeaderList> leaderList = Optional.empty();
+
+  /// Opens the leader list that `options` name, and applies it to the senders that are started
+  /// later. The options are a separate group, because they do not apply to votes.
+  ///
+  /// @return the list, which the caller closes; null if none is set
+  @Nullable LeaderList applyLeaderList(LeaderListOptions options, PrintWriter messages)
+      throws UserException {
+    leaderList = options.openNonEmpty(messages);
+    return leaderList.orElse(null);
+  }
+
   /// If neither `--rpc` nor `--entrypoint` is set and the Solana CLI configuration has an RPC URL,
   /// uses that URL and prints it. The configuration's WebSocket URL is then used too, unless `--ws`
   /// is set.
@@ -154,7 +169,8 @@ public final class LandingOptions {
   LandingRules rules() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
     try {
-      return new LandingRules(fanOut, strictLeaderKeys, commitment);
+      return new LandingRules(fanOut, strictLeaderKeys, commitment)
+          .withLeaderFilter(leaderList.isPresent() ? leaderList.get() : LeaderFilter.ALL);
     } catch (IllegalArgumentException e) {
       throw new UserException("--commitment: " + e.getMessage(), e);
     }
@@ -259,7 +275,10 @@ public final class LandingOptions {
     boolean _ = await(sender::connect, CONNECT_TIMEOUT_NS);
     if (sender.targets().isEmpty()) {
       sender.close();
-      throw new UserException(noTargetMessage(sender.voterCount(), sender.tpuNodeCount()));
+      throw new UserException(
+          leaderList
+              .map(list -> "no node that the " + list + " allows was found in gossip")
+              .orElseGet(() -> noTargetMessage(sender.voterCount(), sender.tpuNodeCount())));
     }
     return sender;
   }

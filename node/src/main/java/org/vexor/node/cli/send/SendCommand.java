@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.node.cli.common.IdentityOption;
+import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
@@ -68,6 +69,7 @@ public final class SendCommand implements Callable<Integer> {
   @Mixin private final IdentityOption identityOption = new IdentityOption();
   @Mixin private final LandingOptions landingOptions = new LandingOptions();
   @Mixin private final LeaderOptions leaderOptions = new LeaderOptions();
+  @Mixin private final LeaderListOptions leaderListOptions = new LeaderListOptions();
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
@@ -94,7 +96,8 @@ public final class SendCommand implements Callable<Integer> {
       throw new UserException(
           "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc");
     }
-    try (RpcClient client = landingOptions.createRpcClient();
+    try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
+        RpcClient client = landingOptions.createRpcClient();
         MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
@@ -119,7 +122,8 @@ public final class SendCommand implements Callable<Integer> {
       PrintWriter out,
       PrintWriter messages)
       throws UserException {
-    try (MasqueOptions.Outbound outbound = masqueOptions.open(messages);
+    try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
+        MasqueOptions.Outbound outbound = masqueOptions.open(messages);
         Broadcast broadcast =
             landingOptions.startBroadcast(
                 leaderOptions.slotLeaders(),

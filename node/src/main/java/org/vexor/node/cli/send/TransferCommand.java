@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -96,6 +97,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private boolean json;
 
   @Mixin private final LandingOptions landingOptions = new LandingOptions();
+  @Mixin private final LeaderListOptions leaderListOptions = new LeaderListOptions();
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
@@ -123,7 +125,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
               out.flush();
             }
             : HistoryListener.NONE;
-    try (RpcClient client = landingOptions.createRpcClient();
+    try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
+        RpcClient client = landingOptions.createRpcClient();
         MasqueOptions.Outbound outbound = masqueOptions.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =

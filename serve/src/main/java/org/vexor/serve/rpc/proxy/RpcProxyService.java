@@ -15,6 +15,7 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.leader.LeaderFilter;
 
 /// Serves JSON-RPC from a running node. Transactions are sent through a [SendingService], and
 /// requests that the node cannot serve itself are forwarded to the upstream RPC node.
@@ -22,6 +23,7 @@ public final class RpcProxyService implements Service {
   private final InetSocketAddress address;
   private final String version;
   private final SendingService sending;
+  private final boolean restrictsLeaders;
   private Optional<ProxySubscriptions> subscriptions = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
 
@@ -30,17 +32,18 @@ public final class RpcProxyService implements Service {
   /// @param address the address to listen on
   /// @param version this program's version
   /// @param routes supplies the network routes to the leaders
-  public RpcProxyService(InetSocketAddress address, String version, SendingService.Routes routes) {
-    this(address, version, SendingService.overQuic(routes));
-  }
-
-  /// Creates the service with a given transaction sender.
-  ///
-  /// @param sending the transaction sender, which this service prepares, starts and closes
-  RpcProxyService(InetSocketAddress address, String version, SendingService sending) {
+  /// @param filter restricts the leaders; if present, no transaction is forwarded to the upstream
+  ///   node for sending
+  public RpcProxyService(
+      InetSocketAddress address,
+      String version,
+      SendingService.Routes routes,
+      Optional<? extends LeaderFilter> filter) {
     this.address = address;
     this.version = version;
-    this.sending = sending;
+    this.sending =
+        SendingService.overQuic(routes, filter.isPresent() ? filter.get() : LeaderFilter.ALL);
+    this.restrictsLeaders = filter.isPresent();
   }
 
   @Override
@@ -61,7 +64,7 @@ public final class RpcProxyService implements Service {
             () -> gossip.node().contacts());
     var methods =
         new ProxyMethods(
-            new RunningNode(sending, nodes, node.environment()::nanoTime, false),
+            new RunningNode(sending, nodes, node.environment()::nanoTime, restrictsLeaders),
             node.rpcClient().orElseThrow());
     var proxySubscriptions = new ProxySubscriptions(node, sending);
     subscriptions = Optional.of(proxySubscriptions);

@@ -79,7 +79,8 @@ final class RpcProxyServiceTest {
   private final long startNs = System.nanoTime();
   private final HttpPort upstream =
       HttpPort.start(new HttpSite().on("POST", "/", this::respondAsUpstream), ANY_PORT);
-  private final RpcProxyService proxy = new RpcProxyService(ANY_PORT, "1.2.3", () -> Egress.DIRECT);
+  private final RpcProxyService proxy =
+      new RpcProxyService(ANY_PORT, "1.2.3", () -> Egress.DIRECT, Optional.empty());
   private final VexorNode node =
       VexorNode.start(
           NodeConfig.builder()

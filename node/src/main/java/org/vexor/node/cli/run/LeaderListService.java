@@ -1,0 +1,28 @@
+package org.vexor.node.cli.run;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.tpu.leader.LeaderList;
+
+/// Provides the `Leader list` row of the node's status.
+record LeaderListService(LeaderList list) implements Service {
+  @Override
+  public List<ComponentStatus> status() {
+    Optional<String> problem = list.problem();
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("identities", list.size());
+    metrics.put("reload_failures", list.reloadFailures());
+    return List.of(
+        new ComponentStatus(
+            "Leader list",
+            problem.isEmpty() ? State.READY : State.DEGRADED,
+            problem.orElseGet(list::toString),
+            "",
+            problem.isEmpty() ? "" : "fix the file; it is reloaded automatically",
+            metrics));
+  }
+}
