@@ -13,6 +13,6 @@ record Notification(String method, String result, boolean isFinal) {
   /// rpc/src/rpc_subscriptions.rs).
   static Notification of(String method, JsonNode result) {
     return new Notification(
-        method, result.toString(), method.equals(SIGNATURE) && result.path("value").isObject());
+        method, result.toString(), method.equals(SIGNATURE) && result.path("value").has("err"));
   }
 }
