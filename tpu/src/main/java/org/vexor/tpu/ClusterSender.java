@@ -69,7 +69,7 @@ public final class ClusterSender implements AutoCloseable {
 
   /// Connects with a new, unstaked identity.
   ///
-  /// @param node an RPC URL, or `testnet`, `devnet`, `mainnet-beta` or `localhost`
+  /// @param node an RPC URL, or `testnet`, `devnet`, `mainnet` or `localhost`
   /// @throws IllegalArgumentException if `node` is invalid
   /// @throws IOException if the upcoming leaders cannot be fetched
   public static ClusterSender connect(String node) throws IOException {
@@ -88,11 +88,11 @@ public final class ClusterSender implements AutoCloseable {
   /// Like [#connect(String, Keypair)], with another commitment level, fanout or leader filter.
   public static ClusterSender connect(String node, Keypair identity, LandingRules rules)
       throws IOException {
-    RpcUrl url = RpcUrl.parse(node);
-    var client = new RpcClient(List.of(url), RPC_TIMEOUT);
+    List<RpcUrl> urls = RpcUrl.parseAll(List.of(node));
+    var client = new RpcClient(urls, RPC_TIMEOUT);
     try {
       var sender = new ClusterSender(new ClusterRpc(client), identity, rules);
-      sender.start(url);
+      sender.start(urls.getFirst());
       return sender;
     } catch (IOException | RuntimeException e) {
       client.close();
