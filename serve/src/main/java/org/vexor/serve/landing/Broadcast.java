@@ -24,6 +24,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.ClusterFeed;
+import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.internal.SendDriver;
@@ -308,11 +309,14 @@ public final class Broadcast implements AutoCloseable {
 
   /// Resends the submitted transactions until each is in a block that the cluster has built on, or
   /// 150 blocks have passed, or no block has arrived for a minute.
-  public void awaitEndings() {
+  ///
+  /// @return the number of transactions that the cluster has built on
+  public long awaitEndings() {
     while ((receivesBlocks ? service.open() : sender.pending()) > 0) {
       driver.awaitWork();
       int _ = driver.doWork();
     }
+    return service.endings().getOrDefault(EndReason.INCLUDED, 0L);
   }
 
   @Override

@@ -221,7 +221,10 @@ final class ExecutingChain {
     String firstIdentity = LEADERS.getFirst().publicKey().toString();
     return JSON.valueToTree(
         switch (method) {
-          case "getSlot" -> processed.slot();
+          case "getSlot" ->
+              params.path(0).path("commitment").asText().equals("finalized")
+                  ? newestBlock(replayedSlot - 4, false).slot()
+                  : processed.slot();
           case "getEpochInfo" ->
               Map.of("absoluteSlot", confirmed.slot(), "blockHeight", confirmed.height());
           case "getEpochSchedule" -> Map.of("slotsPerEpoch", EPOCHS.slotsPerEpoch());

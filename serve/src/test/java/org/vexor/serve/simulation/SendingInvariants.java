@@ -41,7 +41,7 @@ final class SendingInvariants {
 
   /// For how many blocks an expired transaction may be resent if only a faulty RPC node can tell.
   /// That node may be stuck instead of stalled, so its word counts only after another lifetime.
-  private static final int MAX_LATE_BLOCKS = 300;
+  private static final int MAX_LATE_BLOCKS = 400;
 
   private final ExecutingChain chain;
   private final SendingFaults faults;

@@ -23,7 +23,8 @@ public sealed interface TransactionOutcome {
   /// @param error the RPC node's `TransactionError`, as JSON
   record Failed(long slot, String commitment, String error) implements TransactionOutcome {}
 
-  /// An RPC node has shown that the transaction is in no block and can no longer land.
+  /// An RPC node with transaction history has shown that the transaction is in no block and can no
+  /// longer land.
   record Expired(String reason) implements TransactionOutcome {}
 
   /// The submission was refused, and nothing was sent.

@@ -66,7 +66,11 @@ public record TransactionStory(
     }
     String detail = reason.replaceFirst("^(EXPIRED|UNKNOWN): ", "");
     return switch (stage) {
-      case EXPIRED -> new TransactionOutcome.Expired(detail);
+      // Without a search of the history, it may have landed before the node's recent statuses.
+      case EXPIRED ->
+          detail.contains("has no transaction history")
+              ? new TransactionOutcome.Unknown(detail)
+              : new TransactionOutcome.Expired(detail);
       case REFUSED -> new TransactionOutcome.Rejected(detail);
       case ENDED -> new TransactionOutcome.Unknown(detail);
       case ACCEPTED, QUEUED, SENT, ACKNOWLEDGED, SEEN ->

@@ -14,9 +14,6 @@ final class ChainView {
   /// A block is settled once this many descendants, two leader windows, are linked to it.
   private static final int SETTLED_DESCENDANTS = 8;
 
-  /// If a descendant was not received, a block is settled at this depth instead.
-  private static final int SETTLED_DEPTH = 32;
-
   static final ChainView EMPTY = new ChainView(new TreeMap<>());
 
   private final NavigableMap<Long, Position> positions = new TreeMap<>();
@@ -27,7 +24,7 @@ final class ChainView {
   /// @param descendants the number of later blocks that an unbroken chain of parents links to it
   private record Position(long parentSlot, int depth, int descendants) {
     boolean isSettled() {
-      return descendants >= SETTLED_DESCENDANTS || depth >= SETTLED_DEPTH;
+      return descendants >= SETTLED_DESCENDANTS;
     }
   }
 
@@ -67,8 +64,8 @@ final class ChainView {
     return next != null && next.getKey() != slot && next.getValue().parentSlot() < slot;
   }
 
-  /// Whether the chain has so many blocks after `slot` that it is unlikely to change there, whether
-  /// it includes or skips that slot.
+  /// Whether so many blocks are linked to `slot` that it is unlikely to change there, whether it
+  /// includes or skips that slot.
   boolean isSettled(long slot) {
     Map.Entry<Long, Position> next = positions.ceilingEntry(slot);
     return next != null && next.getValue().parentSlot() < slot && next.getValue().isSettled();

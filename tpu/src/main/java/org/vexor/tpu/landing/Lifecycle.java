@@ -1,14 +1,16 @@
 package org.vexor.tpu.landing;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
@@ -97,11 +99,10 @@ final class Lifecycle {
   /// Starts a new history and outcome if the outcome was reported as unknown, and returns whether
   /// it was.
   boolean reopen(PooledTransaction entry) {
-    if (!entry.isReportedUnknown) {
+    if (!entry.isReportedUnknown()) {
       return false;
     }
-    entry.isReportedUnknown = false;
-    entry.outcome = new CompletableFuture<>();
+    outcomes.withdraw(entry);
     history.forgetIfEnded(entry.signature);
     boolean _ = history.accepted(entry.signature);
     return true;
@@ -134,6 +135,7 @@ final class Lifecycle {
     entry.otherInclusion = Optional.empty();
     entry.firstReportedNs = OptionalLong.empty();
     entry.commitment = "";
+    outcomes.withdraw(entry);
     history.dropped(entry.signature, reason);
   }
 
@@ -149,6 +151,9 @@ final class Lifecycle {
     entry.commitment = status.commitment();
     history.reached(entry.signature, status.commitment());
     if (isOutcome) {
+      if (entry.isReportedUnknown()) {
+        outcomes.withdraw(entry);
+      }
       outcomes.report(entry, TransactionOutcome.of(status));
     }
   }
@@ -160,7 +165,6 @@ final class Lifecycle {
 
   /// Tells the caller to stop waiting. The transaction stays tracked, and is resent if it can land.
   void reportUnknown(PooledTransaction entry, String reason) {
-    entry.isReportedUnknown = true;
     history.givenUp(entry.signature, "UNKNOWN: " + reason);
     outcomes.report(entry, new TransactionOutcome.Unknown(reason));
   }
@@ -172,7 +176,11 @@ final class Lifecycle {
       case SUCCEEDED, FAILED -> client.settled(entry.signature);
       case EXPIRED -> {
         client.expired(entry.signature, "EXPIRED: " + detail);
-        outcomes.report(entry, new TransactionOutcome.Expired(detail));
+        outcomes.report(
+            entry,
+            new TransactionStory(
+                    entry.signature, Stage.EXPIRED, 0, List.of(), Optional.empty(), detail)
+                .outcome());
       }
       default -> {
         client.giveUp(entry.signature, "UNKNOWN: " + detail);

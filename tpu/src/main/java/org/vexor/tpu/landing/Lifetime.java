@@ -36,7 +36,15 @@ sealed interface Lifetime {
   record OfNonce(Pubkey account, Hash nonce) implements Lifetime {
     @Override
     public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
-      return rpc.nonceValidity(account, nonce, "confirmed");
+      ClusterRpc.Validity asNonce = rpc.nonceValidity(account, nonce, "confirmed");
+      if (asNonce.isValid()) {
+        return asNonce;
+      }
+      // Agave first tries the field as a recent blockhash, as in a transaction that cancels a
+      // nonce.
+      ClusterRpc.Validity asBlockhash = new OfBlockhash(nonce).validity(rpc);
+      return new ClusterRpc.Validity(
+          asBlockhash.isValid(), Math.min(asNonce.slot(), asBlockhash.slot()));
     }
 
     @Override

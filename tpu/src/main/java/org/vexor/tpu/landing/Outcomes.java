@@ -2,6 +2,7 @@ package org.vexor.tpu.landing;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,9 +31,20 @@ final class Outcomes {
     return snapshot;
   }
 
-  /// Queues an outcome for [#deliver]. Only a transaction's first outcome reaches its caller.
+  /// Queues an outcome for [#deliver]. Does nothing if one has been reported.
   void report(PooledTransaction entry, TransactionOutcome outcome) {
-    reports.add(new Report(entry.outcome, outcome));
+    if (entry.reported.isEmpty()) {
+      entry.reported = Optional.of(outcome);
+      reports.add(new Report(entry.outcome, outcome));
+    }
+  }
+
+  /// Withdraws a reported outcome, so that later callers wait for the next one.
+  void withdraw(PooledTransaction entry) {
+    if (entry.reported.isPresent()) {
+      entry.reported = Optional.empty();
+      entry.outcome = new CompletableFuture<>();
+    }
   }
 
   /// Completes the futures of the queued outcomes, in order. Must not be called with a lock held.

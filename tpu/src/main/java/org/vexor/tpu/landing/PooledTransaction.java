@@ -30,9 +30,13 @@ final class PooledTransaction {
   /// dropped unnoticed, and a copy of an included transaction does no harm.
   private static final long UNCONFIRMED_PAUSE_NS = 6_000_000_000L;
 
-  /// How many slots the sources of the current slot are assumed to lag behind the client's source
-  /// of a blockhash.
-  private static final int MAX_LAG_SLOTS = 32;
+  /// How many slots the node's own shreds are assumed to lag behind the client's source of a
+  /// blockhash.
+  private static final int MAX_SHRED_LAG_SLOTS = 32;
+
+  /// The same for an RPC node. One that lags further reports itself as unhealthy (Agave's
+  /// `DELINQUENT_VALIDATOR_SLOT_DISTANCE`).
+  private static final int MAX_RPC_LAG_SLOTS = 128;
 
   final Signature signature;
   final byte[] bytes;
@@ -41,7 +45,7 @@ final class PooledTransaction {
   /// The fee payer; empty if the transaction is malformed.
   final Optional<Pubkey> feePayer;
 
-  /// Completes when the outcome is first reported to the caller.
+  /// Completes when the outcome is reported. It is replaced if that outcome no longer holds.
   CompletableFuture<TransactionOutcome> outcome;
 
   /// Whether the transaction is resent for at most 150 blocks.
@@ -68,8 +72,8 @@ final class PooledTransaction {
 
   boolean isPaused;
 
-  /// Whether the caller was told that the outcome is unknown. The retries continue.
-  boolean isReportedUnknown;
+  /// The outcome that the caller was given while the transaction is still tracked, if any.
+  Optional<TransactionOutcome> reported = Optional.empty();
 
   long lastPolledNs;
 
@@ -109,7 +113,12 @@ final class PooledTransaction {
         Math.min(estimate.ageNs() / SlotClock.DEFAULT_SLOT_NS, Lifetime.MAX_PROCESSING_AGE);
     // Not the slot of a received block with this blockhash: an empty block on a dropped fork has
     // the same blockhash as a later one with the same parent.
-    horizonSlot = estimate.latest() + unreportedSlots + MAX_LAG_SLOTS;
+    horizonSlot =
+        estimate.latest()
+            + unreportedSlots
+            + (estimate.basis() == SlotEstimate.Basis.SHREDS
+                ? MAX_SHRED_LAG_SLOTS
+                : MAX_RPC_LAG_SLOTS);
     startSlot =
         lifetime instanceof Lifetime.OfBlockhash(Hash blockhash)
             ? blocks.slotOf(blockhash).orElse(horizonSlot)
@@ -145,6 +154,11 @@ final class PooledTransaction {
         && view.verify(
             (data, key, signed, message, length) ->
                 verifier.verify(data, message, length, data, signed, data, key));
+  }
+
+  /// Whether the caller was told that the outcome is unknown. The retries continue.
+  boolean isReportedUnknown() {
+    return reported.filter(TransactionOutcome.Unknown.class::isInstance).isPresent();
   }
 
   boolean isConfirmed() {

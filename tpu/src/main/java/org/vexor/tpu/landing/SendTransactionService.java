@@ -350,10 +350,9 @@ public final class SendTransactionService implements AutoCloseable {
     return client.history();
   }
 
-  /// Returns the number of pooled transactions that have not reached [LandingRules#commitment] yet.
-  /// During an RPC outage, a transaction that was seen in a block is counted for only 15 s.
+  /// Returns the number of pooled transactions whose [#outcome] has not been reported yet.
   public int open() {
-    return pool.unconfirmedCount(clockNs.getAsLong());
+    return pool.unconfirmedCount();
   }
 
   /// The number of transactions that were sent only once because the pool was full.

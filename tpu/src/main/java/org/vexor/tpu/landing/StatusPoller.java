@@ -112,6 +112,12 @@ final class StatusPoller {
       if (candidates.isEmpty()) {
         return;
       }
+      // Statuses come from the node's newest fork, which can lack a confirmed block, but not a
+      // finalized one.
+      long finalizedSlot = rpc.slot("finalized");
+      if (candidates.stream().allMatch(candidate -> candidate.expiredAtSlot > finalizedSlot)) {
+        return;
+      }
       List<Signature> signatures =
           candidates.stream().map(transaction -> transaction.signature).toList();
       String lookupDescription = "the RPC node found it in no block";
@@ -136,7 +142,10 @@ final class StatusPoller {
       lookupDescription += unfundedFeePayerHint(notFound);
       int expiredCount = 0;
       for (PooledTransaction transaction : notFound) {
-        expiredCount += pool.expire(transaction, response.slot(), lookupDescription) ? 1 : 0;
+        expiredCount +=
+            pool.expire(transaction, Math.min(finalizedSlot, response.slot()), lookupDescription)
+                ? 1
+                : 0;
       }
       if (expiredCount == 0) {
         return;

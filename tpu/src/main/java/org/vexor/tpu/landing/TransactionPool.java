@@ -28,10 +28,6 @@ final class TransactionPool {
   /// requires; others are polled each slot.
   private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
 
-  /// [#unconfirmedCount] stops counting an included transaction once both its inclusion and the
-  /// last response are older than this.
-  private static final long CONFIRMATION_TIMEOUT_NS = 15_000_000_000L;
-
   /// After an outage of this length, the outcome of a transaction past its expected last slot is
   /// unknown. Without any slot for this long, retries pause.
   private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
@@ -52,6 +48,10 @@ final class TransactionPool {
   /// means that the fork was dropped. An RPC node may report a slot before it has replayed the
   /// whole block.
   private static final int REPLAY_SLOTS = 4;
+
+  /// A confirmed status leaves an RPC node's cache only this many slots after it was finalized
+  /// (Agave's `MAX_CACHE_ENTRIES`).
+  private static final int STATUS_CACHE_SLOTS = 300;
 
   /// For how many blocks after its last retry a transaction is still tracked, if its expiry cannot
   /// be proved.
@@ -167,18 +167,8 @@ final class TransactionPool {
   }
 
   /// The number of transactions for which a caller still waits.
-  synchronized int unconfirmedCount(long nowNs) {
-    int count = 0;
-    for (PooledTransaction entry : entries.values()) {
-      long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
-      long waitedNs = Math.min(nowNs - lastResponseNs, nowNs - includedNs);
-      count += isAwaited(entry) && waitedNs <= CONFIRMATION_TIMEOUT_NS ? 1 : 0;
-    }
-    return count;
-  }
-
-  private boolean isAwaited(PooledTransaction entry) {
-    return !entry.isReportedUnknown && !rules.isSatisfiedBy(entry.commitment);
+  synchronized int unconfirmedCount() {
+    return (int) entries.values().stream().filter(entry -> entry.reported.isEmpty()).count();
   }
 
   /// Pauses the retries of the transactions in a received block. Their execution results are
@@ -216,7 +206,7 @@ final class TransactionPool {
       }
       if (!endIfFinished(entry, chain, nowNs)) {
         updateRetries(entry, nowNs);
-        if (isAwaited(entry)) {
+        if (entry.reported.isEmpty()) {
           timeout(entry, chain, earliestSlot, nowNs)
               .ifPresent(reason -> lifecycle.reportUnknown(entry, reason));
         }
@@ -254,11 +244,8 @@ final class TransactionPool {
           entry,
           EndReason.RETRIES_EXHAUSTED,
           "not resent after 150 blocks; it can land until its nonce is advanced");
-    } else if (!isIncluded && blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
-      end(
-          entry,
-          EndReason.RETRIES_EXHAUSTED,
-          "its blockhash expired, and no received block has it");
+    } else if (blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
+      end(entry, EndReason.RETRIES_EXHAUSTED, "its blockhash expired, and no settled block has it");
     } else if (ageNs > (blocksLeft < 0 ? OUTCOME_TIMEOUT_NS : MAX_AGE.toNanos())) {
       end(
           entry,
@@ -313,14 +300,19 @@ final class TransactionPool {
       Optional<SignatureStatus> status = statuses.each().get(i);
       if (entry != null && status.isPresent()) {
         onStatus(entry, status.get(), nowNs);
-      } else if (entry != null && entry.inclusion.isPresent() && !entry.isConfirmed()) {
-        Sighting inclusion = entry.inclusion.get();
-        int replaySlots = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
-        if (statuses.slot() >= inclusion.slot() + replaySlots) {
-          dropInclusion(entry);
-          updateRetries(entry, nowNs);
-        }
+      } else if (entry != null && entry.inclusion.isPresent()) {
+        onMissingStatus(entry, entry.inclusion.get(), statuses.slot(), nowNs);
       }
+    }
+  }
+
+  private void onMissingStatus(PooledTransaction entry, Sighting block, long slot, long nowNs) {
+    int replaySlots = block.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
+    if (entry.isConfirmed() && slot >= block.slot() + STATUS_CACHE_SLOTS) {
+      onStatus(entry, new SignatureStatus(block.slot(), block.error(), "finalized", 0), nowNs);
+    } else if (!entry.isConfirmed() && slot >= block.slot() + replaySlots) {
+      dropInclusion(entry);
+      updateRetries(entry, nowNs);
     }
   }
 
@@ -383,9 +375,9 @@ final class TransactionPool {
   }
 
   /// Reports one of the [#expiryCandidates] as expired after the RPC node did not find it. Does
-  /// nothing if that node had not yet reached the slot at which the transaction expired.
+  /// nothing if that node's search did not cover the slot at which the transaction expired.
   ///
-  /// @param contextSlot the context slot of the response that had no status
+  /// @param contextSlot the slot up to which the node has searched the finalized chain
   /// @param lookup describes the failed lookup, for the history
   /// @return whether the transaction was reported
   synchronized boolean expire(PooledTransaction entry, long contextSlot, String lookup) {

@@ -2,7 +2,6 @@ package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,10 +37,8 @@ final class ChainViewTest {
     assertFalse(chain.skips(13) || chain.skips(14));
     assertEquals(
         List.of(15, 32), Stream.of(12, 14, 15, 32, 33, 41).filter(chain::isSettled).toList());
-    addChain(41, 45);
+    addChain(41, 100);
     assertFalse(blocks.chain().isSettled(12));
-    addChain(46, 46);
-    assertTrue(blocks.chain().isSettled(12));
   }
 
   @Test

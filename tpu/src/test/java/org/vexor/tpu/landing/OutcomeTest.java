@@ -204,6 +204,88 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
+  void aNodeOnAnotherForkCannotExpireAConfirmedTransaction() {
+    Signature signature = submit(newNonceRequest());
+    advanceSlots(40);
+    isNonceUsed = true;
+    finalityLagSlots = 32;
+    advanceSlots(40);
+    assertNull(outcome(signature));
+    archivedStatuses.put(signature, status(1_041, "finalized"));
+    advanceSlots(32);
+    assertEquals(new Succeeded(1_041, "finalized"), outcome(signature));
+  }
+
+  @Test
+  void aTransactionThatAdvancesANonceMayHaveARecentBlockhash() {
+    isNonceUsed = true;
+    isBlockhashValid = _ -> true;
+    Signature signature = submit(newNonceRequest());
+    advanceSlots(100);
+    assertNull(outcome(signature));
+    isBlockhashValid = _ -> false;
+    advanceSlots(40);
+    assertInstanceOf(Expired.class, outcome(signature));
+  }
+
+  @Test
+  void anRpcNodeThatIsTheOnlySourceMayLagBy128Slots() {
+    stall(Duration.ofSeconds(3));
+    isBlockhashValid = _ -> false;
+    Signature signature = submit(newRequest());
+    advanceSlots(150);
+    assertNull(outcome(signature));
+    advanceSlots(15);
+    assertInstanceOf(Expired.class, outcome(signature));
+  }
+
+  @Test
+  void expiryWithoutATransactionHistoryIsUnknown() {
+    isBlockhashValid = _ -> false;
+    rpcHasHistory = false;
+    Signature signature = submit(newRequest());
+    CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);
+    advanceSlots(40);
+    assertInstanceOf(Unknown.class, outcome.getNow(null));
+    assertEquals(outcome.getNow(null), story(signature).outcome());
+  }
+
+  @Test
+  void aConfirmedStatusThatHasLeftTheCacheIsFinalized() {
+    Signature signature = submit(newRequest());
+    long includedSlot = slot;
+    recentStatuses.put(signature, status(includedSlot, "confirmed"));
+    advanceSlots(1);
+    recentStatuses.clear();
+    advanceSlots(298);
+    assertEquals(Map.of(), endings());
+    advanceSlots(5);
+    assertEquals(new Succeeded(includedSlot, "finalized"), outcome(signature));
+  }
+
+  @Test
+  void aResultReplacesAnUnknownOutcome() {
+    isRpcDown = true;
+    Signature signature = submit(newRequest());
+    advanceSlots(241);
+    isRpcDown = false;
+    recentStatuses.put(signature, status(1_002, "confirmed"));
+    advanceSlots(1);
+    assertEquals(new Succeeded(1_002, "confirmed"), outcome(signature));
+  }
+
+  @Test
+  void aDroppedForkWithdrawsItsResult() {
+    Signature signature = submit(newRequest());
+    recentStatuses.put(signature, status(slot, "confirmed"));
+    advanceSlots(1);
+    recentStatuses.put(signature, status(slot, "confirmed"));
+    long otherSlot = slot;
+    advanceSlots(4);
+    assertEquals(new Succeeded(otherSlot, "confirmed"), outcome(signature));
+  }
+
+  @Test
   void theCallerMayExpireATransaction() {
     Signature signature = submit(newRequest());
     CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);

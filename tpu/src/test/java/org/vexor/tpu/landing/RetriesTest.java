@@ -120,9 +120,7 @@ final class RetriesTest extends SendTransactionFixture {
     Signature settled = submit(newRequest());
     service.onBlock(slot, slot - 1, List.of(settled));
     assertEquals(0, sendsDuring(settled, () -> advanceBlocks(60)));
-    assertEquals(1, service.open(), "it is awaited for 15 s");
-    advanceBlocks(1);
-    assertEquals(0, service.open());
+    assertEquals(1, service.open());
     assertEquals(Map.of(), endings());
   }
 

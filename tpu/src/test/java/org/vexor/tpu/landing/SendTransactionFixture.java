@@ -80,7 +80,7 @@ abstract class SendTransactionFixture {
   /// The statuses that the RPC node returns only when asked to search its transaction history.
   final Map<Signature, Map<String, Object>> archivedStatuses = new HashMap<>();
 
-  Predicate<Hash> isBlockhashValid = _ -> true;
+  Predicate<Hash> isBlockhashValid = blockhash -> !blockhash.equals(hash(0));
   boolean rpcHasHistory = true;
   boolean isRpcDown;
   long payerBalance = 1;
@@ -98,6 +98,7 @@ abstract class SendTransactionFixture {
   int historyErrorCode = -32011;
 
   boolean isNonceUsed;
+  long finalityLagSlots;
 
   /// The bytes that the sender has for each transaction.
   final Map<Signature, byte[]> sentBytes = new HashMap<>();
@@ -193,6 +194,9 @@ abstract class SendTransactionFixture {
     if (method.equals("getEpochInfo")) {
       return JSON.valueToTree(
           Map.of("absoluteSlot", rpcSlot, "blockHeight", rpcSlot - skippedSlots));
+    }
+    if (params.path(0).path("commitment").asText().equals("finalized")) {
+      return JSON.valueToTree(rpcSlot - finalityLagSlots);
     }
     if (method.equals("getSlot") || method.equals("getClusterNodes")) {
       return JSON.valueToTree(method.equals("getSlot") ? rpcSlot : List.of());

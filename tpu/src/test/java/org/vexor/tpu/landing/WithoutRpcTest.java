@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +75,7 @@ final class WithoutRpcTest extends SendTransactionFixture {
     assertNull(outcome(signature));
     advanceBlocks(1);
     assertEquals(
-        new Unknown("its blockhash expired, and no received block has it"), outcome(signature));
+        new Unknown("its blockhash expired, and no settled block has it"), outcome(signature));
     assertEquals(Map.of(EndReason.RETRIES_EXHAUSTED, 1L), endings());
   }
 
@@ -86,5 +87,14 @@ final class WithoutRpcTest extends SendTransactionFixture {
     assertNull(outcome(signature));
     advanceSlots(1);
     assertEquals(new Unknown("no block has arrived for 60 s"), outcome(signature));
+  }
+
+  @Test
+  void aBlockWithoutLinkedDescendantsIsNotSettled() {
+    Signature signature = submit(newRequest());
+    service.onBlock(slot, slot - 1, List.of(signature));
+    advanceSlots(1); // this slot's block, which may skip the last, is not received
+    assertTrue(sendsDuring(signature, () -> advanceBlocks(210)) > 15);
+    assertEquals(Map.of(EndReason.RETRIES_EXHAUSTED, 1L), endings());
   }
 }

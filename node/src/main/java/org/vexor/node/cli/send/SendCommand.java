@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.node.cli.common.IdentityOption;
@@ -135,7 +136,7 @@ public final class SendCommand implements Callable<Integer> {
       for (int i = 0; i < parsedTransactions.size(); i++) {
         Submission _ = broadcast.submit(signatures.get(i), parsedTransactions.get(i).bytes());
       }
-      broadcast.awaitEndings();
+      boolean isSettled = broadcast.awaitEndings() == Set.copyOf(signatures).size();
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       printReport(report, signatures, out);
       if (broadcast.receivesBlocks() && !broadcast.hasReceivedBlock()) {
@@ -144,8 +145,11 @@ public final class SendCommand implements Callable<Integer> {
       } else if (!broadcast.receivesBlocks()) {
         messages.println(
             "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
+      } else if (report.isSuccess() && !isSettled) {
+        messages.println(
+            "a transaction is in a block that the received blocks have not built on; its fork may be dropped, so check its status");
       }
-      return report.isSuccess() ? 0 : 1;
+      return isSettled ? 0 : 1;
     }
   }
 
