@@ -12,9 +12,19 @@ interface Scheduler {
   Scheduler SYSTEM =
       (delay, task) -> {
         Future<?> future =
-            ForkJoinPool.commonPool().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            ForkJoinPool.commonPool()
+                .schedule(() -> runLogged(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> future.cancel(false);
       };
+
+  private static void runLogged(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      System.getLogger(Scheduler.class.getName())
+          .log(System.Logger.Level.WARNING, "a subscription timer failed", e);
+    }
+  }
 
   /// Schedules a task.
   ///
