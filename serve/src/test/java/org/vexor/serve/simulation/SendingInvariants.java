@@ -130,9 +130,11 @@ final class SendingInvariants {
         request.excusedUntilNs = Math.max(request.excusedUntilNs, nowNs);
         long lateBlocks =
             chain.tip().height() - Math.max(request.lastValidHeight(), request.submittedHeight);
+        // The blockhash of a dead block can reappear in a later one.
+        boolean isAgeKnown = lastMissedSlot < request.origin.slot() && !request.origin.isDead();
         assertTrue(
-            lateBlocks <= (lastMissedSlot < request.origin.slot() ? FORK_BLOCKS : MAX_LATE_BLOCKS),
-            () -> "a transaction was resent " + lateBlocks + " blocks after its expiry");
+            lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS),
+            () -> "resent %d blocks after its expiry, nonce %b".formatted(lateBlocks, request.usesNonce()));
       }
       case SEEN -> request.excusedUntilNs = nowNs + MAX_PAUSE_NS;
       case DROPPED -> request.excusedUntilNs = nowNs;
