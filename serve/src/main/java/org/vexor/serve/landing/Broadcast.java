@@ -29,7 +29,9 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.internal.SendDriver;
 import org.vexor.tpu.leader.LeaderFilter;
+import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.SlotClock;
+import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
@@ -75,6 +77,10 @@ public final class Broadcast implements AutoCloseable {
   private final SendDriver driver;
   private final TransactionSender sender;
   private final LeaderFilter filter;
+
+  /// Knows the addresses that scheduled leaders share with an excluded one.
+  private final LeaderTracker tracker;
+
   private final boolean receivesBlocks;
 
   /// The dependencies and settings of a [Broadcast].
@@ -140,6 +146,21 @@ public final class Broadcast implements AutoCloseable {
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     routes = dependencies.egress().leaders(loops, dependencies.local(), 1, dependencies.identity());
     var clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
+    tracker =
+        new LeaderTracker(
+            clock, this::scheduledLeader, link.contacts(), dependencies.rules().fanOut(), filter);
+    var targetSource =
+        new LeaderSource() {
+          @Override
+          public List<TpuTarget> leaders() {
+            return targets();
+          }
+
+          @Override
+          public boolean allows(TpuTarget target) {
+            return tracker.allows(target.identity(), target.address());
+          }
+        };
     var started = new AtomicReference<TransactionSender>();
     service =
         SendTransactionService.withoutRpc(
@@ -150,11 +171,16 @@ public final class Broadcast implements AutoCloseable {
                 started.updateAndGet(
                     _ ->
                         SendTransactionService.SenderFactory.quic(routes.paths())
-                            .start(options, this::targets, listener)),
+                            .start(options, targetSource, listener)),
             dependencies.rules(),
             dependencies.listener());
     sender = Objects.requireNonNull(started.get());
     driver = new SendDriver(service, clock, System::nanoTime, this::newestSlot, Optional.empty());
+  }
+
+  private Optional<Pubkey> scheduledLeader(long slot) {
+    byte[] key = new byte[Pubkey.LENGTH];
+    return leaders.filter(schedule -> schedule.leader(slot, key)).map(_ -> Pubkey.of(key));
   }
 
   /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters, and returns
@@ -208,6 +234,7 @@ public final class Broadcast implements AutoCloseable {
   /// if the TPU address of any of them is known. Otherwise they are the voters or, if there are no
   /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
   public List<TpuTarget> targets() {
+    var _ = tracker.plan(System.nanoTime()); // refreshes the shared addresses
     List<TpuTarget> leaderTargets = resolveTargets(nextLeaders());
     if (!leaderTargets.isEmpty()) {
       return leaderTargets;
@@ -231,12 +258,9 @@ public final class Broadcast implements AutoCloseable {
     if (leaders.isEmpty() || newestKnownSlot < 0) {
       return leaderKeys;
     }
-    byte[] leaderKey = new byte[Pubkey.LENGTH];
     long lastSlot = newestKnownSlot + SLOTS_AHEAD;
     for (long slot = Math.max(0, newestKnownSlot - SLOTS_BACK); slot <= lastSlot; slot++) {
-      if (leaders.get().leader(slot, leaderKey) && !leaderKeys.contains(Pubkey.of(leaderKey))) {
-        leaderKeys.add(Pubkey.of(leaderKey));
-      }
+      scheduledLeader(slot).filter(key -> !leaderKeys.contains(key)).ifPresent(leaderKeys::add);
       if (slot == lastSlot
           && slot < newestKnownSlot + MAX_SLOTS_AHEAD
           && !leaderKeys.isEmpty()
@@ -263,9 +287,8 @@ public final class Broadcast implements AutoCloseable {
       }
       link.contacts()
           .contact(node)
-          .filter(_ -> filter.allows(node))
           .flatMap(contact -> contact.tpu())
-          .filter(tpu -> !excludedAddresses.contains(tpu))
+          .filter(tpu -> tracker.allows(node, tpu) && !excludedAddresses.contains(tpu))
           .ifPresent(tpu -> targets.add(new TpuTarget(node, tpu)));
     }
     return targets;
@@ -280,6 +303,7 @@ public final class Broadcast implements AutoCloseable {
   ///
   /// @return whether there are targets, and all are already connected
   public boolean connect() {
+    int _ = driver.doWork();
     List<TpuTarget> currentTargets = targets();
     sender.warm(currentTargets);
     return !currentTargets.isEmpty() && currentTargets.stream().allMatch(sender::isConnected);

@@ -27,6 +27,9 @@ public final class LeaderTracker {
   /// (`HOLD_TRANSACTIONS_SLOT_OFFSET`).
   private static final long HOLD_SLOTS = 16;
 
+  /// How far the cluster is normally ahead of the estimated slot at most.
+  private static final long MAX_MARGIN_SLOTS = 2;
+
   /// How far ahead the next allowed leader is searched for.
   private static final long LOOKAHEAD_SLOTS = 1_024;
 
@@ -106,10 +109,8 @@ public final class LeaderTracker {
     // or are unreachable.
     int windowCount = fanOut.leaders() + fanOut.warmWindows();
     var builder = new PlanBuilder(estimate.latest() + (long) windowCount * LEADER_WINDOW_SLOTS);
-    if (estimate.basis() == SlotEstimate.Basis.COASTING) {
+    if (estimate.basis() == SlotEstimate.Basis.COASTING || estimate.ageNs() > STALL_NS) {
       builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
-    } else if (estimate.ageNs() > STALL_NS) {
-      builder.troubles.add(new Trouble.Stalled(estimate.slot(), estimate.ageNs()));
     }
     // Add the leaders that may be current, most likely first: forwards from the estimated slot,
     // then backwards.
@@ -128,7 +129,10 @@ public final class LeaderTracker {
       builder.addTarget(nextWindowStart);
       nextWindowStart += LEADER_WINDOW_SLOTS;
     }
-    if (builder.hasExcluded && builder.targets.isEmpty()) {
+    // A leader whose window may be over must not use up the only attempt of a transaction.
+    long safeSlot = Math.min(estimate.latest(), estimate.slot() + MAX_MARGIN_SLOTS);
+    if (builder.hasExcluded && builder.lastTargetSlot < safeSlot) {
+      builder.targets.clear();
       while (builder.targets.isEmpty() && nextWindowStart <= estimate.slot() + LOOKAHEAD_SLOTS) {
         builder.addTarget(nextWindowStart);
         nextWindowStart += LEADER_WINDOW_SLOTS;
@@ -157,6 +161,9 @@ public final class LeaderTracker {
     private boolean isMissingScheduleReported;
     private boolean hasExcluded;
 
+    /// The last slot of the targets' windows.
+    private long lastTargetSlot = -1;
+
     /// Creates an empty builder.
     ///
     /// @param lastNeededSlot a missing schedule beyond this slot is not reported
@@ -167,6 +174,10 @@ public final class LeaderTracker {
     void addTarget(long slot) {
       if (targets.size() < FanOut.MOST_LEADERS) {
         add(targets, slot);
+      }
+      if (leaderOfSlot.apply(slot).filter(targets::containsKey).isPresent()) {
+        lastTargetSlot =
+            Math.max(lastTargetSlot, Epochs.leaderWindowStart(slot) + LEADER_WINDOW_SLOTS - 1);
       }
     }
 

@@ -26,6 +26,9 @@ public final class RpcFollower implements LeaderContacts {
 
   private static final long MAX_CONTACTS_BACKOFF_NS = 15_000_000_000L;
 
+  /// A slot that is unchanged for this long is compared with that of the other RPC nodes.
+  private static final long STUCK_NS = 2_000_000_000L;
+
   private final ClusterRpc rpc;
   private final SlotClock clock;
   private final Optional<Epochs> epochs;
@@ -35,6 +38,8 @@ public final class RpcFollower implements LeaderContacts {
   private long nextSlotPollNs;
   private long nextContactsPollNs;
   private boolean started;
+  private long lastSlot = -1;
+  private long lastAdvanceNs;
   private volatile long lastSlotNotificationNs;
   private volatile boolean hasSlotNotification;
   private boolean isSlotDurationRequested;
@@ -93,7 +98,7 @@ public final class RpcFollower implements LeaderContacts {
       return 0;
     }
     try {
-      long slot = rpc.slot();
+      long slot = pollSlot(nowNs);
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
       int pollCount = 1;
       if (nowNs - nextContactsPollNs >= 0) {
@@ -130,6 +135,18 @@ public final class RpcFollower implements LeaderContacts {
       nextContactsPollNs = clockNs.getAsLong() + contactsBackoffNs;
     }
     return contactsFailure.isEmpty();
+  }
+
+  /// Fetches the slot. While it stands still, the other RPC nodes are asked too, because only the
+  /// preferred one may be stuck.
+  private long pollSlot(long nowNs) throws RpcException {
+    boolean isStuck = lastSlot >= 0 && nowNs - lastAdvanceNs > STUCK_NS;
+    long slot = isStuck ? rpc.pollSlot(lastSlot + 1) : rpc.slot();
+    if (slot != lastSlot) {
+      lastSlot = slot;
+      lastAdvanceNs = nowNs;
+    }
+    return slot;
   }
 
   /// Fetches the slot duration and passes it to the clock, which would otherwise have to measure it

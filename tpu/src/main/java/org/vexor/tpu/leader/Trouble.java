@@ -14,26 +14,13 @@ public sealed interface Trouble {
     }
   }
 
-  /// No source has reported a new slot for `ageNs`, so the current slot is extrapolated from
-  /// elapsed time.
+  /// No source has reported a new slot for `ageNs`: the cluster has stalled, or the sources have
+  /// failed.
   record Coasting(long ageNs) implements Trouble {
     @Override
     public String toString() {
-      return "the current slot is estimated from the clock: no update for "
-          + ageNs / 1_000_000
-          + " ms";
-    }
-  }
-
-  /// The RPC node has answered with the same slot for `ageNs`, and no newer shred has arrived.
-  record Stalled(long slot, long ageNs) implements Trouble {
-    @Override
-    public String toString() {
-      return "no slot after "
-          + slot
-          + " for "
-          + ageNs / 1_000_000_000
-          + " s: the cluster or the RPC node has stalled";
+      return "no new slot for %d ms: the cluster has stalled, or shreds and RPC have failed"
+          .formatted(ageNs / 1_000_000);
     }
   }
 

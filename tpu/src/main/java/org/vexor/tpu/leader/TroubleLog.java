@@ -56,7 +56,6 @@ public final class TroubleLog {
     return switch (trouble) {
       case Trouble.NoSlot() -> "slot";
       case Trouble.Coasting(long ageNs) -> "coasting";
-      case Trouble.Stalled _ -> "stalled";
       case Trouble.Excluded(var nextAllowedSlot) -> "excluded" + nextAllowedSlot.isPresent();
       case Trouble.SharedAddress(var leader) -> "shared" + leader;
       case Trouble.NoAnswer(String why) -> "answer" + RPC_URL.matcher(why).replaceFirst("$1");

@@ -92,7 +92,7 @@ final class SendDriverTest extends SendTransactionFixture {
     assertEquals(Optional.empty(), driver.rpcFailure(), "nothing was needed");
     int _ = requests("", 12, false);
     assertTrue(driver.rpcFailure().isPresent());
-    assertTrue(log.getFirst().contains("estimated from the clock"), log.toString());
+    assertTrue(log.getFirst().contains("no new slot"), log.toString());
     int _ = requests("", 8, true);
     assertEquals(Optional.empty(), driver.rpcFailure());
     submit(newRequest());

@@ -178,8 +178,7 @@ final class LeaderTrackerTest {
     troubleLog.update(laterPlan.troubles());
     assertEquals(leaderKey(7), identities(laterPlan.targets()).getFirst());
     assertEquals(1, loggedMessages.size());
-    assertTrue(
-        loggedMessages.getFirst().contains("estimated from the clock"), loggedMessages.toString());
+    assertTrue(loggedMessages.getFirst().contains("no new slot"), loggedMessages.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
     troubleLog.update(tracker.plan(29 * SLOT_NS).troubles());
     assertEquals(2, loggedMessages.size(), "the recovery must be logged");
@@ -204,7 +203,7 @@ final class LeaderTrackerTest {
     clock.observe(SlotSource.RPC, 8, 400 * SLOT_NS);
     LeaderPlan plan = tracker.plan(400 * SLOT_NS);
     assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
-    assertEquals(List.of(new Trouble.Stalled(8, 400 * SLOT_NS)), plan.troubles());
+    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.troubles());
   }
 
   private LeaderTracker filteredTracker(LeaderFilter filter) {
@@ -235,6 +234,18 @@ final class LeaderTrackerTest {
     assertEquals(List.of(new Trouble.Excluded(OptionalLong.of(28))), filtered.plan(0).troubles());
     assertTrue(filtered.isWaitingForAllowedLeader(3 * SLOT_NS));
     assertFalse(filtered.isWaitingForAllowedLeader(4 * SLOT_NS));
+  }
+
+  @Test
+  void waitsInsteadOfSendingToAnAllowedLeaderWhoseWindowMayBeOver() {
+    LeaderTracker filtered =
+        filteredTracker(leader -> leader.equals(leaderKey(2)) || leader.equals(leaderKey(12)));
+    assertFalse(filtered.isWaitingForAllowedLeader(0));
+    for (int elapsedSlots = 3; elapsedSlots < 7; elapsedSlots++) {
+      assertTrue(filtered.isWaitingForAllowedLeader(elapsedSlots * SLOT_NS));
+      assertEquals(
+          List.of(leaderKey(12)), identities(filtered.plan(elapsedSlots * SLOT_NS).targets()));
+    }
   }
 
   @Test

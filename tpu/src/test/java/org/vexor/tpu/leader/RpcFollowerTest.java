@@ -17,8 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Epochs;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.testkit.rpc.StubRpc;
 
 final class RpcFollowerTest {
   private static final Pattern METHOD_PATTERN = Pattern.compile("\"method\":\"([^\"]*)\"");
@@ -72,6 +75,27 @@ final class RpcFollowerTest {
   void stop() {
     client.close();
     server.stop(0);
+  }
+
+  @Test
+  void leavesAnRpcNodeThatIsStuck() throws IOException {
+    String leader = Pubkey.ZERO.toString();
+    try (var stuck = new StubRpc(leader);
+        var healthy = new StubRpc(leader);
+        var both =
+            new RpcClient(
+                List.of(
+                    RpcUrl.parse(stuck.url().toString()), RpcUrl.parse(healthy.url().toString())),
+                Duration.ofSeconds(20))) {
+      var follower = new RpcFollower(new ClusterRpc(both), clock);
+      stuck.slot(1_000);
+      for (int slot = 1_000; slot <= 1_100; slot++) {
+        healthy.slot(slot);
+        nowNs += SlotClock.DEFAULT_SLOT_NS;
+        follower.doWork(() -> nowNs);
+      }
+      assertEquals(1_100, clock.estimate(nowNs).orElseThrow().slot());
+    }
   }
 
   @Test

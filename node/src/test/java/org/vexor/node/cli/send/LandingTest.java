@@ -163,7 +163,7 @@ final class LandingTest {
         Landing landing = startLanding(new ClusterRpc(senderClient), warnings::add)) {
       failingServer.close();
       await(() -> warnings.stream().anyMatch(line -> line.contains("RPC request failed")));
-      await(() -> warnings.stream().anyMatch(line -> line.contains("estimated from the clock")));
+      await(() -> warnings.stream().anyMatch(line -> line.contains("no new slot")));
       List<Signature> signatures = submitTransfers(landing, rpc);
       await(
           () ->
