@@ -131,10 +131,16 @@ final class SendingInvariants {
         long lateBlocks =
             chain.tip().height() - Math.max(request.lastValidHeight(), request.submittedHeight);
         // The blockhash of a dead block can reappear in a later one.
-        boolean isAgeKnown = lastMissedSlot < request.origin.slot() && !request.origin.isDead();
+        // The blocks of a durable nonce are counted from an estimated slot.
+        boolean isAgeKnown =
+            lastMissedSlot < request.origin.slot()
+                && !request.origin.isDead()
+                && !request.usesNonce();
         assertTrue(
             lateBlocks <= (isAgeKnown ? FORK_BLOCKS : MAX_LATE_BLOCKS),
-            () -> "resent %d blocks after its expiry, nonce %b".formatted(lateBlocks, request.usesNonce()));
+            () ->
+                "resent %d blocks after its expiry, nonce %b"
+                    .formatted(lateBlocks, request.usesNonce()));
       }
       case SEEN -> request.excusedUntilNs = nowNs + MAX_PAUSE_NS;
       case DROPPED -> request.excusedUntilNs = nowNs;
@@ -149,7 +155,10 @@ final class SendingInvariants {
   /// Checks the retries and the slot estimate.
   void afterStep(SendTransactionService service) {
     long nowNs = faults.nowNs();
-    if (faults.isStalled() && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
+    // In a pause, the estimate can also pass the last known leader schedule.
+    if (faults.isStalled()
+        && faults.isRpcDown()
+        && (nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS || service.plan().targets().isEmpty())) {
       lastBlindNs = nowNs;
     }
     submitted.forEach(

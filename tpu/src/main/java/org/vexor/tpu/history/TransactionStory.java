@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.tpu.send.Submission;
 
 /// The history of one transaction.
 ///
@@ -66,12 +67,11 @@ public record TransactionStory(
     }
     String detail = reason.replaceFirst("^(EXPIRED|UNKNOWN): ", "");
     return switch (stage) {
-      // Without a search of the history, it may have landed before the node's recent statuses.
-      case EXPIRED ->
-          detail.contains("has no transaction history")
-              ? new TransactionOutcome.Unknown(detail)
-              : new TransactionOutcome.Expired(detail);
-      case REFUSED -> new TransactionOutcome.Rejected(detail);
+      case EXPIRED -> new TransactionOutcome.Expired(detail);
+      case REFUSED ->
+          reason.equals(Submission.DUPLICATE.name())
+              ? new TransactionOutcome.Unknown("it was submitted before; query its status")
+              : new TransactionOutcome.Rejected(detail);
       case ENDED -> new TransactionOutcome.Unknown(detail);
       case ACCEPTED, QUEUED, SENT, ACKNOWLEDGED, SEEN ->
           new TransactionOutcome.Unknown("it is still being sent");

@@ -25,6 +25,9 @@ public enum EndReason {
   /// is no RPC node.
   RETRIES_EXHAUSTED,
 
+  /// It can no longer land, but the RPC node has no transaction history to show that it did not.
+  NO_HISTORY,
+
   /// No RPC node reported its result before the timeout.
   TIMED_OUT,
 

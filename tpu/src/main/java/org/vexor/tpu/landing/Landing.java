@@ -273,7 +273,7 @@ public final class Landing implements AutoCloseable {
 
   /// Ends a transaction that the caller knows to have expired.
   ///
-  /// @return false if it has already ended
+  /// @return false if it has already ended, or is in a block
   public boolean expire(Signature signature) {
     return service.expire(signature);
   }

@@ -1,16 +1,13 @@
 package org.vexor.tpu.landing;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.Sighting;
-import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
-import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
@@ -24,7 +21,7 @@ import org.vexor.tpu.send.TransactionSender;
 ///  │  │               │   ▲    drop        │ │                  │
 ///  │  ▼               │   └────────────────┴─│──────────────────┘
 ///  │ SENT_ONCE        ▼                      ▼
-///  ▼                 EXPIRED,               INCLUDED (no RPC node)
+///  ▼                 EXPIRED, NO_HISTORY,   INCLUDED (no RPC node)
 /// REJECTED           RETRIES_EXHAUSTED                any state ──▶ TIMED_OUT, CLOSED
 /// ```
 ///
@@ -176,11 +173,7 @@ final class Lifecycle {
       case SUCCEEDED, FAILED -> client.settled(entry.signature);
       case EXPIRED -> {
         client.expired(entry.signature, "EXPIRED: " + detail);
-        outcomes.report(
-            entry,
-            new TransactionStory(
-                    entry.signature, Stage.EXPIRED, 0, List.of(), Optional.empty(), detail)
-                .outcome());
+        outcomes.report(entry, new TransactionOutcome.Expired(detail));
       }
       default -> {
         client.giveUp(entry.signature, "UNKNOWN: " + detail);

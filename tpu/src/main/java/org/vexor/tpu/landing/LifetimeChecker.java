@@ -37,6 +37,7 @@ final class LifetimeChecker {
     private long dueNs;
     private long backoffNs = MIN_BACKOFF_NS;
     private long horizonSlot = Long.MAX_VALUE;
+    private boolean isFailing;
 
     CheckState(long dueNs) {
       this.dueNs = dueNs;
@@ -45,6 +46,11 @@ final class LifetimeChecker {
 
   LifetimeChecker(ClusterRpc rpc) {
     this.rpc = rpc;
+  }
+
+  /// Whether the latest check of a lifetime that is still in use has failed.
+  boolean isFailing() {
+    return checks.values().stream().anyMatch(check -> check.isFailing);
   }
 
   /// Checks the lifetimes that are due, the longest overdue first. Discards the state of lifetimes
@@ -70,7 +76,9 @@ final class LifetimeChecker {
         dueChecks.subList(0, Math.min(dueChecks.size(), MAX_REQUESTS))) {
       CheckState check = entry.getValue();
       check.dueNs = nowNs + MIN_BACKOFF_NS;
+      check.isFailing = true;
       ClusterRpc.Validity validity = entry.getKey().validity(rpc);
+      check.isFailing = false;
       if (validity.isValid()) {
         check.horizonSlot = Math.min(check.horizonSlot, validity.slot() + FORK_MARGIN_SLOTS);
         check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);

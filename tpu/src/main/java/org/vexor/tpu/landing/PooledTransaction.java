@@ -64,6 +64,9 @@ final class PooledTransaction {
 
   long submittedNs;
 
+  /// When the transaction was last known to have blocks left.
+  long lastValidNs;
+
   /// An upper bound of the last block height at which the transaction is resent, or [#UNKNOWN].
   private long lastBlockHeight = UNKNOWN;
 
@@ -128,6 +131,7 @@ final class PooledTransaction {
   /// Records a first or repeated submission. Each restarts the 150 blocks of a durable nonce.
   void onSubmitted(SendRequest request, long slot, long nowNs) {
     submittedNs = nowNs;
+    lastValidNs = nowNs;
     expectedLastSlot = request.lastValidSlot();
     // Differs from `nowNs`, so that a poll at this same instant includes the transaction.
     lastPolledNs = nowNs - 1;

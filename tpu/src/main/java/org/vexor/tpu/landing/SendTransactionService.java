@@ -379,9 +379,7 @@ public final class SendTransactionService implements AutoCloseable {
   }
 
   boolean expire(Signature signature) {
-    boolean wasPending =
-        pool.end(signature, EndReason.EXPIRED, "reported by the caller")
-            || client.expire(signature);
+    boolean wasPending = isTracked(signature) ? pool.expire(signature) : client.expire(signature);
     outcomes.deliver();
     return wasPending;
   }

@@ -72,6 +72,9 @@ final class StatusPoller {
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
+    if (!lifetimeChecker.isFailing()) {
+      pool.onResponse(nowNs);
+    }
   }
 
   private void pollStatuses(long nowNs) throws RpcException {
@@ -121,6 +124,7 @@ final class StatusPoller {
       List<Signature> signatures =
           candidates.stream().map(transaction -> transaction.signature).toList();
       String lookupDescription = "the RPC node found it in no block";
+      EndReason reason = EndReason.EXPIRED;
       ClusterRpc.Statuses response;
       try {
         response = statusCache.get(signatures, true);
@@ -130,6 +134,7 @@ final class StatusPoller {
         }
         lookupDescription =
             "the RPC node has no transaction history, and found it in no recent block";
+        reason = EndReason.NO_HISTORY;
         response = statusCache.get(signatures, false);
       }
       pool.onStatuses(signatures, response, nowNs);
@@ -143,7 +148,11 @@ final class StatusPoller {
       int expiredCount = 0;
       for (PooledTransaction transaction : notFound) {
         expiredCount +=
-            pool.expire(transaction, Math.min(finalizedSlot, response.slot()), lookupDescription)
+            pool.expire(
+                    transaction,
+                    Math.min(finalizedSlot, response.slot()),
+                    reason,
+                    lookupDescription)
                 ? 1
                 : 0;
       }

@@ -33,7 +33,8 @@ final class TransactionPool {
   private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
 
   /// The age at which the outcome of any transaction with a limited number of blocks is unknown,
-  /// for example because the cluster has halted.
+  /// for example because the cluster has halted. Also how long a transaction is kept after its last
+  /// block.
   private static final long OUTCOME_TIMEOUT_NS = Duration.ofMinutes(30).toNanos();
 
   /// The age at which a transaction is removed, even if it could still land.
@@ -65,8 +66,8 @@ final class TransactionPool {
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
-  /// When the RPC node last returned statuses or, without one, a block arrived; or when the pool
-  /// last ceased to be empty.
+  /// When the RPC node last answered all requests or, without one, a block arrived; or when the
+  /// pool last ceased to be empty.
   private long lastResponseNs;
 
   private long confirmedHeight;
@@ -149,11 +150,11 @@ final class TransactionPool {
     lifecycle.end(entry, reason, detail);
   }
 
-  /// Ends a tracked transaction; returns false if there is none with this signature.
-  synchronized boolean end(Signature signature, EndReason reason, String detail) {
-    Optional<PooledTransaction> entry = Optional.ofNullable(entries.get(signature));
-    entry.ifPresent(found -> end(found, reason, detail));
-    return entry.isPresent();
+  /// Ends a transaction that the caller knows to have expired, unless it is in a block.
+  synchronized boolean expire(Signature signature) {
+    PooledTransaction entry = entries.get(signature);
+    return entry != null
+        && expire(entry, Long.MAX_VALUE, EndReason.EXPIRED, "reported by the caller");
   }
 
   synchronized void close() {
@@ -201,7 +202,7 @@ final class TransactionPool {
     long earliestSlot = estimate.map(SlotEstimate::earliest).orElse(0L);
     ChainView chain = blocks.chain();
     for (PooledTransaction entry : List.copyOf(entries.values())) {
-      if (entry.inclusion.filter(block -> isDropped(block.slot(), chain)).isPresent()) {
+      while (entry.inclusion.filter(block -> isDropped(block.slot(), chain)).isPresent()) {
         dropInclusion(entry);
       }
       if (!endIfFinished(entry, chain, nowNs)) {
@@ -232,7 +233,7 @@ final class TransactionPool {
   private boolean endIfFinished(PooledTransaction entry, ChainView chain, long nowNs) {
     boolean isIncluded = entry.inclusion.isPresent();
     long blocksLeft = entry.blocksLeft(chain, confirmedHeight);
-    long ageNs = nowNs - entry.submittedNs;
+    entry.lastValidNs = entry.hasBlocksLeft(chain, confirmedHeight) ? nowNs : entry.lastValidNs;
     if (evidence == Evidence.BLOCKS
         && isIncluded
         && chain.isSettled(entry.inclusion.get().slot())) {
@@ -246,7 +247,8 @@ final class TransactionPool {
           "not resent after 150 blocks; it can land until its nonce is advanced");
     } else if (blocksLeft < -LINGER_BLOCKS && evidence == Evidence.BLOCKS) {
       end(entry, EndReason.RETRIES_EXHAUSTED, "its blockhash expired, and no settled block has it");
-    } else if (ageNs > (blocksLeft < 0 ? OUTCOME_TIMEOUT_NS : MAX_AGE.toNanos())) {
+    } else if (nowNs - entry.lastValidNs > OUTCOME_TIMEOUT_NS
+        || nowNs - entry.submittedNs > MAX_AGE.toNanos()) {
       end(
           entry,
           EndReason.TIMED_OUT,
@@ -269,6 +271,10 @@ final class TransactionPool {
             && entry.blocksLeft(chain, confirmedHeight) != PooledTransaction.UNKNOWN
         ? Optional.of("timed out: the RPC node reported neither finality nor expiry")
         : Optional.empty();
+  }
+
+  synchronized void onResponse(long nowNs) {
+    lastResponseNs = nowNs;
   }
 
   /// Returns the next batch of signatures whose status is due, and marks them as polled at `nowNs`.
@@ -294,7 +300,6 @@ final class TransactionPool {
   /// the node has passed its slot and has no status for the transaction.
   synchronized void onStatuses(
       List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
-    lastResponseNs = nowNs;
     for (int i = 0; i < signatures.size(); i++) {
       PooledTransaction entry = entries.get(signatures.get(i));
       Optional<SignatureStatus> status = statuses.each().get(i);
@@ -380,13 +385,14 @@ final class TransactionPool {
   /// @param contextSlot the slot up to which the node has searched the finalized chain
   /// @param lookup describes the failed lookup, for the history
   /// @return whether the transaction was reported
-  synchronized boolean expire(PooledTransaction entry, long contextSlot, String lookup) {
+  synchronized boolean expire(
+      PooledTransaction entry, long contextSlot, EndReason reason, String lookup) {
     if (contextSlot < entry.expiredAtSlot
         || entry.inclusion.isPresent()
         || !entry.equals(entries.get(entry.signature))) {
       return false;
     }
-    end(entry, EndReason.EXPIRED, entry.lifetime.expiryReason() + "; " + lookup);
+    end(entry, reason, entry.lifetime.expiryReason() + "; " + lookup);
     return true;
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Signature;
+import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.history.TransactionOutcome.Expired;
 import org.vexor.tpu.history.TransactionOutcome.Failed;
@@ -247,7 +248,49 @@ final class OutcomeTest extends SendTransactionFixture {
     CompletableFuture<TransactionOutcome> outcome = service.outcome(signature);
     advanceSlots(40);
     assertInstanceOf(Unknown.class, outcome.getNow(null));
-    assertEquals(outcome.getNow(null), story(signature).outcome());
+    assertEquals(Stage.ENDED, story(signature).stage());
+    assertEquals(Map.of(EndReason.NO_HISTORY, 1L), endings());
+  }
+
+  @Test
+  void requestsThatKeepFailingEndTheWaitLikeAnOutage() {
+    SendRequest request = newNonceRequest();
+    Signature signature = submit(SendRequest.of(request.signature(), request.transaction(), slot));
+    isNonceUsed = true;
+    rpcHasHistory = false;
+    historyErrorCode = -32603;
+    advanceSlots(250);
+    assertNull(outcome(signature));
+    advanceSlots(50);
+    assertInstanceOf(Unknown.class, outcome(signature));
+    stall(Duration.ofMinutes(30));
+    assertEquals(Map.of(EndReason.TIMED_OUT, 1L), endings());
+  }
+
+  @Test
+  void aLongStallDoesNotShortenTheWaitForFinality() {
+    Signature signature = submit(newRequest());
+    stall(Duration.ofHours(1));
+    finalityLagSlots = 32;
+    advanceBlocks(186);
+    recentStatuses.put(signature, status(slot - 40, "finalized"));
+    advanceSlots(1);
+    assertEquals(Map.of(EndReason.SUCCEEDED, 1L), endings());
+  }
+
+  @Test
+  void theCallerCannotExpireAnIncludedTransaction() {
+    Signature signature = submit(newRequest());
+    service.onBlock(slot, List.of(signature));
+    assertFalse(service.expire(signature));
+    assertNull(outcome(signature));
+  }
+
+  @Test
+  void aDuplicateThatLeftTheHistoryIsNotRejected() {
+    Signature signature = newRequest().signature();
+    assertTrue(service.history().refused(signature, Submission.DUPLICATE.name()));
+    assertInstanceOf(Unknown.class, outcome(signature));
   }
 
   @Test

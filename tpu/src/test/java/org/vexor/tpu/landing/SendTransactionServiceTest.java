@@ -183,7 +183,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     Signature signature = submit(newRequest());
     advanceSlots(40);
     assertEquals(
-        "EXPIRED: its blockhash expired; the RPC node has no transaction history, and found it in"
+        "UNKNOWN: its blockhash expired; the RPC node has no transaction history, and found it in"
             + " no recent block; its fee payer "
             + PAYER
             + " has no lamports",

@@ -53,6 +53,19 @@ final class WithoutRpcTest extends SendTransactionFixture {
   }
 
   @Test
+  void aTransactionOnTwoDroppedForksIsStillPending() {
+    Signature signature = submit(newRequest());
+    long parentSlot = slot - 1;
+    for (int fork = 0; fork < 3; fork++) {
+      service.onBlock(slot, parentSlot, fork < 2 ? List.of(signature) : List.of());
+      advanceSlots(fork < 2 ? 1 : 0);
+    }
+    advanceBlocks(10);
+    assertEquals(2, story(signature).dropped().size());
+    assertEquals(Map.of(), endings());
+  }
+
+  @Test
   void aTransactionOnBothForksEndsInTheWinningOne() {
     Signature signature = submit(newRequest());
     service.onBlock(slot, slot - 1, List.of(signature));
