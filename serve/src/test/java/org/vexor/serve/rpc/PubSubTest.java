@@ -42,7 +42,7 @@ final class PubSubTest {
             request(1, ROOT, "[".repeat(32) + "]".repeat(32)),
             "[]",
             "",
-            batch(Collections.nCopies(101, request(1, ROOT, "[]"))));
+            "[0," + String.join(",", Collections.nCopies(100, request(1, ROOT, "[]"))) + "]");
     messages.forEach(client::sendText);
     assertEquals(messages.stream().map(PubSubFixture::json).toList(), proxy.otherRequests);
     assertEquals(Collections.nCopies(messages.size(), "response"), client.take());
@@ -115,6 +115,8 @@ final class PubSubTest {
     assertEquals(
         List.of(error(-32602, "Invalid subscription id.")),
         proxy.client().call("rootUnsubscribe", "[1]"));
+    assertEquals(
+        List.of(error(-32602, "Invalid subscription id.")), client.call("rootUnsubscribe", "[0]"));
     assertEquals(1, proxy.node.subscriptionCount());
   }
 
@@ -124,6 +126,7 @@ final class PubSubTest {
     assertEquals(1, client.call(ROOT, "[]").size());
     assertEquals(List.of(), client.call(ROOT, "[]"));
     assertEquals(1, client.call("slotSubscribe", "[]").size());
+    assertEquals(List.of(), client.call(ROOT, "[]"));
     assertEquals(1, client.subscribe("signatureSubscribe", "['" + signature(1) + "']"));
     proxy.open();
     proxy.advance(Duration.ofMillis(999));
@@ -131,7 +134,7 @@ final class PubSubTest {
     assertEquals(List.of(), client.take());
     proxy.advance(Duration.ofMillis(1));
     proxy.flush();
-    assertEquals(List.of(result(2)), client.take());
+    assertEquals(List.of(result(2), result(2)), client.take());
     assertEquals(2, client.subscribe(ROOT, "[]"));
   }
 

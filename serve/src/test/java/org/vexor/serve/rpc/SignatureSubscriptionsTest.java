@@ -150,6 +150,18 @@ final class SignatureSubscriptionsTest {
   }
 
   @Test
+  void aTopicOfAnInterruptedWalletIsGrantedToOthersOnlyOnceItIsRenewed() {
+    wallet.subscribe("accountSubscribe", "['A']");
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.fail(true);
+    Client other = proxy.client();
+    assertEquals(List.of(), other.call("accountSubscribe", "['A']"));
+    proxy.open();
+    proxy.publish("account", "7");
+    assertEquals(List.of(result(3), notification("account", "7", 3)), other.take());
+  }
+
+  @Test
   void anInterruptedWalletIsClosedWhenItStopsWaiting() {
     wallet.subscribe("accountSubscribe", "['A']");
     wallet.subscribe(SUBSCRIBE, params(1, ""));

@@ -182,6 +182,7 @@ final class UpstreamFeedTest {
   void closesTheClientsThatMayHaveMissedNotifications() {
     first.subscribe(ACCOUNT, PLAIN);
     first.subscribe("rootSubscribe", "[]");
+    first.start("slotSubscribe", "[]");
     proxy.fail(true);
     assertEquals(List.of(INTERRUPTED), first.take());
     assertEquals(List.of(), first.call(ACCOUNT, PLAIN));
