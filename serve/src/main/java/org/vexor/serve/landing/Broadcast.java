@@ -50,8 +50,9 @@ public final class Broadcast implements AutoCloseable {
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
 
-  /// How far the range is extended to reach a leader that the filter allows.
-  private static final int MAX_SLOTS_AHEAD = 1_024;
+  /// How far the range is extended to reach a leader that the filter allows: about the lifetime of
+  /// a blockhash, within the slots in which [#tracker] finds shared addresses.
+  private static final int MAX_SLOTS_AHEAD = 160;
 
   /// Discovery of the voters ends when no new one has appeared for this long. A short time suffices
   /// because every voter votes in every slot.

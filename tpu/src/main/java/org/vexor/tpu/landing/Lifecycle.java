@@ -8,6 +8,7 @@ import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
@@ -49,8 +50,16 @@ final class Lifecycle {
   /// Sends a transaction that the pool will track.
   Submission begin(SendRequest request) {
     boolean _ = sender.cancel(request.signature()); // an earlier copy that is being sent once
+    // An earlier submission may have timed out in a block whose fork was dropped since.
+    if (history.find(request.signature()).filter(Lifecycle::isInUnconfirmedBlock).isPresent()) {
+      history.dropped(request.signature(), "submitted again");
+    }
     history.forgetIfEnded(request.signature());
     return counted(client.submit(withoutSlotLimit(request)));
+  }
+
+  private static boolean isInUnconfirmedBlock(TransactionStory story) {
+    return story.seen().isPresent() && story.outcome() instanceof TransactionOutcome.Unknown;
   }
 
   /// Sends a transaction that the pool will not track.

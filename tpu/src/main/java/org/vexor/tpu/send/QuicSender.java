@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.random.RandomGenerator;
 import org.vexor.quic.KeepAlive;
@@ -24,6 +26,10 @@ public final class QuicSender implements TransactionSender {
   /// maintaining their connections.
   private static final int IDLE_SCAN_TICKS = 10;
 
+  /// How long a transaction that is sent only once may be held back. No blockhash lasts as long at
+  /// a normal pace.
+  private static final Duration MAX_ONE_SHOT_HOLD = Duration.ofMinutes(10);
+
   private final SenderOptions options;
   private final LeaderSource leaders;
   private final Timer timer;
@@ -36,6 +42,9 @@ public final class QuicSender implements TransactionSender {
 
   /// The transactions whose next round is held back while [LeaderSource#isWaiting].
   private final Queue<PendingTransaction> held = new ConcurrentLinkedQueue<>();
+
+  /// The transactions whose extra attempts are held back likewise.
+  private final Set<PendingTransaction> heldExtras = ConcurrentHashMap.newKeySet();
 
   /// The number of ticks so far. Accessed only by [#tick], which never runs concurrently.
   private int tickCount;
@@ -166,9 +175,15 @@ public final class QuicSender implements TransactionSender {
       onResendDue(nextResend.pending(), nowNs);
       nextResend = resends.peek();
     }
-    if (!held.isEmpty()) {
+    if (!held.isEmpty() || !heldExtras.isEmpty()) {
       List<TpuTarget> targets = leaders.isWaiting() ? List.of() : leaders.leaders();
       held.removeIf(pending -> release(pending, targets, nowNs));
+      heldExtras.removeIf(
+          pending -> {
+            boolean isWanted = !pending.isEndedOrPaused();
+            startAttempts(pending, isWanted ? targets : List.of(), nowNs);
+            return !isWanted || !targets.isEmpty();
+          });
     }
     tickCount++;
     boolean isScanDue = tickCount % IDLE_SCAN_TICKS == 0;
@@ -211,7 +226,9 @@ public final class QuicSender implements TransactionSender {
 
   /// Ends a transaction if it has timed out. Returns whether it has ended, for whatever reason.
   private boolean endIfTimedOut(PendingTransaction pending, long nowNs) {
-    if (nowNs - pending.submittedNs() >= options.giveUpAfter().toNanos()) {
+    long ageNs = nowNs - pending.submittedNs();
+    if (ageNs >= options.giveUpAfter().toNanos()
+        || (pending.isOneShot() && ageNs >= MAX_ONE_SHOT_HOLD.toNanos())) {
       boolean _ = pendingTable.end(pending, Ending.TIMED_OUT);
     }
     return pending.hasEnded();
@@ -236,8 +253,7 @@ public final class QuicSender implements TransactionSender {
         transaction -> {
           transaction.setPaused(false);
           if (transaction.takeRetry()) {
-            startAttempts(
-                transaction, currentLeadersOr(transaction.request().targets()), timer.nowNs());
+            sendExtra(transaction);
           }
         });
     return pending.isPresent();
@@ -247,11 +263,17 @@ public final class QuicSender implements TransactionSender {
   public boolean again(Signature signature) {
     Optional<PendingTransaction> pending =
         pendingTable.find(signature).filter(transaction -> !transaction.isEndedOrPaused());
-    pending.ifPresent(
-        transaction ->
-            startAttempts(
-                transaction, currentLeadersOr(transaction.request().targets()), timer.nowNs()));
+    pending.ifPresent(this::sendExtra);
     return pending.isPresent();
+  }
+
+  /// Starts attempts between two rounds, or holds them back like a round.
+  private void sendExtra(PendingTransaction pending) {
+    if (leaders.isWaiting()) {
+      heldExtras.add(pending);
+    } else {
+      startAttempts(pending, currentLeadersOr(pending.request().targets()), timer.nowNs());
+    }
   }
 
   @Override

@@ -83,6 +83,22 @@ final class OutcomeTest extends SendTransactionFixture {
   }
 
   @Test
+  void aResubmissionForgetsTheErrorOfABlockThatWasNeverConfirmed() throws Exception {
+    SendRequest request = newRequest();
+    Signature signature = submit(request);
+    recentStatuses.put(signature, Map.of("slot", slot, "err", JSON.readTree(EXECUTION_ERROR)));
+    advanceSlots(1);
+    isRpcDown = true;
+    advanceBlocks(200);
+    stall(Duration.ofMinutes(31));
+    isRpcDown = false;
+    recentStatuses.put(signature, status(1_004, "finalized"));
+    submit(SendRequest.of(signature, request.transaction(), SendRequest.NO_LIMIT));
+    advanceSlots(1);
+    assertEquals(new Succeeded(1_004, "finalized"), story(signature).outcome());
+  }
+
+  @Test
   void aRefusalIsRejected() {
     SendRequest request = newRequest();
     Signature signature = request.signature();

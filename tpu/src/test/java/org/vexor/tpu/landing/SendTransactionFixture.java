@@ -60,6 +60,8 @@ import org.vexor.tpu.send.TransactionSender;
 abstract class SendTransactionFixture {
   static final JsonMapper JSON = new JsonMapper();
   static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
+  private static final InetSocketAddress OTHER_ADDRESS =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 2);
   static final int POOL_SIZE = 400;
   static final Pubkey PAYER = Pubkey.of(new byte[Pubkey.LENGTH]);
   static final String EXECUTION_ERROR = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
@@ -119,11 +121,14 @@ abstract class SendTransactionFixture {
         new SendTransactionService.Cluster(
             rpc,
             clock,
-            _ -> Optional.of(PAYER),
+            leaderSlot -> Optional.of(leaderOf(leaderSlot)),
             leader ->
                 Optional.of(
                     new LeaderContact(
-                        leader, Optional.of(address), Optional.empty(), Optional.empty())),
+                        leader,
+                        Optional.of(leader.equals(PAYER) ? address : OTHER_ADDRESS),
+                        Optional.empty(),
+                        Optional.empty())),
             () -> nowNs,
             evidence == TransactionPool.Evidence.RPC_AND_BLOCKS);
     service =
@@ -139,6 +144,10 @@ abstract class SendTransactionFixture {
             : new SendTransactionService(
                 cluster, this::startSender, rules, this::onStep, POOL_SIZE);
     advanceSlots(1);
+  }
+
+  Pubkey leaderOf(long leaderSlot) {
+    return PAYER;
   }
 
   private TransactionSender startSender(
