@@ -15,6 +15,7 @@ final class SystemProgramProcessor {
   private static final int ASSIGN = 1;
   private static final int TRANSFER = 2;
   private static final int ALLOCATE = 8;
+  private static final int LAST_TAG = 13; // CreateAccountAllowPrefund
 
   private static final int ALREADY_IN_USE = 0;
   private static final int NEGATIVE_LAMPORTS = 1;
@@ -28,8 +29,12 @@ final class SystemProgramProcessor {
       throws InstructionFailure {
     ByteBuffer data = ByteBuffer.wrap(instruction.data().bytes()).order(ByteOrder.LITTLE_ENDIAN);
     try {
-      Pubkey first = context.key(instruction, 0);
+      // As in Agave, an unknown instruction is reported before a missing account.
       int tag = data.getInt();
+      if (tag < 0 || tag > LAST_TAG) {
+        throw invalidData();
+      }
+      Pubkey first = context.key(instruction, 0);
       switch (tag) {
         case CREATE_ACCOUNT -> {
           Pubkey created = context.key(instruction, 1);

@@ -104,17 +104,21 @@ public final class TransactionDecoder {
   private static void sanitize(TransactionView view) throws RpcParams.Invalid {
     TransactionRefusal refusal = view.sanitize();
     String sanitizeFailure = message(JSON.textNode("SanitizeFailure"));
-    if (view.version() == 1) {
-      if (view.accountCount() > MAX_V1_ACCOUNTS) {
-        throw new RpcParams.Unrecognized(sanitizeFailure);
-      }
-    } else if (refusal == TransactionRefusal.DUPLICATE_ACCOUNT) {
+    if (view.version() == 1 && view.accountCount() > MAX_V1_ACCOUNTS) {
+      throw new RpcParams.Unrecognized(sanitizeFailure);
+    }
+    if (refusal == TransactionRefusal.DUPLICATE_ACCOUNT) {
       throw new RpcParams.Invalid(message(JSON.textNode("AccountLoadedTwice")));
-    } else if (refusal == TransactionRefusal.NONE) {
-      checkComputeBudget(view);
+    }
+    if (refusal == TransactionRefusal.CONFIG_MASK) {
+      // A later version of Agave may know more bits.
+      throw new RpcParams.Unrecognized("failed to deserialize " + TYPE + ": " + refusal);
     }
     if (refusal != TransactionRefusal.NONE) {
       throw new RpcParams.Invalid(sanitizeFailure);
+    }
+    if (view.version() != 1) {
+      checkComputeBudget(view);
     }
   }
 

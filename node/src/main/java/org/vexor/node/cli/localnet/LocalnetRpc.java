@@ -47,9 +47,11 @@ public final class LocalnetRpc implements RpcMethods {
 
   @Override
   public RpcOutcome call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
-    return method.equals("sendTransaction")
-        ? sendTransaction.send(params)
-        : new RpcOutcome.Result(result(method, params));
+    if (!method.equals("sendTransaction")) {
+      return new RpcOutcome.Result(result(method, params));
+    }
+    var _ = TransactionMethods.decode(params); // also if preflight is skipped
+    return sendTransaction.send(params);
   }
 
   @Override

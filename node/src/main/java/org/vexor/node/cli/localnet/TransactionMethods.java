@@ -16,6 +16,7 @@ import org.vexor.serve.rpc.ErrorJson;
 import org.vexor.serve.rpc.RpcParams;
 import org.vexor.serve.rpc.SendTransactionMethod;
 import org.vexor.serve.rpc.TransactionDecoder;
+import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
@@ -98,7 +99,7 @@ record TransactionMethods(Localnet localnet) {
     if (verifies && replacesBlockhash) {
       throw new RpcParams.Invalid("sigVerify may not be used with replaceRecentBlockhash");
     }
-    TransactionView view = TransactionDecoder.decode(params);
+    TransactionView view = decode(params);
     Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
     ObjectNode value;
     if (verifies && !SendTransactionMethod.hasValidSignatures(view)) {
@@ -119,6 +120,18 @@ record TransactionMethods(Localnet localnet) {
     return context.wrap(value);
   }
 
+  /// Decodes the transaction of a call. A localnet has no address lookup tables, so it rejects a
+  /// transaction that uses one.
+  static TransactionView decode(RpcParams params) throws RpcParams.Invalid {
+    TransactionView view = TransactionDecoder.decode(params);
+    if (view.lookupCount() > 0) {
+      throw new RpcParams.Invalid(
+          "invalid transaction: "
+              + TransactionErrorText.of(JSON.textNode("AddressLookupTableNotFound")));
+    }
+    return view;
+  }
+
   private ObjectNode execute(TransactionView view, RpcContext context) {
     ObjectNode value = SendTransactionMethod.unexecuted("");
     ArrayNode logs = value.putArray("logs");
@@ -129,7 +142,9 @@ record TransactionMethods(Localnet localnet) {
             .orElseGet(() -> new Outcome(true, Optional.empty()));
     ErrorJson.put(value, outcome.error());
     if (outcome.isCharged()) {
-      value.put("unitsConsumed", COMPUTE_UNITS_PER_INSTRUCTION * view.instructionCount());
+      // Nothing is logged if a program is missing, because no instruction runs then.
+      int instructions = logs.isEmpty() ? 0 : view.instructionCount();
+      value.put("unitsConsumed", COMPUTE_UNITS_PER_INSTRUCTION * instructions);
       value.put("fee", Bank.LAMPORTS_PER_SIGNATURE * view.signatureCount());
     }
     return value;
