@@ -44,8 +44,9 @@ def with_budget(*data):
 
 
 def sized(version, size):
-    overhead = 182 if version == 1 else 0
-    return dict(version=version, payer=UNFUNDED, instructions=[(2, b"", bytes(size - (overhead + 32 if overhead else 202 + 2 * (version == 0))))])
+    """A transaction of this many bytes."""
+    overhead = {"legacy": 202, 0: 204, 1: 214}[version]
+    return dict(version=version, payer=UNFUNDED, instructions=[(2, b"", bytes(size - overhead))])
 
 
 def transactions():
@@ -96,7 +97,7 @@ def send_transaction():
     yield case("a recipient below the rent minimum", in_base64(payer=IDLE, lamports=1, accounts=[address("new"), SYSTEM]))
     yield case("invalid instruction data", in_base64(payer=IDLE, instructions=[(2, b"", b"\xff" * 4)]))
     yield case("an unknown program", in_base64(payer=IDLE, lamports=1, accounts=[RECIPIENT, address("program")]))
-    yield case("already processed", lambda cluster: [b64(cluster.landed), {"encoding": "base64"}])
+    yield case("already processed", lambda cluster: [b64(cluster.finalized_transfer()[0]), {"encoding": "base64"}])
     lookup = dict(version=0, lookups=[(address("table"), b"\0")])
     yield case("an unknown lookup table", in_base64(**lookup))
     yield case("an unknown lookup table, without preflight", in_base64({"skipPreflight": True}, **lookup), proxy_differs=LOOKUP_ERROR)
@@ -147,7 +148,7 @@ def other_methods():
         yield from cases(method, [*required], [*required, {}, 1], *([*required, each] for each in CONTEXTS), *([[]] if required else []), **attributes)
 
     def blockhash(cluster): return b58(cluster.blockhash())
-    def landed(cluster): return [cluster.landed_signature]
+    def landed(cluster): return [cluster.finalized_transfer()[1]]
     def fee_message(cluster): return b64(signed(cluster)[65:])
     def transfer_in_base58(cluster): return b58(signed(cluster, payer=IDLE, lamports=SOL // 2))
     def forged_in_base58(cluster): return b58(signed(cluster, payer=IDLE, lamports=SOL // 2, forged=True))
@@ -157,8 +158,10 @@ def other_methods():
     for method in "getHealth", "getIdentity", "getClusterNodes":
         yield from cases(method, [], forwarded=False, exact=method == "getHealth")
         yield from cases(method, [{}], [1])
-    for method in "getEpochSchedule", "getGenesisHash", "getVersion", "getAgGenesisCert", "noSuchMethod", "slotSubscribe":
+    for method in "getEpochSchedule", "getGenesisHash", "getVersion", "noSuchMethod", "slotSubscribe":
         yield from cases(method, [], [1])
+    yield from cases("getAgGenesisCert", [], localnet_differs="its genesis certificate has no signers")
+    yield from cases("getAgGenesisCert", [1])
     for method in "getSlot", "getBlockHeight", "getLatestBlockhash", "getEpochInfo", "getSlotLeader":
         yield from with_contexts(method)
     yield from with_contexts("isBlockhashValid", blockhash, exact=True)

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -20,6 +21,27 @@ import org.jspecify.annotations.Nullable;
 /// slot.
 public final class StubRpc implements AutoCloseable {
   public static final int SLOTS = 64;
+
+  /// The methods that the stub has, with the name that Agave's recorded responses have for the rank
+  /// map. A test compares each with those responses.
+  public static final Set<String> METHODS =
+      Set.of(
+          "getRankMap",
+          "getHealth",
+          "getGenesisHash",
+          "getEpochSchedule",
+          "getSlot",
+          "getBlockHeight",
+          "getSlotLeaders",
+          "getLeaderSchedule",
+          "getVoteAccounts",
+          "getClusterNodes",
+          "isBlockhashValid",
+          "getSignatureStatuses",
+          "simulateTransaction",
+          "getBalance",
+          "getMultipleAccounts",
+          "getAgGenesisCert");
 
   private final HttpServer server;
 

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -24,10 +27,12 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcResponse;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.rpc.RecordedExchange;
 
 /// Tests the RPC methods that SDKs and `vexor run --rpc` call on a localnet.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -129,6 +134,48 @@ final class LocalnetRpcTest {
     assertTrue(error.said().startsWith("invalid base58 encoding"), error.toString());
   }
 
+  /// Replays the recorded calls whose outcome does not depend on the cluster's state.
+  @Test
+  void acceptsAndRefusesTheSameParametersAsAgave() throws IOException {
+    cluster.awaitBlock();
+    int refusals = 0;
+    for (RecordedExchange agave : RecordedExchange.all()) {
+      JsonNode error = agave.response().path("error");
+      int expected = error.path("code").asInt();
+      boolean dependsOnState =
+          agave.name().contains("own_identity")
+              || (agave.method().equals("sendTransaction") && expected != -32602);
+      if (dependsOnState || agave.localnetDiffers()) {
+        continue;
+      }
+      int actual = 0;
+      try {
+        if (client.forward(agave.method(), agave.params(), IntNode.valueOf(1))
+            instanceof RpcResponse.Streamed(InputStream body)) {
+          body.close();
+        }
+      } catch (RpcException e) {
+        actual = e.code();
+        refusals++;
+      }
+      assertEquals(expected, actual, agave::toString);
+    }
+    assertTrue(refusals > 0);
+  }
+
+  @Test
+  void countsTheTransactionsOfTheChain() throws RpcException {
+    cluster.awaitBlock();
+    Map<String, String> processed = Map.of("commitment", "processed");
+    long before = client.call("getEpochInfo", processed).path("transactionCount").asLong(-1);
+    JsonNode airdrop =
+        client.call(
+            "requestAirdrop", Keypair.generate().publicKey().toString(), ONE_SOL_IN_LAMPORTS);
+    cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
+    assertTrue(client.call("getEpochInfo", processed).path("transactionCount").asLong(-1) > before);
+    assertEquals(0, cluster.localnet().view().transactionCount(0));
+  }
+
   private long processedBalance(Pubkey key) throws RpcException {
     return client
         .call("getBalance", key.toString(), Map.of("commitment", "processed"))
@@ -146,6 +193,11 @@ final class LocalnetRpcTest {
             List.of(from));
     String base64 = Base64.getEncoder().encodeToString(transaction.toByteArray());
     return Signature.fromBase58(
-        client.call("sendTransaction", base64, Map.of("encoding", "base64")).asText());
+        client
+            .call(
+                "sendTransaction",
+                base64,
+                Map.of("encoding", "base64", "preflightCommitment", "processed"))
+            .asText());
   }
 }
