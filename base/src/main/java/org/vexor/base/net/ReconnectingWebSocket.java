@@ -17,7 +17,8 @@ import org.vexor.base.ExponentialBackoff;
 ///
 /// When a connection fails or a ping gets no response (RFC 6455 §5.5.2), the client connects at
 /// once to the most preferred server that has not failed in this round. When all have failed, it
-/// starts a new round after an exponential backoff. It does not leave a connection that works.
+/// starts a new round after an exponential backoff. It leaves a connection that works only if its
+/// server is withdrawn from the list.
 ///
 /// Thread-safe and non-blocking. The owner calls [#doWork] regularly, which supplies the time.
 public final class ReconnectingWebSocket implements AutoCloseable {
@@ -197,6 +198,9 @@ public final class ReconnectingWebSocket implements AutoCloseable {
       connection.fail("no response to a ping for " + options.pongTimeout().toSeconds() + " s");
     } else if (!isAwaitingPong && sincePingNs >= options.pingInterval().toNanos()) {
       ping(connection, nowNs);
+      if (servers.get().stream().noneMatch(next -> next.url().equals(connection.server().url()))) {
+        connection.fail("the server is no longer eligible; it may lag behind another one");
+      }
     }
     return 0;
   }

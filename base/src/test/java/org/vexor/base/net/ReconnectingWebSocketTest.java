@@ -119,6 +119,19 @@ final class ReconnectingWebSocketTest
   }
 
   @Test
+  void leavesAServerThatIsWithdrawn() {
+    connect();
+    servers = List.of(server("b"), server("a"));
+    advance(5_000);
+    attempts.getLast().pong();
+    assertEquals(1, attempts.size());
+    servers = List.of(server("b"));
+    advance(5_000);
+    connect();
+    assertEquals(new Status("b", Optional.empty()), client.status());
+  }
+
+  @Test
   void isUpOnlyOnceTheServerResponds() {
     assertEquals(1, client.doWork(nowNs));
     assertEquals(0, client.doWork(nowNs));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
@@ -23,7 +24,7 @@ final class PubSubClient {
   static final int MAX_TOTAL_SUBSCRIPTIONS = 20_000;
 
   /// The longest time that the close of an interrupted client waits for its signature
-  /// subscriptions. A blockhash is valid for about a minute.
+  /// subscriptions, if their statuses are known. A blockhash is valid for about a minute.
   static final Duration MAX_CLOSE_DELAY = Duration.ofSeconds(90);
 
   static final String INTERRUPTED =
@@ -33,11 +34,13 @@ final class PubSubClient {
   static final class Shared {
     final Scheduler scheduler;
     final Refusals refusals;
+    final BooleanSupplier mayOweConfirmation;
     final Counts counts = new Counts();
     long lastSubscriptionId;
     long interruptedClients;
 
-    Shared(Scheduler scheduler, Refusals refusals) {
+    Shared(Scheduler scheduler, Refusals refusals, BooleanSupplier mayOweConfirmation) {
+      this.mayOweConfirmation = mayOweConfirmation;
       this.scheduler = scheduler;
       this.refusals = refusals;
     }
@@ -137,10 +140,22 @@ final class PubSubClient {
   /// So the close waits until the signature subscriptions, which miss nothing, have been notified.
   private void interrupt() {
     if (cancelCloseTimer.isEmpty()) {
-      cancelCloseTimer =
-          Optional.of(shared.scheduler.schedule(MAX_CLOSE_DELAY, this::closeAsInterrupted));
+      scheduleClose(MAX_CLOSE_DELAY);
       closeIfInterrupted();
     }
+  }
+
+  /// The close is postponed while the [ExpiryGuard] is active, because it would lift that guard.
+  private void scheduleClose(Duration delay) {
+    Runnable onDue =
+        () -> {
+          if (!isClosed && counts.signatures > 0 && shared.mayOweConfirmation.getAsBoolean()) {
+            scheduleClose(Duration.ofSeconds(1));
+          } else {
+            closeAsInterrupted();
+          }
+        };
+    cancelCloseTimer = Optional.of(shared.scheduler.schedule(delay, onDue));
   }
 
   private void closeIfInterrupted() {

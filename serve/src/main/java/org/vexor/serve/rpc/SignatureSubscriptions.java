@@ -19,6 +19,13 @@ final class SignatureSubscriptions {
   /// If there are more subscriptions, successive polls take them in round-robin order.
   static final int MAX_PER_POLL = 2_048;
 
+  /// The limit of one `getSignatureStatuses` call. While the upstream node has all subscriptions, a
+  /// poll is one call, so that they cannot use up that node's rate limit.
+  static final int MAX_PER_CALL = 256;
+
+  /// A search of the history is slow, and delays the polls.
+  private static final int MAX_HISTORY_SEARCHES = 3;
+
   private final Optional<UpstreamFeed> feed;
 
   /// With the next one to poll first.
@@ -41,10 +48,15 @@ final class SignatureSubscriptions {
     }
     subscription.onEnd(watch::release);
     subscription.onGranted(params);
-    watch.onPolled(status);
+    watch.onStatus(status);
     if (subscription.isOpen()) {
-      feed.ifPresent(upstream -> upstream.subscribe(subscription.topic(), watch));
+      watch.forward();
     }
+  }
+
+  /// Forwards the subscriptions that were refused while there was no connection.
+  void onUpstreamOpen() {
+    watches.stream().filter(watch -> watch.isRefused).toList().forEach(Watch::forward);
   }
 
   void onReceived(long slot, List<Signature> signatures) {
@@ -62,7 +74,8 @@ final class SignatureSubscriptions {
   }
 
   List<Watch> nextToPoll() {
-    List<Watch> next = watches.stream().limit(MAX_PER_POLL).toList();
+    int limit = watches.stream().allMatch(watch -> watch.isForwarded) ? MAX_PER_CALL : MAX_PER_POLL;
+    List<Watch> next = watches.stream().limit(limit).toList();
     next.forEach(watches::addLast);
     return next;
   }
@@ -71,9 +84,25 @@ final class SignatureSubscriptions {
     watches.forEach(watch -> watch.hasMissedPoll = true);
   }
 
+  /// Reports that polls have failed for so long that a status may have left the node's cache.
+  void onLongGap() {
+    watches.stream()
+        .filter(watch -> !watch.isForwarded)
+        .forEach(watch -> watch.searchesLeft = MAX_HISTORY_SEARCHES);
+  }
+
+  /// Returns the subscriptions to look up in the history, and counts the attempt.
+  List<Watch> nextToSearch() {
+    List<Watch> next =
+        watches.stream().filter(watch -> watch.searchesLeft > 0).limit(MAX_PER_CALL).toList();
+    next.forEach(watch -> watch.searchesLeft--);
+    return next;
+  }
+
   /// Whether a transaction may have been confirmed without its subscriber being notified.
   boolean isBehind() {
-    return watches.stream().anyMatch(watch -> watch.hasMissedPoll && !watch.isForwarded);
+    return watches.stream()
+        .anyMatch(watch -> (watch.hasMissedPoll && !watch.isForwarded) || watch.searchesLeft > 0);
   }
 
   private static ObjectNode withContext(long slot) {
@@ -87,10 +116,12 @@ final class SignatureSubscriptions {
     private final Subscription subscription;
     private final SignatureParams params;
 
-    /// Whether the upstream node has had the subscription without an interruption.
+    /// Whether the upstream node has the subscription.
     private boolean isForwarded;
 
+    private boolean isRefused;
     private boolean hasMissedPoll;
+    private int searchesLeft;
 
     private Watch(Subscription subscription, SignatureParams params) {
       this.subscription = subscription;
@@ -101,13 +132,23 @@ final class SignatureSubscriptions {
       return params.signature();
     }
 
-    /// Whether a poll has failed since the last status, which may thus have left the status cache.
-    boolean hasMissedPoll() {
-      return hasMissedPoll;
+    private void forward() {
+      isRefused = false;
+      feed.ifPresent(upstream -> upstream.subscribe(subscription.topic(), this));
     }
 
-    void onPolled(Optional<TransactionStatus> status) {
-      hasMissedPoll = false;
+    /// @param isTimely whether the response came quickly, so that an absent status still holds
+    void onPolled(Optional<TransactionStatus> status, boolean isTimely) {
+      hasMissedPoll = !isTimely;
+      onStatus(status);
+    }
+
+    void onSearched(Optional<TransactionStatus> status) {
+      searchesLeft = 0;
+      onStatus(status);
+    }
+
+    private void onStatus(Optional<TransactionStatus> status) {
       if (status.isPresent() && status.get().commitment().compareTo(params.commitment()) >= 0) {
         ObjectNode result = withContext(status.get().slot());
         ErrorJson.put(result.putObject("value"), status.get().error());
@@ -129,7 +170,12 @@ final class SignatureSubscriptions {
 
     @Override
     public void onRefused(RpcOutcome error) {
-      // The polls remain.
+      isRefused = true; // the polls remain
+    }
+
+    @Override
+    public void onRenewed() {
+      isForwarded = true;
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,10 +15,8 @@ import java.util.Set;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
-import org.vexor.serve.rpc.SignatureSubscriptions.Watch;
 import org.vexor.serve.rpc.SubscriptionParams.SignatureParams;
 import org.vexor.solana.Signature;
-import org.vexor.solana.rpc.RpcException;
 
 /// The WebSocket clients and their subscriptions. Signature subscriptions are served by
 /// [SignatureSubscriptions], and all others are forwarded by the [UpstreamFeed]. A source without
@@ -30,11 +27,6 @@ public final class Subscribers {
   /// The delay before a request is executed that was refused the last time. web3.js repeats a
   /// refused request at once and without limit.
   static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-  private static final int MAX_SIGNATURES_PER_CALL = 256;
-
-  /// The error of an Agave node that keeps no transaction history.
-  private static final int HISTORY_NOT_AVAILABLE = -32011;
 
   /// The unsubscribe methods that every Agave node has. Each ends a subscription of any kind.
   private static final Set<String> UNSUBSCRIBE_METHODS =
@@ -56,10 +48,10 @@ public final class Subscribers {
   private final PubSubClient.Shared shared;
   private final Optional<UpstreamFeed> feed;
   private final SignatureSubscriptions signatures;
+  private final SignaturePoller poller;
   private final Map<SocketClient, PubSubClient> clients = new HashMap<>();
   private final Set<Subscription> slotSubscriptions = new LinkedHashSet<>();
   private long newestSlot = -1;
-  private volatile Optional<String> pollFailure = Optional.empty();
 
   /// A snapshot for monitoring.
   ///
@@ -76,9 +68,10 @@ public final class Subscribers {
   Subscribers(SubscriptionSource source, Scheduler scheduler, Refusals refusals) {
     this.source = source;
     Scheduler locking = (delay, task) -> scheduler.schedule(delay, () -> runLocked(task));
-    shared = new PubSubClient.Shared(locking, refusals);
+    shared = new PubSubClient.Shared(locking, refusals, this::mayOweConfirmation);
     feed = source.upstream().map(upstream -> new UpstreamFeed(upstream, locking));
     signatures = new SignatureSubscriptions(feed);
+    poller = new SignaturePoller(source, signatures, this, locking);
   }
 
   private synchronized void runLocked(Runnable task) {
@@ -207,6 +200,7 @@ public final class Subscribers {
   /// Reports that a connection of [SubscriptionSource#upstream] is open.
   public synchronized void onUpstreamOpen() {
     feed.orElseThrow().onOpen();
+    signatures.onUpstreamOpen();
   }
 
   /// Handles a message from the open upstream connection.
@@ -248,41 +242,7 @@ public final class Subscribers {
   /// transaction has reached its commitment. Blocks during the fetch. A failure is reported in
   /// [#status].
   public void pollSignatures() {
-    List<Watch> due;
-    synchronized (this) {
-      due = signatures.nextToPoll();
-    }
-    try {
-      for (int from = 0; from < due.size(); from += MAX_SIGNATURES_PER_CALL) {
-        poll(due.subList(from, Math.min(due.size(), from + MAX_SIGNATURES_PER_CALL)));
-      }
-      pollFailure = Optional.empty();
-    } catch (IOException e) {
-      pollFailure = Optional.of(String.valueOf(e.getMessage()));
-      runLocked(signatures::onPollFailed);
-    }
-  }
-
-  private void poll(List<Watch> batch) throws IOException {
-    List<Signature> polled = batch.stream().map(Watch::signature).toList();
-    boolean searchesHistory;
-    synchronized (this) {
-      searchesHistory = batch.stream().anyMatch(Watch::hasMissedPoll);
-    }
-    List<Optional<TransactionStatus>> statuses;
-    try {
-      statuses = source.currentStatuses(polled, searchesHistory);
-    } catch (RpcException e) {
-      if (e.code() != HISTORY_NOT_AVAILABLE) {
-        throw e;
-      }
-      statuses = source.currentStatuses(polled, false);
-    }
-    synchronized (this) {
-      for (int i = 0; i < batch.size(); i++) {
-        batch.get(i).onPolled(statuses.get(i));
-      }
-    }
+    poller.poll();
   }
 
   /// Whether a subscribed transaction may have been confirmed without a notification, because
@@ -296,6 +256,6 @@ public final class Subscribers {
         shared.counts.signatures + shared.counts.others,
         feed.map(UpstreamFeed::channelCount).orElse(0),
         shared.interruptedClients,
-        pollFailure);
+        poller.failure());
   }
 }

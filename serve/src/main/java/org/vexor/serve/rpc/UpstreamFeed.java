@@ -33,6 +33,9 @@ final class UpstreamFeed {
   /// subscriptions that can exist.
   static final int MAX_PENDING_REQUESTS = 50_000;
 
+  /// The connection is replaced after this many timeouts without any message in between.
+  static final int MAX_SILENT_TIMEOUTS = 3;
+
   /// Receives either [#onGranted] or [#onRefused] once, and the other events after a grant.
   interface Listener {
     /// The keys of two subscriptions are equal if the upstream node considers them the same.
@@ -44,6 +47,9 @@ final class UpstreamFeed {
 
     /// Notifications may have been missed, and may not resume.
     void onInterrupted();
+
+    /// Notifications have resumed after an interruption.
+    default void onRenewed() {}
   }
 
   /// The listeners of one topic.
@@ -91,6 +97,9 @@ final class UpstreamFeed {
   private long lastRequestId;
   private boolean isOpen;
 
+  /// The number of timeouts since the connection opened or last delivered a message.
+  private int silentTimeouts;
+
   /// Why no URL works; empty while connected, at start and during a failover.
   private Optional<String> outage = Optional.empty();
 
@@ -133,6 +142,9 @@ final class UpstreamFeed {
     if (entry.waiting.containsKey(listener)) {
       unsubscribe(entry.topic, listener);
       listener.onRefused(unavailable("no response in " + SUBSCRIBE_TIMEOUT.toSeconds() + " s"));
+      if (isOpen && ++silentTimeouts >= MAX_SILENT_TIMEOUTS) {
+        upstream.disconnect("it responds to pings, but not to requests");
+      }
     }
   }
 
@@ -231,6 +243,7 @@ final class UpstreamFeed {
 
   void onOpen() {
     isOpen = true;
+    silentTimeouts = 0;
     outage = Optional.empty();
     List.copyOf(entries.values()).forEach(this::request);
   }
@@ -266,6 +279,7 @@ final class UpstreamFeed {
   }
 
   void onMessage(JsonNode message) {
+    silentTimeouts = 0;
     if (message.has("method")) {
       onNotification(message.path("method").asText(), message.path("params"));
       return;
@@ -308,6 +322,7 @@ final class UpstreamFeed {
     }
     entry.channel = channel;
     channel.entries.add(entry);
+    List.copyOf(entry.granted).forEach(Listener::onRenewed);
     List<Listener> listeners = takeWaiting(entry);
     entry.granted.addAll(listeners);
     listeners.forEach(listener -> listener.onGranted(channel));

@@ -41,6 +41,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   final Subscribers subscribers;
   Optional<String> otherResponse = Optional.empty();
   boolean isQueueFull;
+  Runnable duringPoll = () -> {};
 
   /// Simulates timers that have already started when they are cancelled.
   boolean ignoresCancellation;
@@ -185,6 +186,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   public List<Optional<TransactionStatus>> currentStatuses(
       List<Signature> signatures, boolean searchHistory) throws IOException {
     polls.add(signatures.size() + (searchHistory ? "h" : ""));
+    duringPoll.run();
     if (!pollFailures.isEmpty()) {
       throw pollFailures.remove();
     }

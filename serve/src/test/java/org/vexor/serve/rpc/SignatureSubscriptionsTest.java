@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.serve.rpc.PubSubFixture.Client;
 import org.vexor.solana.rpc.RpcException;
 
@@ -220,12 +222,34 @@ final class SignatureSubscriptionsTest {
   }
 
   @Test
-  void searchesTheHistoryAfterAFailedPoll() {
+  void pollsOneBatchWhileTheUpstreamNodeHasEverySubscription() {
+    for (int i = 0; i < 300; i++) {
+      wallet.subscribe(SUBSCRIBE, params(i, ""));
+    }
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("256"), proxy.polls);
+  }
+
+  private void failPollsFor(Duration duration) {
+    failPoll();
+    proxy.advance(duration);
+    proxy.polls.clear();
+  }
+
+  @Test
+  void searchesTheHistoryOnlyAfterALongGap() {
+    proxy.fail(false);
     wallet.subscribe(SUBSCRIBE, params(1, ""));
     wallet.subscribe(SUBSCRIBE, params(2, ""));
     proxy.history.put(signature(1), status(Commitment.FINALIZED));
-    failPoll();
+    failPollsFor(Duration.ofSeconds(29));
     assertEquals(Optional.of("busy"), proxy.subscribers.status().pollFailure());
+    proxy.subscribers.pollSignatures();
+    proxy.advance(Duration.ofMinutes(1));
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("2", "2"), proxy.polls);
+
+    failPollsFor(Duration.ofSeconds(30));
     proxy.subscribers.pollSignatures();
     proxy.subscribers.pollSignatures();
     assertEquals(List.of("2", "2h", "1"), proxy.polls);
@@ -233,14 +257,80 @@ final class SignatureSubscriptionsTest {
     assertEquals(Optional.empty(), proxy.subscribers.status().pollFailure());
   }
 
-  @Test
-  void pollsANodeWithoutHistoryAgainWithoutTheSearch() {
+  @ParameterizedTest
+  @CsvSource({"-32011, 1", "0, 3"})
+  void aHistoryThatFailsDoesNotStopThePolls(int code, int searches) {
+    proxy.fail(false);
     wallet.subscribe(SUBSCRIBE, params(1, ""));
+    failPollsFor(Duration.ofSeconds(30));
+    proxy.duringPoll =
+        () -> {
+          if (proxy.polls.getLast().endsWith("h")) {
+            proxy.pollFailures.add(new RpcException("failed", code));
+          }
+        };
+    for (int i = 0; i < 5; i++) {
+      assertEquals(i < searches, proxy.subscribers.mayOweConfirmation());
+      proxy.subscribers.pollSignatures();
+    }
+    assertEquals(5, Collections.frequency(proxy.polls, "1"));
+    assertEquals(searches, Collections.frequency(proxy.polls, "1h"));
+  }
+
+  @Test
+  void aSlowPollCountsAsMissedFromItsDeadline() {
+    proxy.fail(false);
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.duringPoll =
+        () -> {
+          proxy.advance(SignaturePoller.MAX_DELAY);
+          assertTrue(proxy.subscribers.mayOweConfirmation());
+        };
+    proxy.subscribers.pollSignatures();
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+    assertEquals(Optional.of("no response within 2 s"), proxy.subscribers.status().pollFailure());
+    proxy.duringPoll = () -> {};
+    proxy.subscribers.pollSignatures();
+    proxy.advance(SignaturePoller.MAX_DELAY);
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void theCloseWaitsWhileAConfirmationMayBeOverdue() {
+    wallet.subscribe("accountSubscribe", "['A']");
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.fail(false);
+    failPollsFor(Duration.ofMinutes(5));
+    assertEquals(List.of(), wallet.take());
+    proxy.subscribers.pollSignatures();
+    proxy.advance(Duration.ofSeconds(1));
+    assertEquals(List.of(INTERRUPTED), wallet.take());
+  }
+
+  @Test
+  void aNewConnectionForwardsRenewedAndRefusedSubscriptions() {
+    wallet.subscribe(SUBSCRIBE, params(1, ""));
+    proxy.fail(false);
+    wallet.subscribe(SUBSCRIBE, params(2, ""));
     failPoll();
-    proxy.pollFailures.add(new RpcException("no history", -32011));
-    poll(1, Commitment.FINALIZED);
-    assertEquals(List.of("1", "1h", "1"), proxy.polls);
-    assertEquals(List.of(notification("signature", SUCCESS, 1)), wallet.take());
+    proxy.open();
+    proxy.flush();
+    assertEquals(2, proxy.node.subscriptionCount());
+    proxy.advance(SignaturePoller.LONG_GAP);
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void aConnectionThatIgnoresRequestsIsReplaced() {
+    for (int i = 0; i < 6; i++) {
+      assertEquals(List.of(), proxy.disconnects);
+      wallet.start(SUBSCRIBE, params(i, ""));
+      proxy.advance(UpstreamFeed.SUBSCRIBE_TIMEOUT);
+      if (i == 0 || i == 2) {
+        proxy.flush();
+      }
+    }
+    assertEquals(1, proxy.disconnects.size());
   }
 
   @Test

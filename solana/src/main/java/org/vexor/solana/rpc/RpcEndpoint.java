@@ -332,8 +332,8 @@ final class RpcEndpoint {
     return new RpcException(
         "%s of %s: error %d: %s".formatted(method, url, code, start(message)),
         code,
-        message,
-        data.isMissingNode() ? "" : data.toString());
+        url.redact(message),
+        data.isMissingNode() ? "" : url.redact(data.toString()));
   }
 
   private RpcException backOff(String method, Duration pause) {

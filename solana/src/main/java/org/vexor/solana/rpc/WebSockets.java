@@ -28,11 +28,13 @@ public final class WebSockets {
     return Connector.SYSTEM.webSocket(http, url, timeout, authorization, listener);
   }
 
-  /// Returns the WebSockets of a client's nodes, in its current failover order. If the client
-  /// expects a genesis hash, a node is connected to only after it has reported that hash.
+  /// Returns the WebSockets of a client's nodes, in its current failover order, without those that
+  /// lag behind another. If the client expects a genesis hash, a node is connected to only after it
+  /// has reported that hash.
   @API(status = API.Status.INTERNAL)
   public static List<WebSocketServer> servers(RpcClient client) {
     return client.endpointsInOrder().stream()
+        .filter(endpoint -> !endpoint.isLagging())
         .map(endpoint -> endpoint.url().webSocketServer(endpoint::verifyGenesis))
         .toList();
   }

@@ -1,6 +1,7 @@
 package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -13,22 +14,29 @@ import org.vexor.serve.rpc.Subscribers;
 import org.vexor.serve.rpc.SubscriptionSource;
 import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
 
 /// The [SubscriptionSource] of the JSON-RPC proxy. It connects the subscribers to a running node's
 /// blocks, transaction statuses and upstream WebSocket. Thread-safe.
 final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
   private static final long IDLE_PARK_NS = 20_000_000;
 
   private final NodeContext node;
   private final SendingService sending;
   private final UpstreamSocket socket;
+
+  /// Polls are made for clients, so a rate limit on them must not pause other calls.
+  private final ClusterRpc rpc;
+
   private volatile Optional<Subscribers> subscribers = Optional.empty();
   private long nextPollNs;
 
   ProxySubscriptions(NodeContext node, SendingService sending) {
     this.node = node;
     this.sending = sending;
+    rpc = new ClusterRpc(node.rpcClient().orElseThrow().forProxy(POLL_TIMEOUT));
     socket = new UpstreamSocket(node.rpcClient().orElseThrow(), node.log().named("rpc"));
     nextPollNs = node.environment().nanoTime();
   }
@@ -74,7 +82,7 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   @Override
   public List<Optional<TransactionStatus>> currentStatuses(
       List<Signature> signatures, boolean searchHistory) throws IOException {
-    return sending.transactions().statuses(signatures, searchHistory).each().stream()
+    return rpc.signatureStatuses(signatures, searchHistory).each().stream()
         .map(status -> status.map(ProxySubscriptions::toTransactionStatus))
         .toList();
   }

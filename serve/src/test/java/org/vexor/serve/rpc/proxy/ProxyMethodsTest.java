@@ -80,6 +80,13 @@ final class ProxyMethodsTest {
   }
 
   @Test
+  void removesTheApiKeyFromAnUpstreamError() {
+    proxy.error("getSlot", "{'code':-1,'message':'bad key SECRET123','data':{'key':'SECRET123'}}");
+    String error = proxy.calls.call("getSlot", "[]").path("error").toString();
+    assertTrue(error.contains("bad key") && !error.contains("SECRET123"), error);
+  }
+
+  @Test
   void reportsAnOutageWithoutTheUrl() {
     proxy.httpStatus("getSlot", 502);
     assertEquals(
