@@ -135,6 +135,17 @@ final class RetriesTest extends SendTransactionFixture {
   }
 
   @Test
+  void aBlockPausesThemAtOnceAndFinalityResumesThemAtOnce() {
+    SendRequest request = newRequest();
+    Signature signature = submit(request);
+    advanceSlots(2);
+    service.onBlock(slot, List.of(signature));
+    assertEquals(0, sendsDuring(signature, () -> service.submit(request)));
+    assertEquals(1, sendsDuring(signature, () -> service.onFinalized(slot + 1, slot - 1)));
+    assertEquals(slot, story(signature).attempts().getLast().slot());
+  }
+
+  @Test
   void aBlockInASkippedSlotIsIgnored() {
     Signature signature = submit(newRequest());
     service.onFinalized(slot + 1, slot - 1);

@@ -103,6 +103,31 @@ final class SendDriverTest extends SendTransactionFixture {
   }
 
   @Test
+  void readsTheNewestShredOncePerTick() {
+    int _ = requests("", 1, true);
+    newestShredSlot = slot + 1;
+    nowNs += 99_000_000;
+    assertEquals(0, driver.doWork());
+    assertEquals(slot, service.plan().estimate().orElseThrow().earliest());
+    nowNs += 1_000_000;
+    assertEquals(0, driver.doWork());
+    assertEquals(slot + 1, service.plan().estimate().orElseThrow().earliest());
+  }
+
+  @Test
+  void passesOnBlockhashesSoThatRetriesEndByBlockCount() {
+    for (int i = 0; i <= 151; i++) {
+      driver.complete(slot - 151 + i, slot - 152 + i, Optional.of(hash(1 + i)), List.of());
+    }
+    assertEquals(152, driver.doWork());
+    Signature expired = submit(newRequest());
+    Signature valid = submit(newRequest());
+    advanceSlots(10);
+    assertEquals(1, sendSlots(expired).size());
+    assertEquals(2, sendSlots(valid).size());
+  }
+
+  @Test
   void appliesBlocksInItsOwnCycleAndCountsThoseThatDoNotFit() {
     Signature first = submit(newRequest());
     Signature second = submit(newRequest());

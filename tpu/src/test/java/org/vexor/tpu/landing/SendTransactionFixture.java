@@ -92,12 +92,15 @@ abstract class SendTransactionFixture {
   long skippedSlots;
 
   long slot = 1_000;
-  long nowNs;
+  long nowNs = Duration.ofDays(30).toNanos();
   private int transactionCount;
 
   /// The error of a search of the transaction history, if [#rpcHasHistory] is false. The default is
   /// "transaction history is not available".
   int historyErrorCode = -32011;
+
+  /// A method that fails with [#historyErrorCode].
+  String failingMethod = "";
 
   boolean isNonceUsed;
   long finalityLagSlots;
@@ -199,6 +202,9 @@ abstract class SendTransactionFixture {
     boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
     if (isRpcDown || (searchesHistory && !rpcHasHistory)) {
       throw new RpcException("refused", isRpcDown ? RpcException.NO_ANSWER : historyErrorCode);
+    }
+    if (method.equals(failingMethod)) {
+      throw new RpcException("failed", historyErrorCode);
     }
     if (method.equals("getEpochInfo")) {
       return JSON.valueToTree(

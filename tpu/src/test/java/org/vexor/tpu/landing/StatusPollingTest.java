@@ -1,0 +1,113 @@
+package org.vexor.tpu.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.send.SendRequest;
+
+/// Tests the requests that the service makes, and its cache of statuses.
+final class StatusPollingTest extends SendTransactionFixture {
+  private long slotOfStatuses(Signature... signatures) throws RpcException {
+    return service.statuses(List.of(signatures), false).slot();
+  }
+
+  @Test
+  void aStatusIsCachedForThreeSecondsOrOnceFinalizedForGood() {
+    Signature processed = submit(newRequest());
+    Signature finalized = submit(newRequest());
+    recentStatuses.put(processed, status(slot, "processed"));
+    recentStatuses.put(finalized, status(slot, "finalized"));
+    advanceSlots(1);
+    isRpcDown = true;
+    advanceSlots(11);
+    assertEquals("processed", service.cachedStatus(processed).orElseThrow().commitment());
+    advanceSlots(1);
+    assertEquals(Optional.empty(), service.cachedStatus(processed));
+    assertEquals("finalized", service.cachedStatus(finalized).orElseThrow().commitment());
+  }
+
+  @Test
+  void theContextSlotIsOneAtWhichAllStatusesHold() throws RpcException {
+    Signature finalized = newRequest().signature();
+    Signature absent = newRequest().signature();
+    recentStatuses.put(finalized, status(900, "finalized"));
+    long firstSlot = slotOfStatuses(finalized);
+    advanceSlots(10);
+    assertEquals(firstSlot, slotOfStatuses(finalized));
+    assertEquals(slot, slotOfStatuses(finalized, absent));
+
+    slot++;
+    nowNs += SLOT_NS / 2;
+    assertEquals(slot - 1, slotOfStatuses(absent, newRequest().signature()), "still cached");
+
+    Signature dropped = newRequest().signature();
+    recentStatuses.put(dropped, status(1_005, "processed"));
+    service.onFinalized(1_006, 1_004);
+    assertEquals(
+        new ClusterRpc.Statuses(1_004, List.of(Optional.empty())),
+        service.statuses(List.of(dropped), false));
+  }
+
+  @Test
+  void onePollExpiresSeveralBatches() {
+    failingMethod = "getSlot";
+    for (int i = 0; i < POOL_SIZE; i++) {
+      submit(newRequest());
+    }
+    advanceSlots(200);
+    failingMethod = "";
+    advanceSlots(1);
+    assertEquals(Map.of(EndReason.EXPIRED, (long) POOL_SIZE), endings());
+  }
+
+  @Test
+  void aValidTransactionIsNotSearchedInTheHistory() {
+    Signature signature = submit(newRequest());
+    advanceSlots(40);
+    assertEquals(0, Collections.frequency(requestedMethods, "getSlot"));
+    assertNull(outcome(signature));
+  }
+
+  @Test
+  void everyBlockhashGetsItsTurnToBeChecked() {
+    List<Hash> checked = new ArrayList<>();
+    isBlockhashValid = blockhash -> !checked.add(blockhash);
+    for (int i = 0; i < 40; i++) {
+      submit(newRequest());
+    }
+    advanceSlots(14);
+    assertEquals(40, checked.size());
+    assertEquals(40, checked.stream().distinct().count());
+  }
+
+  @Test
+  void anInvalidBlockhashIsCheckedOncePerSecond() {
+    isBlockhashValid = _ -> false;
+    submit(newRequest());
+    advanceSlots(21);
+    assertEquals(5, Collections.frequency(requestedMethods, "isBlockhashValid"));
+    assertEquals(5, Collections.frequency(requestedMethods, "getEpochInfo"));
+  }
+
+  @Test
+  void aNonceThatCannotBeCheckedEndsTheWait() {
+    failingMethod = "isBlockhashValid";
+    isNonceUsed = true;
+    SendRequest request = newNonceRequest();
+    Signature signature = submit(SendRequest.of(request.signature(), request.transaction(), slot));
+    advanceSlots(250);
+    assertInstanceOf(TransactionOutcome.Unknown.class, outcome(signature));
+  }
+}
