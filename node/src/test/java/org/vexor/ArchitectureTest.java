@@ -114,6 +114,7 @@ final class ArchitectureTest {
   private static final Set<String> TCP_CLIENTS =
       Set.of(
           "org.vexor.base.net.Connector",
+          "org.vexor.base.net.RoutedHttpClient",
           // Library clients that open their own sockets, but ask Connector whether to use a proxy.
           "org.vexor.serve.stream.nats.NatsConnector",
           "org.vexor.masque.link.TcpDialer",
