@@ -92,6 +92,8 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   private long nextAttemptNs;
   private long attemptStartNs;
   private long lastPingNs;
+  private long lastReceivedNs;
+  private volatile long silenceNs;
   private boolean isAwaitingPong;
   private boolean isClosed;
 
@@ -164,6 +166,8 @@ public final class ReconnectingWebSocket implements AutoCloseable {
       }
       return 0;
     }
+    lastReceivedNs = nowNs;
+    silenceNs = 0;
     open = connection;
     ping(connection, nowNs);
     listener.onOpen();
@@ -178,7 +182,10 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   }
 
   private int keepAlive(WebSocketConnection connection, long nowNs) {
-    if (connection.pollReceived()) {
+    boolean hasReceived = connection.pollReceived();
+    lastReceivedNs = hasReceived ? nowNs : lastReceivedNs;
+    silenceNs = nowNs - lastReceivedNs;
+    if (hasReceived) {
       isAwaitingPong = false;
       if (nowNs - attemptStartNs >= STABLE_NS) {
         failedRounds = 0;
@@ -246,6 +253,11 @@ public final class ReconnectingWebSocket implements AutoCloseable {
   public boolean send(String text) {
     WebSocketConnection connection = open;
     return connection != null && connection.send(text);
+  }
+
+  /// Whether a connection is open, and has received a message or pong within `period`.
+  public boolean hasReceivedWithin(Duration period) {
+    return open != null && silenceNs <= period.toNanos();
   }
 
   /// Whether no message is waiting to be written.

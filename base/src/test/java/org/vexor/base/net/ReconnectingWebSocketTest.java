@@ -119,6 +119,20 @@ final class ReconnectingWebSocketTest
   }
 
   @Test
+  void reportsHowRecentlyTheServerResponded() {
+    Duration period = Duration.ofSeconds(6);
+    assertFalse(client.hasReceivedWithin(period));
+    FakeWebSocket socket = connect();
+    advance(6_000);
+    assertTrue(client.hasReceivedWithin(period));
+    advance(1);
+    assertFalse(client.hasReceivedWithin(period));
+    socket.pong();
+    advance(0);
+    assertTrue(client.hasReceivedWithin(period));
+  }
+
+  @Test
   void leavesAServerThatIsWithdrawn() {
     connect();
     servers = List.of(server("b"), server("a"));

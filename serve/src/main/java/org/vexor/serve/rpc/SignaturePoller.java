@@ -19,6 +19,9 @@ final class SignaturePoller {
   /// slots, which is a minute or more.
   static final Duration LONG_GAP = Duration.ofSeconds(30);
 
+  /// The delay after a failed search of the history.
+  static final Duration SEARCH_BACKOFF = Duration.ofSeconds(5);
+
   /// The error of an Agave node that keeps no transaction history.
   private static final int HISTORY_NOT_AVAILABLE = -32011;
 
@@ -32,6 +35,7 @@ final class SignaturePoller {
 
   private boolean isLate;
   private volatile boolean isRateLimited;
+  private volatile boolean isSearchBackingOff;
   private volatile Optional<String> failure = Optional.empty();
 
   /// @param scheduler runs its tasks with `lock` held
@@ -60,8 +64,10 @@ final class SignaturePoller {
     }
     try {
       boolean isTimely = pollRecent();
-      searchHistory();
-      failure = isTimely ? Optional.empty() : failure;
+      if (!isSearchBackingOff) {
+        searchHistory();
+      }
+      failure = isTimely && !isSearchBackingOff ? Optional.empty() : failure;
     } catch (IOException e) {
       failure = Optional.of(String.valueOf(e.getMessage()));
       if (e instanceof RpcException error && error.retryAfter().isPresent()) {
@@ -128,8 +134,10 @@ final class SignaturePoller {
     List<Optional<TransactionStatus>> statuses;
     try {
       statuses = fetch(batch, true);
-    } catch (RpcException e) {
-      if (e.code() != HISTORY_NOT_AVAILABLE) {
+    } catch (IOException e) {
+      if (!(e instanceof RpcException error && error.code() == HISTORY_NOT_AVAILABLE)) {
+        isSearchBackingOff = true;
+        var _ = scheduler.schedule(SEARCH_BACKOFF, () -> isSearchBackingOff = false);
         throw e;
       }
       statuses = Collections.nCopies(batch.size(), Optional.empty());

@@ -23,8 +23,9 @@ final class SignatureSubscriptions {
   /// poll is one call, so that they cannot use up that node's rate limit.
   static final int MAX_PER_CALL = 256;
 
-  /// A search of the history is slow, and delays the polls.
-  private static final int MAX_HISTORY_SEARCHES = 3;
+  /// A search of the history that keeps failing is given up, after a minute or more, because all
+  /// clients are denied the block height meanwhile.
+  private static final int MAX_HISTORY_SEARCHES = 12;
 
   private final Optional<UpstreamFeed> feed;
 
@@ -81,13 +82,13 @@ final class SignatureSubscriptions {
   }
 
   void onPollFailed() {
-    watches.forEach(watch -> watch.hasMissedPoll = true);
+    watches.forEach(Watch::onMissedPoll);
   }
 
   /// Reports that polls have failed for so long that a status may have left the node's cache.
   void onLongGap() {
     watches.stream()
-        .filter(watch -> !watch.isForwarded)
+        .filter(watch -> watch.hasGap)
         .forEach(watch -> watch.searchesLeft = MAX_HISTORY_SEARCHES);
   }
 
@@ -101,8 +102,11 @@ final class SignatureSubscriptions {
 
   /// Whether a transaction may have been confirmed without its subscriber being notified.
   boolean isBehind() {
+    boolean isResponsive = feed.filter(UpstreamFeed::isResponsive).isPresent();
     return watches.stream()
-        .anyMatch(watch -> (watch.hasMissedPoll && !watch.isForwarded) || watch.searchesLeft > 0);
+        .anyMatch(
+            watch ->
+                watch.hasGap || watch.searchesLeft > 0 || (watch.hasMissedPoll && !isResponsive));
   }
 
   private static ObjectNode withContext(long slot) {
@@ -123,6 +127,11 @@ final class SignatureSubscriptions {
     private boolean hasMissedPoll;
     private int searchesLeft;
 
+    /// Whether a poll was missed while the upstream node lacked the subscription. Only a poll
+    /// closes the gap, because that node notifies a new subscription no earlier than its next
+    /// block.
+    private boolean hasGap;
+
     private Watch(Subscription subscription, SignatureParams params) {
       this.subscription = subscription;
       this.params = params;
@@ -139,8 +148,14 @@ final class SignatureSubscriptions {
 
     /// @param isTimely whether the response came quickly, so that an absent status still holds
     void onPolled(Optional<TransactionStatus> status, boolean isTimely) {
-      hasMissedPoll = !isTimely;
+      hasMissedPoll &= !isTimely;
+      hasGap &= !isTimely;
       onStatus(status);
+    }
+
+    private void onMissedPoll() {
+      hasMissedPoll = true;
+      hasGap |= !isForwarded;
     }
 
     void onSearched(Optional<TransactionStatus> status) {
@@ -181,6 +196,7 @@ final class SignatureSubscriptions {
     @Override
     public void onInterrupted() {
       isForwarded = false;
+      hasGap |= hasMissedPoll;
     }
 
     private void release() {

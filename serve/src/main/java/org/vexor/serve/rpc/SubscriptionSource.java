@@ -15,6 +15,9 @@ public interface SubscriptionSource {
     /// Fails the connection, so that it is replaced.
     void disconnect(String reason);
 
+    /// Whether the node has sent something, if only a pong, in the last two seconds.
+    boolean isResponsive();
+
     /// Removes the secrets of the node's URL from a text that the node has sent.
     String redact(String text);
   }

@@ -33,7 +33,7 @@ final class UpstreamFeed {
   /// subscriptions that can exist.
   static final int MAX_PENDING_REQUESTS = 50_000;
 
-  /// The connection is replaced after this many timeouts without any message in between.
+  /// The connection is replaced after this many requests have timed out without any message.
   static final int MAX_SILENT_TIMEOUTS = 3;
 
   /// Receives either [#onGranted] or [#onRefused] once, and the other events after a grant.
@@ -61,6 +61,9 @@ final class UpstreamFeed {
 
     final Set<Listener> granted = new LinkedHashSet<>();
     @Nullable Channel channel;
+
+    /// The feed's message count when the topic was requested.
+    long messagesAtRequest = -1;
 
     Entry(Topic topic) {
       this.topic = topic;
@@ -95,6 +98,7 @@ final class UpstreamFeed {
   private final Map<String, Long> pendingUnsubscribes = new HashMap<>();
 
   private long lastRequestId;
+  private long messageCount;
   private boolean isOpen;
 
   /// The number of timeouts since the connection opened or last delivered a message.
@@ -111,6 +115,10 @@ final class UpstreamFeed {
   /// Whether a connection is open or can be expected shortly.
   boolean isAvailable() {
     return outage.isEmpty();
+  }
+
+  boolean isResponsive() {
+    return upstream.isResponsive();
   }
 
   /// The number of subscriptions at the upstream node.
@@ -142,7 +150,9 @@ final class UpstreamFeed {
     if (entry.waiting.containsKey(listener)) {
       unsubscribe(entry.topic, listener);
       listener.onRefused(unavailable("no response in " + SUBSCRIBE_TIMEOUT.toSeconds() + " s"));
-      if (isOpen && ++silentTimeouts >= MAX_SILENT_TIMEOUTS) {
+      boolean wasSilent = entry.messagesAtRequest == messageCount;
+      entry.messagesAtRequest = -1; // each request counts once
+      if (isOpen && wasSilent && ++silentTimeouts >= MAX_SILENT_TIMEOUTS) {
         upstream.disconnect("it responds to pings, but not to requests");
       }
     }
@@ -191,6 +201,7 @@ final class UpstreamFeed {
   }
 
   private void request(Entry entry) {
+    entry.messagesAtRequest = messageCount;
     String text = nextRequest(entry.topic.method(), entry.topic.params());
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_REQUEST_BYTES) {
       refuse(entry, tooLong());
@@ -279,6 +290,7 @@ final class UpstreamFeed {
   }
 
   void onMessage(JsonNode message) {
+    messageCount++;
     silentTimeouts = 0;
     if (message.has("method")) {
       onNotification(message.path("method").asText(), message.path("params"));

@@ -41,6 +41,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   final Subscribers subscribers;
   Optional<String> otherResponse = Optional.empty();
   boolean isQueueFull;
+  boolean isSilent;
   Runnable duringPoll = () -> {};
 
   /// Simulates timers that have already started when they are cancelled.
@@ -170,6 +171,11 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   @Override
   public void disconnect(String reason) {
     disconnects.add(reason);
+  }
+
+  @Override
+  public boolean isResponsive() {
+    return !isSilent;
   }
 
   @Override

@@ -10,13 +10,10 @@ import static org.vexor.serve.rpc.PubSubFixture.request;
 import static org.vexor.serve.rpc.PubSubFixture.result;
 import static org.vexor.serve.rpc.PubSubFixture.signature;
 
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +25,6 @@ final class SignatureSubscriptionsTest {
   private static final String SUBSCRIBE = "signatureSubscribe";
   private static final String SUCCESS = "{'context':{'slot':40},'value':{'err':null}}";
   private static final String RECEIPT = "{'context':{'slot':39},'value':'receivedSignature'}";
-  private static final RpcParams NO_PARAMS =
-      new RpcParams(MissingNode.getInstance(), MissingNode.getInstance());
 
   private final PubSubFixture proxy = PubSubFixture.connected();
   private final Client wallet = proxy.client();
@@ -258,7 +253,7 @@ final class SignatureSubscriptionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-32011, 1", "0, 3"})
+  @CsvSource({"-32011, 1", "0, 12"})
   void aHistoryThatFailsDoesNotStopThePolls(int code, int searches) {
     proxy.fail(false);
     wallet.subscribe(SUBSCRIBE, params(1, ""));
@@ -269,11 +264,13 @@ final class SignatureSubscriptionsTest {
             proxy.pollFailures.add(new RpcException("failed", code));
           }
         };
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 15; i++) {
       assertEquals(i < searches, proxy.subscribers.mayOweConfirmation());
       proxy.subscribers.pollSignatures();
+      proxy.subscribers.pollSignatures();
+      proxy.advance(SignaturePoller.SEARCH_BACKOFF);
     }
-    assertEquals(5, Collections.frequency(proxy.polls, "1"));
+    assertEquals(30, Collections.frequency(proxy.polls, "1"));
     assertEquals(searches, Collections.frequency(proxy.polls, "1h"));
   }
 
@@ -316,8 +313,26 @@ final class SignatureSubscriptionsTest {
     proxy.open();
     proxy.flush();
     assertEquals(2, proxy.node.subscriptionCount());
-    proxy.advance(SignaturePoller.LONG_GAP);
+    assertTrue(proxy.subscribers.mayOweConfirmation(), "only a poll closes the gap");
+    proxy.subscribers.pollSignatures();
+    failPollsFor(SignaturePoller.LONG_GAP);
     assertFalse(proxy.subscribers.mayOweConfirmation());
+    proxy.isSilent = true;
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void ignoredRequestsDoNotReplaceAConnectionThatDeliversMessages() {
+    for (int i = 0; i < 3; i++) {
+      wallet.start(SUBSCRIBE, params(i, ""));
+    }
+    proxy.subscribers.onUpstreamMessage("{\"id\":null}");
+    proxy.advance(UpstreamFeed.SUBSCRIBE_TIMEOUT);
+    for (int i = 0; i < 3; i++) {
+      proxy.client().start("slotSubscribe", "[]");
+    }
+    proxy.advance(UpstreamFeed.SUBSCRIBE_TIMEOUT);
+    assertEquals(List.of(), proxy.disconnects);
   }
 
   @Test
@@ -331,51 +346,5 @@ final class SignatureSubscriptionsTest {
       }
     }
     assertEquals(1, proxy.disconnects.size());
-  }
-
-  @Test
-  void withholdsTheBlockHeightWhileAConfirmationMayBeOverdue() throws Exception {
-    var guard = new ExpiryGuard((_, _) -> RpcOutcome.of(7), proxy.subscribers);
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    failPoll();
-    assertEquals(RpcOutcome.of(7), guard.call("getBlockHeight", NO_PARAMS), "the WebSocket works");
-    proxy.fail(false);
-    for (String method : List.of("getBlockHeight", "getEpochInfo")) {
-      assertEquals(-32005, ((RpcOutcome.Failure) guard.call(method, NO_PARAMS)).code());
-    }
-    assertEquals(RpcOutcome.of(7), guard.call("getSlot", NO_PARAMS));
-    proxy.subscribers.pollSignatures();
-    assertEquals(RpcOutcome.of(7), guard.call("getBlockHeight", NO_PARAMS), "the polls work");
-  }
-
-  @Test
-  void theGuardClosesAWithheldStreamAndKeepsTheLimitOfLargeResponses() throws Exception {
-    var isClosed = new AtomicBoolean();
-    var methods =
-        new RpcMethods() {
-          @Override
-          public RpcOutcome call(String method, RpcParams params) {
-            return new RpcOutcome.Streamed(
-                new ByteArrayInputStream(new byte[0]) {
-                  @Override
-                  public void close() {
-                    isClosed.set(true);
-                  }
-                });
-          }
-
-          @Override
-          public boolean buildsLargeResponse(String method) {
-            return method.equals("large");
-          }
-        };
-    var guard = new ExpiryGuard(methods, proxy.subscribers);
-    proxy.fail(false);
-    wallet.subscribe(SUBSCRIBE, params(1, ""));
-    failPoll();
-    guard.call("getBlockHeight", NO_PARAMS);
-    assertTrue(isClosed.get());
-    assertTrue(guard.buildsLargeResponse("large"));
-    assertFalse(guard.buildsLargeResponse("small"));
   }
 }

@@ -20,7 +20,7 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   private static final ReconnectingWebSocket.Options OPTIONS =
       new ReconnectingWebSocket.Options(
           /* connectTimeout= */ Duration.ofSeconds(5),
-          /* pingInterval= */ Duration.ofSeconds(5),
+          /* pingInterval= */ Duration.ofSeconds(1),
           /* pongTimeout= */ Duration.ofSeconds(10),
           /* minBackoff= */ Duration.ofMillis(250),
           /* maxBackoff= */ Duration.ofSeconds(5),
@@ -57,6 +57,11 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
   @Override
   public void disconnect(String reason) {
     socket.disconnect(reason);
+  }
+
+  @Override
+  public boolean isResponsive() {
+    return socket.hasReceivedWithin(OPTIONS.pingInterval().multipliedBy(2));
   }
 
   @Override
