@@ -34,6 +34,7 @@ final class SignaturePoller {
   private Optional<Runnable> cancelGapTimer = Optional.empty();
 
   private boolean isLate;
+  private boolean isRoundLate;
   private volatile boolean isRateLimited;
   private volatile boolean isSearchBackingOff;
   private volatile Optional<String> failure = Optional.empty();
@@ -82,7 +83,9 @@ final class SignaturePoller {
     List<Watch> due;
     synchronized (lock) {
       due = subscriptions.nextToPoll();
+      isRoundLate = false;
     }
+    Runnable cancelDeadline = scheduler.schedule(MAX_DELAY, this::onRoundLate);
     boolean isTimely = true;
     try {
       for (int from = 0; from < due.size(); from += SignatureSubscriptions.MAX_PER_CALL) {
@@ -104,12 +107,20 @@ final class SignaturePoller {
         }
       }
       throw e;
+    } finally {
+      cancelDeadline.run();
     }
     synchronized (lock) {
+      subscriptions.onRoundEnded(!isRoundLate);
       cancelGapTimer.ifPresent(Runnable::run);
       cancelGapTimer = Optional.empty();
     }
     return isTimely;
+  }
+
+  private void onRoundLate() {
+    isRoundLate = true;
+    subscriptions.onRoundEnded(false);
   }
 
   private void startGapTimer() {

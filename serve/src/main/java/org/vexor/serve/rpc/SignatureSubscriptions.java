@@ -34,6 +34,9 @@ final class SignatureSubscriptions {
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
 
+  /// Whether the latest poll did not cover all subscriptions within its deadline.
+  private boolean isPollIncomplete;
+
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
     this.feed = feed;
   }
@@ -81,6 +84,11 @@ final class SignatureSubscriptions {
     return next;
   }
 
+  /// Reports that the requests of a poll have ended, or have passed their common deadline.
+  void onRoundEnded(boolean isTimely) {
+    isPollIncomplete = !isTimely || watches.size() > MAX_PER_POLL;
+  }
+
   void onPollFailed() {
     watches.forEach(Watch::onMissedPoll);
   }
@@ -106,7 +114,9 @@ final class SignatureSubscriptions {
     return watches.stream()
         .anyMatch(
             watch ->
-                watch.hasGap || watch.searchesLeft > 0 || (watch.hasMissedPoll && !isResponsive));
+                watch.hasGap
+                    || watch.searchesLeft > 0
+                    || ((watch.hasMissedPoll || isPollIncomplete) && !isResponsive));
   }
 
   private static ObjectNode withContext(long slot) {

@@ -7,6 +7,7 @@ import static org.vexor.serve.rpc.PubSubFixture.signature;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.ByteArrayInputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,21 @@ final class ExpiryGuardTest {
   private void failPoll() {
     proxy.pollFailures.add(new RpcException("busy", 429));
     proxy.subscribers.pollSignatures();
+  }
+
+  @Test
+  void aRoundOfTimelyRequestsCanBeTooSlow() {
+    proxy.fail(false);
+    for (int i = 0; i < 600; i++) {
+      wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(i)));
+    }
+    proxy.duringPoll = () -> proxy.advance(Duration.ofMillis(700));
+    proxy.subscribers.pollSignatures();
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.duringPoll = () -> proxy.advance(Duration.ofMillis(600));
+    proxy.subscribers.pollSignatures();
+    proxy.advance(Duration.ofSeconds(5));
+    assertFalse(proxy.subscribers.mayOweConfirmation());
   }
 
   @Test

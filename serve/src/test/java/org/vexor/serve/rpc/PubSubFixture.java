@@ -47,6 +47,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   /// Simulates timers that have already started when they are cancelled.
   boolean ignoresCancellation;
 
+  private boolean isOpen;
   private final boolean hasUpstream;
   private final PubSub pubSub;
   private final Map<Runnable, Duration> timers = new LinkedHashMap<>();
@@ -98,12 +99,14 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   }
 
   void open() {
+    isOpen = true;
     connection = new Client();
     node.connect(connection);
     subscribers.onUpstreamOpen();
   }
 
   void fail(boolean isFailingOver) {
+    isOpen = false;
     toUpstream.clear();
     node.onDisconnect(connection);
     subscribers.onUpstreamClose("lost", isFailingOver);
@@ -175,7 +178,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
 
   @Override
   public boolean isResponsive() {
-    return !isSilent;
+    return isOpen && !isSilent;
   }
 
   @Override

@@ -16,11 +16,19 @@ import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.tpu.leader.SlotEstimate;
 
 /// The [SubscriptionSource] of the JSON-RPC proxy. It connects the subscribers to a running node's
 /// blocks, transaction statuses and upstream WebSocket. Thread-safe.
 final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Doubled while the WebSocket works. It fits the clients' share of a public endpoint's limit.
+  private static final long POLL_INTERVAL_NS = 500_000_000;
+
+  /// A node that lags further says nothing about a signature that it does not find.
+  private static final long MAX_LAG_SLOTS = 32;
+
   private static final long IDLE_PARK_NS = 20_000_000;
 
   private final NodeContext node;
@@ -56,11 +64,11 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
             park));
   }
 
-  /// Polls the statuses of the subscribed signatures, once per slot.
+  /// Polls the statuses of the subscribed signatures.
   private int poll() {
     long nowNs = node.environment().nanoTime();
     if (nowNs - nextPollNs >= 0) {
-      nextPollNs = nowNs + sending.clock().slotNs(nowNs);
+      nextPollNs = nowNs + (socket.isResponsive() ? 2 : 1) * POLL_INTERVAL_NS;
       subscribers.ifPresent(Subscribers::pollSignatures);
     }
     return 0;
@@ -82,7 +90,18 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   @Override
   public List<Optional<TransactionStatus>> currentStatuses(
       List<Signature> signatures, boolean searchHistory) throws IOException {
-    return rpc.signatureStatuses(signatures, searchHistory).each().stream()
+    ClusterRpc.Statuses response = rpc.signatureStatuses(signatures, searchHistory);
+    long lagSlots =
+        sending
+            .clock()
+            .estimate(node.environment().nanoTime())
+            .filter(estimate -> estimate.basis() != SlotEstimate.Basis.COASTING)
+            .map(estimate -> estimate.slot() - response.slot())
+            .orElse(0L);
+    if (lagSlots > MAX_LAG_SLOTS && response.each().stream().allMatch(Optional::isEmpty)) {
+      throw new IOException("the RPC node that responded is " + lagSlots + " slots behind");
+    }
+    return response.each().stream()
         .map(status -> status.map(ProxySubscriptions::toTransactionStatus))
         .toList();
   }
