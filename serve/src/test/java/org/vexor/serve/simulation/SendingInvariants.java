@@ -155,10 +155,7 @@ final class SendingInvariants {
   /// Checks the retries and the slot estimate.
   void afterStep(SendTransactionService service) {
     long nowNs = faults.nowNs();
-    // In a pause, the estimate can also pass the last known leader schedule.
-    if (faults.isStalled()
-        && faults.isRpcDown()
-        && (nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS || service.plan().targets().isEmpty())) {
+    if (faults.isStalled() && faults.isRpcDown() && nowNs - lastSlotNs > BLIND_NS - RECOVERY_NS) {
       lastBlindNs = nowNs;
     }
     submitted.forEach(

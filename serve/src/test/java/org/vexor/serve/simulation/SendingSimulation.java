@@ -241,11 +241,6 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash.
   /// Either blockhash may belong to a dead block.
   private void submit(SendTransactionService service) {
-    if (service.currentPlan().targets().isEmpty()) {
-      // In a long pause, the estimate passes the last known schedule, and submissions are refused.
-      assertTrue(faults.healthyNs() < 2_000_000_000L, "no leader is known");
-      return;
-    }
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
     int blockAge = random.nextBoolean() ? 0 : random.nextInt(Math.min(blocks.size(), 170));

@@ -80,10 +80,20 @@ public final class LeaderTracker {
     if (estimate.isEmpty()) {
       return new LeaderPlan(estimate, List.of(), List.of(), List.of(new Trouble.NoSlot()));
     }
-    if (isFiltering()) {
-      sharedAddresses.refresh(estimate.get().slot(), nowNs);
+    SlotEstimate basis = estimate.get();
+    if (basis.basis() == SlotEstimate.Basis.COASTING
+        && leaderOfSlot.apply(basis.slot()).isEmpty()) {
+      // The extrapolation has passed the known schedules. Assume that the cluster has stalled.
+      long slot = clock.lastReportedSlot();
+      basis =
+          new SlotEstimate(
+              slot, slot, slot + SlotTrack.MAX_SKIPPED_SLOTS, basis.basis(), basis.ageNs());
     }
-    return plan(estimate.get());
+    if (isFiltering()) {
+      sharedAddresses.refresh(basis.slot(), nowNs);
+    }
+    LeaderPlan plan = plan(basis);
+    return new LeaderPlan(estimate, plan.targets(), plan.warm(), plan.troubles());
   }
 
   @SuppressWarnings("ReferenceEquality") // Only the constant is known to allow every leader.

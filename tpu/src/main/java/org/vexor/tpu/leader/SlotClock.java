@@ -99,6 +99,11 @@ public final class SlotClock {
     return (isActive(shredTrack, nowNs) || !rpcTrack.hasSlot() ? shredTrack : rpcTrack).slotNs();
   }
 
+  /// The highest slot that a source has reported.
+  synchronized long lastReportedSlot() {
+    return Math.max(shredTrack.slot(), rpcTrack.slot());
+  }
+
   private SlotTrack track(SlotSource source) {
     return switch (source) {
       case SHREDS -> shredTrack;

@@ -218,6 +218,14 @@ final class LeaderTrackerTest {
   }
 
   @Test
+  void keepsTheLastLeadersOnceAnExtrapolatedSlotHasPassedTheSchedules() {
+    LeaderPlan plan = filteredTracker(LeaderFilter.ALL).plan(400 * SLOT_NS);
+    assertEquals(408, plan.estimate().orElseThrow().slot());
+    assertEquals(leaderKey(2), identities(plan.targets()).getFirst());
+    assertEquals(List.of(new Trouble.Coasting(400 * SLOT_NS)), plan.troubles());
+  }
+
+  @Test
   void skipsExcludedLeaders() {
     LeaderPlan plan =
         filteredTracker(leader -> !leader.equals(leaderKey(2)) && !leader.equals(leaderKey(5)))
