@@ -67,7 +67,10 @@ import org.vexor.tpu.send.TransactionSender;
 /// attempt reaches its leader, or is lost, at the moment it is queued.
 final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener {
   private static final int SUBMITTING_SLOTS = 200;
-  private static final int MAX_SLOTS = 700;
+
+  /// Allows for an expiry that is counted from a slot extrapolated over a whole pause.
+  private static final int MAX_SLOTS = 900;
+
   private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
   private static final Pubkey PAYER = ScriptedChain.key(5).publicKey();
 
