@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -34,11 +35,18 @@ import org.vexor.tpu.server.TpuServer;
 /// loopback. It uses real sockets and not an in-memory network, because the code that makes the
 /// system calls is the slowest part while it is interpreted.
 public final class SendPathWarmUp {
-  /// The optimizing JIT compiler compiles a method after 5,000 to 15,000 calls.
-  private static final int TRANSACTIONS = 20_000;
+  /// The number of dummy transactions in each round. Every round has its own sender and server.
+  ///
+  /// The optimizing JIT compiler (C2) compiles a method after 5,000 to 15,000 calls. It leaves out
+  /// branches that have never run, and discards the compiled code when such a branch is taken
+  /// later. The short rounds therefore come first, so that the branches for opening and closing
+  /// connections have already run when C2 compiles the methods.
+  private static final int[] TRANSACTIONS_PER_ROUND = {
+    400, 400, 400, 400, 400, 400, 3_000, 6_000, 6_000, 6_000
+  };
 
-  /// The number of transactions that are submitted without a pause at the start. It exceeds the
-  /// server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
+  /// The number of transactions that are submitted without a pause at the start of each round. It
+  /// exceeds the server's [#STREAM_LIMIT], so that the code that waits for stream credit runs too.
   private static final int BURST_SIZE = 64;
 
   private static final int STREAM_LIMIT = 16;
@@ -64,10 +72,17 @@ public final class SendPathWarmUp {
     long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
     BooleanSupplier shouldStop =
         () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
-    return shouldStop.getAsBoolean() ? 0 : send(shouldStop);
+    long delivered = 0;
+    for (int round = 0;
+        round < TRANSACTIONS_PER_ROUND.length && !shouldStop.getAsBoolean();
+        round++) {
+      delivered += runRound(round, shouldStop);
+    }
+    return delivered;
   }
 
-  private static long send(BooleanSupplier shouldStop) {
+  /// Starts a server and a sender, sends one round of transactions, and returns how many arrived.
+  private static long runRound(int round, BooleanSupplier shouldStop) {
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Keypair identity = Keypair.generate();
     var delivered = new LongAdder();
@@ -86,26 +101,31 @@ public final class SendPathWarmUp {
                 (_, _) -> delivered.increment());
         LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
       List<TpuTarget> leaders = List.of(new TpuTarget(identity.publicKey(), server.localAddress()));
-      var history =
-          new TransactionHistory(
-              1_024, System::nanoTime, () -> 0, _ -> Optional.empty(), HistoryListener.NONE);
+      TransactionHistory history = history(round);
+      // Vary the options and the requests, so that both outcomes of the sender's conditionals on
+      // them occur.
+      boolean isResendEnabled = round % 2 == 0;
       try (QuicSender sender =
           QuicSender.start(
               paths,
-              SenderOptions.DEFAULT,
+              isResendEnabled
+                  ? SenderOptions.DEFAULT
+                  : SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
               () -> leaders,
               history,
               paths.timer(),
               new SplittableRandom(),
               CacheObserver.NONE)) {
-        for (int i = 0; i < TRANSACTIONS && !shouldStop.getAsBoolean(); i++) {
+        for (int i = 0; i < TRANSACTIONS_PER_ROUND[round] && !shouldStop.getAsBoolean(); i++) {
           SendRequest request =
               SendRequest.of(
                   signature(i),
                   new byte[TRANSACTION_SIZES[i % TRANSACTION_SIZES.length]],
                   SendRequest.NO_LIMIT);
-          boolean _ = history.accepted(request.signature());
-          var _ = sender.submit(request);
+          if (i % 8 != 0) {
+            boolean _ = history.accepted(request.signature());
+          }
+          var _ = sender.submit(i % 3 == 0 ? request.withTargets(leaders) : request);
           if (i >= BURST_SIZE) {
             do {
               LockSupport.parkNanos(PAUSE_NS);
@@ -117,6 +137,23 @@ public final class SendPathWarmUp {
       }
     }
     return delivered.sum();
+  }
+
+  /// Returns a history for this round. The three cases look identical on purpose: each lambda
+  /// expression has its own class, so the history's call sites see three different classes. With
+  /// only one or two, C2 would inline the callbacks, and would discard the compiled code when the
+  /// application later passes its own.
+  private static TransactionHistory history(int round) {
+    return switch (round % 3) {
+      case 0 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+      case 1 -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+      default -> history(System::nanoTime, () -> 0, (_, _, _) -> {});
+    };
+  }
+
+  private static TransactionHistory history(
+      LongSupplier clockNs, LongSupplier currentSlot, HistoryListener listener) {
+    return new TransactionHistory(1_024, clockNs, currentSlot, _ -> Optional.empty(), listener);
   }
 
   private static Signature signature(int index) {
