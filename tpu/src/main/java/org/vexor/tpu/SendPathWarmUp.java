@@ -20,6 +20,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
@@ -111,7 +112,7 @@ public final class SendPathWarmUp {
               isResendEnabled
                   ? SenderOptions.DEFAULT
                   : SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
-              () -> leaders,
+              leaderSource(leaders, round),
               history,
               paths.timer(),
               new SplittableRandom(),
@@ -154,6 +155,16 @@ public final class SendPathWarmUp {
   private static TransactionHistory history(
       LongSupplier clockNs, LongSupplier currentSlot, HistoryListener listener) {
     return new TransactionHistory(1_024, clockNs, currentSlot, _ -> Optional.empty(), listener);
+  }
+
+  /// Returns one of three classes. The sender asks its source before each write, and code that was
+  /// compiled for a single class would be discarded at the first real transaction.
+  private static LeaderSource leaderSource(List<TpuTarget> leaders, int round) {
+    return switch (round % 3) {
+      case 0 -> () -> leaders;
+      case 1 -> () -> leaders;
+      default -> () -> leaders;
+    };
   }
 
   private static Signature signature(int index) {
