@@ -27,8 +27,5 @@ public enum LossReason {
   NO_LONGER_WANTED,
 
   /// The sender was closed.
-  CLOSED,
-
-  /// The leader filter excludes the target, so nothing was sent to it.
-  EXCLUDED
+  CLOSED
 }

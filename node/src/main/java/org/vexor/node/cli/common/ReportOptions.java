@@ -109,7 +109,8 @@ public final class ReportOptions {
 
   private static HttpProxy parseHttpProxy(String text) {
     try {
-      return HttpProxy.parse(text.replaceFirst("^https://", ""));
+      // Earlier releases ignored this scheme. That is harmless unless a password would be exposed.
+      return HttpProxy.parse(text.contains("@") ? text : text.replaceFirst("^https://", ""));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--report-proxy " + e.getMessage(), e);
     }
