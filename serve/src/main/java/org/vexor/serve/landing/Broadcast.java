@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.packet.EngineOptions;
@@ -28,6 +29,7 @@ import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.landing.internal.SendDriver;
+import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderFilter;
 import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.SlotClock;
@@ -272,27 +274,28 @@ public final class Broadcast implements AutoCloseable {
     return leaderKeys;
   }
 
-  /// Returns the first `maxTargets` of `nodes` whose TPU address is known, and is not that of an
-  /// excluded one of `nodes` or of the voters.
+  /// Returns the first `maxTargets` of `nodes` that can and may be sent to.
   private List<TpuTarget> resolveTargets(List<Pubkey> nodes) {
+    return allowedTargets(nodes, link.voters().all(), link.contacts(), filter)
+        .filter(target -> tracker.allows(target.identity(), target.address()))
+        .limit(maxTargets)
+        .toList();
+  }
+
+  /// Returns those of `nodes` whose TPU address is known, and is not that of an excluded one of
+  /// `nodes` or `voters`.
+  static Stream<TpuTarget> allowedTargets(
+      List<Pubkey> nodes, List<Pubkey> voters, LeaderContacts contacts, LeaderFilter filter) {
+    Function<Pubkey, Stream<InetSocketAddress>> address =
+        node -> contacts.contact(node).flatMap(contact -> contact.tpu()).stream();
     Set<InetSocketAddress> excludedAddresses =
-        Stream.concat(nodes.stream(), link.voters().all().stream())
+        Stream.concat(nodes.stream(), voters.stream())
             .filter(node -> !filter.allows(node))
-            .flatMap(
-                node -> link.contacts().contact(node).flatMap(contact -> contact.tpu()).stream())
+            .flatMap(address)
             .collect(Collectors.toSet());
-    List<TpuTarget> targets = new ArrayList<>();
-    for (Pubkey node : nodes) {
-      if (targets.size() == maxTargets) {
-        break;
-      }
-      link.contacts()
-          .contact(node)
-          .flatMap(contact -> contact.tpu())
-          .filter(tpu -> tracker.allows(node, tpu) && !excludedAddresses.contains(tpu))
-          .ifPresent(tpu -> targets.add(new TpuTarget(node, tpu)));
-    }
-    return targets;
+    return nodes.stream()
+        .flatMap(node -> address.apply(node).map(tpu -> new TpuTarget(node, tpu)))
+        .filter(target -> !excludedAddresses.contains(target.address()));
   }
 
   /// The number of voters, whether or not their TPU address is known.

@@ -91,10 +91,16 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
   public List<Optional<TransactionStatus>> currentStatuses(
       List<Signature> signatures, boolean searchHistory) throws IOException {
     ClusterRpc.Statuses response = rpc.signatureStatuses(signatures, searchHistory);
+    return requireCurrent(response, sending.clock().estimate(node.environment().nanoTime()));
+  }
+
+  /// Returns the statuses of a response.
+  ///
+  /// @throws IOException if it has none and comes from an RPC node that is far behind `clusterSlot`
+  static List<Optional<TransactionStatus>> requireCurrent(
+      ClusterRpc.Statuses response, Optional<SlotEstimate> clusterSlot) throws IOException {
     long lagSlots =
-        sending
-            .clock()
-            .estimate(node.environment().nanoTime())
+        clusterSlot
             .filter(estimate -> estimate.basis() != SlotEstimate.Basis.COASTING)
             .map(estimate -> estimate.slot() - response.slot())
             .orElse(0L);

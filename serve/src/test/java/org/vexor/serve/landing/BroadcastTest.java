@@ -1,0 +1,44 @@
+package org.vexor.serve.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.leader.LeaderContact;
+import org.vexor.tpu.leader.LeaderContacts;
+import org.vexor.tpu.send.TpuTarget;
+
+final class BroadcastTest {
+  @Test
+  void skipsANodeWithTheAddressOfAnExcludedVoter() {
+    Pubkey excluded = Keypair.generate().publicKey();
+    Pubkey neighbor = Keypair.generate().publicKey();
+    Pubkey unknown = Keypair.generate().publicKey();
+    Pubkey allowed = Keypair.generate().publicKey();
+    Map<Pubkey, Integer> ports = Map.of(excluded, 8_001, neighbor, 8_001, allowed, 8_002);
+    LeaderContacts contacts =
+        node ->
+            Optional.ofNullable(ports.get(node))
+                .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .map(
+                    tpu ->
+                        new LeaderContact(
+                            node, Optional.of(tpu), Optional.empty(), Optional.empty()));
+
+    assertEquals(
+        List.of(allowed),
+        Broadcast.allowedTargets(
+                List.of(neighbor, unknown, allowed),
+                List.of(excluded),
+                contacts,
+                node -> !node.equals(excluded))
+            .map(TpuTarget::identity)
+            .toList());
+  }
+}
