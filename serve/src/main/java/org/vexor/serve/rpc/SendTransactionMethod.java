@@ -12,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.vexor.solana.Signature;
-import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Implements `sendTransaction` as Agave does (rpc/src/rpc.rs), for the proxy and the localnet. A
@@ -134,15 +133,7 @@ public final class SendTransactionMethod {
         || !result.has("err")) {
       throw new IOException("not sent: the preflight simulation returned no result");
     }
-    return hasValidSignatures(view) ? result : unexecuted("SignatureFailure");
-  }
-
-  /// Verifies all signatures of a sanitized transaction.
-  public static boolean hasValidSignatures(TransactionView view) {
-    var verifier = new Ed25519Verifier();
-    return view.verify(
-        (bytes, key, signature, message, length) ->
-            verifier.verify(bytes, message, length, bytes, signature, bytes, key));
+    return view.verify() ? result : unexecuted("SignatureFailure");
   }
 
   /// Returns the simulation result of a transaction that failed before its execution.

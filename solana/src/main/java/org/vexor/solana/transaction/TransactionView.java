@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.vexor.solana.crypto.Ed25519Verifier;
 
 /// A zero-copy view of a serialized transaction. [#parse] records the offsets of its fields without
 /// allocating.
@@ -214,6 +215,14 @@ public final class TransactionView {
       }
     }
     return true;
+  }
+
+  /// Calls [#verify(SignatureCheck)] with a new [Ed25519Verifier]. It allocates.
+  public boolean verify() {
+    var verifier = new Ed25519Verifier(1);
+    return verify(
+        (data, key, signature, message, length) ->
+            verifier.verify(data, message, length, data, signature, data, key));
   }
 
   /// Returns the array that all offsets index.

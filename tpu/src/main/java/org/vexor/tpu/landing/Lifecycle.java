@@ -47,6 +47,13 @@ final class Lifecycle {
     return counted(refusal);
   }
 
+  /// Whether a request has the first signature of a pending transaction, and invalid signatures.
+  /// Anyone can submit such bytes, so they must not displace a copy that is being sent once.
+  boolean isInvalidDuplicate(SendRequest request) {
+    return history.find(request.signature()).filter(story -> !story.stage().isOver()).isPresent()
+        && !PooledTransaction.hasValidSignatures(request.transaction());
+  }
+
   /// Sends a transaction that the pool will track.
   Submission begin(SendRequest request) {
     boolean _ = sender.cancel(request.signature()); // an earlier copy that is being sent once

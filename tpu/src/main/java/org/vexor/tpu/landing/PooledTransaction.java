@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.Sighting;
@@ -147,17 +146,13 @@ final class PooledTransaction {
     if (Arrays.equals(bytes, other)) {
       return false;
     }
-    isVerified = isVerified || hasValidSignatures();
+    isVerified = isVerified || hasValidSignatures(bytes);
     return !isVerified;
   }
 
-  private boolean hasValidSignatures() {
+  static boolean hasValidSignatures(byte[] bytes) {
     var view = new TransactionView();
-    var verifier = new Ed25519Verifier(1);
-    return view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE
-        && view.verify(
-            (data, key, signed, message, length) ->
-                verifier.verify(data, message, length, data, signed, data, key));
+    return view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE && view.verify();
   }
 
   /// Whether the caller was told that the outcome is unknown. The retries continue.

@@ -40,9 +40,8 @@ final class TransactionPool {
   /// The age at which a transaction is removed, even if it could still land.
   private static final Duration MAX_AGE = Duration.ofDays(7);
 
-  /// If this node receives blocks, how long an RPC status is ignored so that the inclusion can
-  /// first be recorded from turbine. An RPC node reports a transaction before its block is
-  /// complete.
+  /// If this node receives blocks, how long an RPC status is ignored so that turbine's inclusion is
+  /// recorded first. An RPC node reports a transaction before its block is complete.
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
   /// How many slots the RPC node must be past a block received from turbine before a missing status
@@ -96,6 +95,9 @@ final class TransactionPool {
       Submission submission = lifecycle.reopen(entry) ? Submission.ACCEPTED : Submission.DUPLICATE;
       resubmit(entry, request, estimate, nowNs);
       return submission;
+    }
+    if (lifecycle.isInvalidDuplicate(request)) {
+      return Submission.DUPLICATE;
     }
     if (entries.size() >= capacity) {
       return lifecycle.sendOnce(request);

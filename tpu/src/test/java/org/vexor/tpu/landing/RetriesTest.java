@@ -188,14 +188,20 @@ final class RetriesTest extends SendTransactionFixture {
     assertEquals(2, sendsDuring(signature, () -> advanceSlots(16)));
   }
 
-  @Test
-  void validBytesReplaceInvalidOnesButNotTheReverse() {
+  private Transaction signedTransfer() {
     var signer = TransactionSigner.of(Keypair.generate());
     var builder =
         new MessageBuilder(signer.pubkey()).add(SystemProgram.transfer(signer.pubkey(), PAYER, 1));
-    Transaction valid = Transaction.sign(builder.buildLegacy(hash(1)), List.of(signer));
+    return Transaction.sign(builder.buildLegacy(hash(1)), List.of(signer));
+  }
+
+  @Test
+  void validBytesReplaceInvalidOnesButNotTheReverse() {
+    Transaction valid = signedTransfer();
     Signature signature = valid.signatures().getFirst();
-    byte[] forged = new Transaction(List.of(signature), builder.buildLegacy(hash(2))).toByteArray();
+    var otherMessage = new MessageBuilder(PAYER).add(SystemProgram.transfer(PAYER, PAYER, 1));
+    byte[] forged =
+        new Transaction(List.of(signature), otherMessage.buildLegacy(hash(2))).toByteArray();
     isBlockhashValid = hash(1)::equals;
 
     submit(SendRequest.of(signature, forged, SendRequest.NO_LIMIT));
@@ -215,11 +221,16 @@ final class RetriesTest extends SendTransactionFixture {
   @Test
   void aTransactionThatWasSentOnceIsPooledWhenSubmittedWithRetries() {
     Stream.generate(() -> submit(newRequest())).limit(POOL_SIZE / 2).forEach(_ -> {});
-    SendRequest request = newRequest();
-    Signature signature = submit(request.withRetries(0));
+    Transaction valid = signedTransfer();
+    Signature signature = valid.signatures().getFirst();
+    var request = SendRequest.of(signature, valid.toByteArray(), slot + 150);
+    var forged = SendRequest.of(signature, newRequest().transaction(), slot);
+    submit(forged.withRetries(0));
     assertEquals(new Unknown("it is sent once, and not tracked"), outcome(signature));
-    var other = SendRequest.of(signature, newRequest().transaction(), slot).withRetries(0);
-    assertEquals(1, sendsDuring(signature, () -> service.submit(other)));
+    assertEquals(1, sendsDuring(signature, () -> service.submit(request.withRetries(0))));
+    assertEquals(Submission.DUPLICATE, service.submit(forged));
+    assertEquals(Submission.DUPLICATE, service.submit(forged.withRetries(0)));
+    assertArrayEquals(valid.toByteArray(), sentBytes.get(signature));
     assertEquals(Map.of(EndReason.SENT_ONCE, 1L), endings());
     assertEquals(0, service.poolOverflows());
 

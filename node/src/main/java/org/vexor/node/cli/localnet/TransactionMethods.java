@@ -102,7 +102,7 @@ record TransactionMethods(Localnet localnet) {
     TransactionView view = decode(params);
     Signature signature = Signature.of(view.bytes(), view.signatureOffset(0));
     ObjectNode value;
-    if (verifies && !SendTransactionMethod.hasValidSignatures(view)) {
+    if (verifies && !view.verify()) {
       value = SendTransactionMethod.unexecuted("SignatureFailure");
     } else if (replacesBlockhash) {
       value = execute(view, context).set("replacementBlockhash", context.latestBlockhash());
