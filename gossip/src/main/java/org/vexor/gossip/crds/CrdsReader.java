@@ -150,7 +150,7 @@ public final class CrdsReader {
   /// runtime rejects it.
   private static boolean isAcceptable(TransactionRefusal refusal) {
     return switch (refusal) {
-      case NONE, DUPLICATE_ACCOUNT, TOO_MANY_INSTRUCTIONS, TOO_MANY_INSTRUCTION_ACCOUNTS -> true;
+      case NONE, DUPLICATE_ACCOUNT, TOO_MANY_INSTRUCTIONS, TOO_MANY_ACCOUNTS -> true;
       default -> false;
     };
   }

@@ -11,7 +11,6 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.EndReason;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.LeaderPlan;
-import org.vexor.tpu.leader.Trouble;
 
 /// The `TPU client` row of the node's status.
 final class SendingRow {
@@ -28,13 +27,11 @@ final class SendingRow {
     metrics.put("transactions_open_now", counts.open());
     service.endings().forEach((reason, count) -> metrics.put("ended_" + name(reason), count));
     metrics.put("retry_pool_overflows", service.poolOverflows());
-    metrics.put("excluded_attempts", service.history().excludedAttempts());
+    metrics.put("cancelled_attempts", service.history().cancelledAttempts());
     metrics.put("dropped_block_events", droppedEvents);
     ComponentStatus.State state =
         problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY;
-    boolean isExcluded =
-        plan.targets().isEmpty()
-            && plan.troubles().stream().anyMatch(Trouble.Excluded.class::isInstance);
+    boolean isExcluded = plan.targets().isEmpty() && !service.exclusions().isEmpty();
     String fix = isExcluded ? "check the leader list" : "check that the RPC node (--rpc) responds";
     return new ComponentStatus(
         "TPU client",

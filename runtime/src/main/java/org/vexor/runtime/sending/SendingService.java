@@ -237,11 +237,7 @@ public final class SendingService implements Service {
         .driver
         .rpcFailure()
         .or(() -> started.epochs.known().failing())
-        .or(
-            () ->
-                Optional.of(started.service.plan())
-                    .filter(plan -> plan.targets().isEmpty())
-                    .map(plan -> "no leader is known: " + plan.troubles()));
+        .or(started.service.plan()::problem);
   }
 
   @Override

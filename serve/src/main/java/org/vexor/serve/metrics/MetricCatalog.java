@@ -276,8 +276,8 @@ public final class MetricCatalog {
               "tpu_client",
               List.of(
                   counter(
-                      "excluded_attempts",
-                      "Queued attempts that were dropped because the leader list excluded their leader"),
+                      "cancelled_attempts",
+                      "Queued attempts that were not sent: the transaction ended or paused, or the leader was excluded"),
                   counter("transactions_accepted", "Transactions accepted for sending"),
                   counter("transactions_seen", "Transactions seen in a block"),
                   counter("transactions_expired", "Transactions that expired"),

@@ -22,7 +22,8 @@ public enum TransactionRefusal {
   TOO_FEW_ACCOUNTS,
   /// Every signer is read-only, so there is no fee payer.
   NO_WRITABLE_SIGNER,
-  /// There are more than 256 accounts, or more than 96 in version 1.
+  /// There are more than 256 accounts, more than 96 in version 1, or more than 255 in one
+  /// instruction.
   TOO_MANY_ACCOUNTS,
   /// There are more than 64 instructions.
   TOO_MANY_INSTRUCTIONS,
@@ -34,10 +35,7 @@ public enum TransactionRefusal {
   EMPTY_LOOKUP,
   /// An account key appears twice.
   DUPLICATE_ACCOUNT,
-  /// Version 1's configuration has an unknown bit or only half of the priority fee.
-  CONFIG_MASK,
-  /// An instruction refers to more than 255 accounts.
-  TOO_MANY_INSTRUCTION_ACCOUNTS,
-  /// Version 1's heap size is not a multiple of 1 KiB between 32 and 256 KiB.
-  HEAP_SIZE
+  /// Version 1's configuration has an unknown bit, only half of the priority fee, or a heap size
+  /// that is not a multiple of 1 KiB between 32 and 256 KiB.
+  CONFIG_MASK
 }

@@ -95,7 +95,7 @@ final class TransactionSanitizer {
     InstructionCursor instruction = new InstructionCursor().wrap(view);
     while (instruction.next()) {
       if (instruction.accountCount() > MAX_INSTRUCTION_ACCOUNTS) {
-        return TransactionRefusal.TOO_MANY_INSTRUCTION_ACCOUNTS;
+        return TransactionRefusal.TOO_MANY_ACCOUNTS;
       }
     }
     if ((view.configMask() & HEAP_MASK_BIT) != 0) {
@@ -103,7 +103,7 @@ final class TransactionSanitizer {
       if (heapBytes < MIN_HEAP_BYTES
           || heapBytes > MAX_HEAP_BYTES
           || heapBytes % HEAP_UNIT_BYTES != 0) {
-        return TransactionRefusal.HEAP_SIZE;
+        return TransactionRefusal.CONFIG_MASK;
       }
     }
     return TransactionRefusal.NONE;

@@ -38,7 +38,7 @@ final class TransactionSanitizerTest {
     "-1, 65, 0, TOO_MANY_INSTRUCTIONS", "0, 65, 0, TOO_MANY_INSTRUCTIONS",
         "1, 65, 0, TOO_MANY_INSTRUCTIONS",
     "-1, 1, 255, NONE", "0, 1, 255, NONE", "1, 1, 255, NONE",
-    "-1, 1, 256, TOO_MANY_INSTRUCTION_ACCOUNTS", "0, 1, 256, TOO_MANY_INSTRUCTION_ACCOUNTS"
+    "-1, 1, 256, TOO_MANY_ACCOUNTS", "0, 1, 256, TOO_MANY_ACCOUNTS"
   })
   void limitsInstructionsInEveryVersion(
       int version, int instructions, int accounts, TransactionRefusal expected) {
@@ -47,12 +47,12 @@ final class TransactionSanitizerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "31744, HEAP_SIZE",
+    "31744, CONFIG_MASK",
     "32768, NONE",
-    "32769, HEAP_SIZE",
+    "32769, CONFIG_MASK",
     "262144, NONE",
-    "263168, HEAP_SIZE",
-    "-1024, HEAP_SIZE"
+    "263168, CONFIG_MASK",
+    "-1024, CONFIG_MASK"
   })
   void limitsTheHeapSizeOfVersion1(int heapBytes, TransactionRefusal expected) {
     var config =

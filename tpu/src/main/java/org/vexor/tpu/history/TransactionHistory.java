@@ -35,7 +35,7 @@ public final class TransactionHistory implements SendListener {
 
   private final HistoryStripe[] stripes = new HistoryStripe[STRIPES];
   private final LeaderTable leaders = new LeaderTable(MAX_LEADERS);
-  private final LongAdder excludedAttempts = new LongAdder();
+  private final LongAdder cancelledAttempts = new LongAdder();
   private final TargetLabels labels = new TargetLabels();
   private final LongAdder[] counts = new LongAdder[Step.values().length];
   private final LongSupplier clockNs;
@@ -165,15 +165,15 @@ public final class TransactionHistory implements SendListener {
     emit(signature, Step.ACKNOWLEDGED, labels.of(target));
   }
 
-  /// The number of attempts that were lost as [LossReason#EXCLUDED].
-  public long excludedAttempts() {
-    return excludedAttempts.sum();
+  /// The number of attempts that were lost as [LossReason#NO_LONGER_WANTED].
+  public long cancelledAttempts() {
+    return cancelledAttempts.sum();
   }
 
   @Override
   public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
-    if (reason == LossReason.EXCLUDED) {
-      excludedAttempts.increment();
+    if (reason == LossReason.NO_LONGER_WANTED) {
+      cancelledAttempts.increment();
     }
     String description = detail.isEmpty() ? reason.name() : reason + ": " + detail;
     stripe(signature)

@@ -370,6 +370,11 @@ public final class SendTransactionService implements AutoCloseable {
     return tracker.plan(clockNs.getAsLong());
   }
 
+  /// See [LeaderTracker#exclusions].
+  public List<String> exclusions() {
+    return tracker.exclusions(clockNs.getAsLong());
+  }
+
   boolean isTracked(Signature signature) {
     return pool.outcome(signature).isPresent();
   }

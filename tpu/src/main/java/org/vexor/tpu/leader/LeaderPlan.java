@@ -15,9 +15,24 @@ public record LeaderPlan(
     List<PlannedLeader> targets,
     List<PlannedLeader> warm,
     List<Trouble> troubles) {
+  static final String NONE_ALLOWED =
+      "the leader list allows none of the reachable upcoming leaders";
+
   public LeaderPlan {
     targets = List.copyOf(targets);
     warm = List.copyOf(warm);
     troubles = List.copyOf(troubles);
+  }
+
+  /// Explains why there are no targets; empty if there are some.
+  public Optional<String> problem() {
+    if (!targets.isEmpty()) {
+      return Optional.empty();
+    }
+    // Once the slot is known, only the leader filter removes a leader without a trouble.
+    return Optional.of(
+        estimate.isPresent() && troubles.isEmpty()
+            ? NONE_ALLOWED
+            : "no leader is known: " + troubles);
   }
 }

@@ -5,9 +5,11 @@ import static org.vexor.solana.Epochs.LEADER_WINDOW_SLOTS;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
@@ -77,10 +79,13 @@ public final class LeaderTracker {
   /// Selects the leaders to send to at `nowNs`, which is in the time base of the slot clock.
   public LeaderPlan plan(long nowNs) {
     Optional<SlotEstimate> estimate = clock.estimate(nowNs);
-    if (estimate.isEmpty()) {
-      return new LeaderPlan(estimate, List.of(), List.of(), List.of(new Trouble.NoSlot()));
-    }
-    SlotEstimate basis = estimate.get();
+    return estimate.isEmpty()
+        ? new LeaderPlan(estimate, List.of(), List.of(), List.of(new Trouble.NoSlot()))
+        : select(estimate.get(), nowNs).build(estimate.get());
+  }
+
+  private PlanBuilder select(SlotEstimate estimate, long nowNs) {
+    SlotEstimate basis = estimate;
     if (basis.basis() == SlotEstimate.Basis.COASTING
         && leaderOfSlot.apply(basis.slot()).isEmpty()) {
       // The extrapolation has passed the known schedules. Assume that the cluster has stalled.
@@ -92,8 +97,7 @@ public final class LeaderTracker {
     if (isFiltering()) {
       sharedAddresses.refresh(basis.slot(), nowNs);
     }
-    LeaderPlan plan = plan(basis);
-    return new LeaderPlan(estimate, plan.targets(), plan.warm(), plan.troubles());
+    return select(basis);
   }
 
   @SuppressWarnings("ReferenceEquality") // Only the constant is known to allow every leader.
@@ -110,11 +114,22 @@ public final class LeaderTracker {
   /// Returns whether the filter excludes all current leaders, and the next allowed one is so far
   /// ahead that it would discard a transaction.
   public boolean isWaitingForAllowedLeader(long nowNs) {
-    return isFiltering()
-        && plan(nowNs).troubles().stream().anyMatch(Trouble.Excluded.class::isInstance);
+    return selectFiltered(nowNs).filter(selection -> selection.isWaiting).isPresent();
   }
 
-  private LeaderPlan plan(SlotEstimate estimate) {
+  /// Describes how the filter delays or restricts sending at `nowNs`, beyond skipping the leaders
+  /// that it excludes.
+  public List<String> exclusions(long nowNs) {
+    return selectFiltered(nowNs).map(PlanBuilder::exclusions).orElse(List.of());
+  }
+
+  private Optional<PlanBuilder> selectFiltered(long nowNs) {
+    return isFiltering()
+        ? clock.estimate(nowNs).map(estimate -> select(estimate, nowNs))
+        : Optional.empty();
+  }
+
+  private PlanBuilder select(SlotEstimate estimate) {
     // The number of windows that normally suffices. The search goes further only if leaders repeat
     // or are unreachable.
     int windowCount = fanOut.leaders() + fanOut.warmWindows();
@@ -147,15 +162,13 @@ public final class LeaderTracker {
         builder.addTarget(nextWindowStart);
         nextWindowStart += LEADER_WINDOW_SLOTS;
       }
-      builder.troubles.add(
-          new Trouble.Excluded(
-              builder.targets.values().stream().mapToLong(PlannedLeader::slot).findFirst()));
+      builder.isWaiting = true;
     }
     for (int i = 0; i < fanOut.warmWindows(); i++) {
       builder.addWarmLeader(nextWindowStart);
       nextWindowStart += LEADER_WINDOW_SLOTS;
     }
-    return builder.build(estimate);
+    return builder;
   }
 
   /// Collects the distinct leaders and the problems of one plan.
@@ -170,6 +183,12 @@ public final class LeaderTracker {
     private final long lastNeededSlot;
     private boolean isMissingScheduleReported;
     private boolean hasExcluded;
+
+    /// Whether no current leader is allowed, so that the targets are too far ahead to be sent to.
+    private boolean isWaiting;
+
+    /// Allowed leaders that have the TPU address of an excluded one.
+    private final Set<Pubkey> sharingAnAddress = new LinkedHashSet<>();
 
     /// The last slot of the targets' windows.
     private long lastTargetSlot = -1;
@@ -218,10 +237,26 @@ public final class LeaderTracker {
         unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot));
       } else if (contact.get().tpu().filter(tpu -> !allows(identity, tpu)).isPresent()) {
         hasExcluded = true;
-        unreachable.putIfAbsent(identity, new Trouble.SharedAddress(identity));
+        sharingAnAddress.add(identity);
       } else {
         selected.put(identity, new PlannedLeader(slot, contact.get()));
       }
+    }
+
+    List<String> exclusions() {
+      List<String> messages = new ArrayList<>();
+      if (isWaiting) {
+        messages.add(
+            targets.isEmpty()
+                ? LeaderPlan.NONE_ALLOWED
+                : "waiting for the next allowed leader, in slot "
+                    + targets.firstEntry().getValue().slot());
+      }
+      for (Pubkey leader : sharingAnAddress) {
+        messages.add(
+            "leader " + leader + " is skipped: an excluded leader has the same TPU address");
+      }
+      return messages;
     }
 
     LeaderPlan build(SlotEstimate estimate) {

@@ -1,6 +1,5 @@
 package org.vexor.tpu.leader;
 
-import java.util.OptionalLong;
 import org.vexor.solana.Pubkey;
 
 /// A problem, such as missing information or a failing RPC node, that affects a [LeaderPlan].
@@ -49,26 +48,6 @@ public sealed interface Trouble {
     @Override
     public String toString() {
       return "no leader schedule covers slot " + slot;
-    }
-  }
-
-  /// The [LeaderFilter] excludes all current leaders, so transactions must wait.
-  ///
-  /// @param nextAllowedSlot the first slot of the next allowed leader; empty if none is in sight
-  record Excluded(OptionalLong nextAllowedSlot) implements Trouble {
-    @Override
-    public String toString() {
-      return nextAllowedSlot.isPresent()
-          ? "waiting for the next allowed leader, in slot " + nextAllowedSlot.getAsLong()
-          : "the leader list allows none of the reachable upcoming leaders";
-    }
-  }
-
-  /// An allowed leader is skipped, because an excluded leader has the same TPU address.
-  record SharedAddress(Pubkey leader) implements Trouble {
-    @Override
-    public String toString() {
-      return "leader " + leader + " is skipped: an excluded leader has the same TPU address";
     }
   }
 

@@ -1,10 +1,8 @@
 package org.vexor.tpu.leader;
 
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -31,19 +29,24 @@ public final class TroubleLog {
   /// @param troubles all current problems
   /// @return the number of messages logged
   public int update(List<Trouble> troubles) {
-    Set<String> currentKeys = new HashSet<>();
+    return update(troubles, List.of());
+  }
+
+  /// Like [#update(List)], with further problems that are identified by their message.
+  public int update(List<Trouble> troubles, List<String> messages) {
+    Map<String, String> current = new LinkedHashMap<>();
+    troubles.forEach(trouble -> current.putIfAbsent(key(trouble), trouble.toString()));
+    messages.forEach(message -> current.put(message, message));
     int loggedCount = 0;
-    for (Trouble trouble : troubles) {
-      String key = key(trouble);
-      currentKeys.add(key);
+    for (Map.Entry<String, String> problem : current.entrySet()) {
       if (activeMessagesByKey.size() < MAX_ACTIVE_PROBLEMS
-          && activeMessagesByKey.putIfAbsent(key, trouble.toString()) == null) {
-        logger.accept(trouble.toString());
+          && activeMessagesByKey.putIfAbsent(problem.getKey(), problem.getValue()) == null) {
+        logger.accept(problem.getValue());
         loggedCount++;
       }
     }
     for (String key : List.copyOf(activeMessagesByKey.keySet())) {
-      if (!currentKeys.contains(key)) {
+      if (!current.containsKey(key)) {
         logger.accept("resolved: " + activeMessagesByKey.remove(key));
         loggedCount++;
       }
@@ -56,8 +59,6 @@ public final class TroubleLog {
     return switch (trouble) {
       case Trouble.NoSlot() -> "slot";
       case Trouble.Coasting(long ageNs) -> "coasting";
-      case Trouble.Excluded(var nextAllowedSlot) -> "excluded" + nextAllowedSlot.isPresent();
-      case Trouble.SharedAddress(var leader) -> "shared" + leader;
       case Trouble.NoAnswer(String why) -> "answer" + RPC_URL.matcher(why).replaceFirst("$1");
       case Trouble.NoFeed(String why) -> "feed";
       case Trouble.NoSchedule(long slot) -> "schedule";

@@ -23,7 +23,8 @@ public enum LossReason {
   /// attempt was in flight.
   INVALID,
 
-  /// The transaction ended or was paused while this attempt was queued.
+  /// While this attempt was queued, the transaction ended or was paused, or the leader filter
+  /// excluded the target. Nothing was sent.
   NO_LONGER_WANTED,
 
   /// The sender was closed.

@@ -217,7 +217,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       return false;
     }
     if (!isAllowed.test(attempt.target())) {
-      pendingTable.onLost(attempt, LossReason.EXCLUDED, "");
+      pendingTable.onLost(attempt, LossReason.NO_LONGER_WANTED, "the leader is excluded");
       return false;
     }
     return true;

@@ -62,9 +62,9 @@ final class TransactionHistoryTest {
 
   @Test
   void countsExcludedAttempts() {
-    history.lost(signature(1), FIRST_LEADER, LossReason.EXCLUDED, "");
+    history.lost(signature(1), FIRST_LEADER, LossReason.NO_LONGER_WANTED, "");
     history.lost(signature(1), FIRST_LEADER, LossReason.QUEUE_FULL, "");
-    assertEquals(1, history.excludedAttempts());
+    assertEquals(1, history.cancelledAttempts());
   }
 
   @Test

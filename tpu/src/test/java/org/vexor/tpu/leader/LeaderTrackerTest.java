@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Epochs;
@@ -239,7 +238,8 @@ final class LeaderTrackerTest {
   void waitsUntilTheNextAllowedLeaderWouldHoldATransaction() {
     LeaderTracker filtered = filteredTracker(leaderKey(7)::equals);
     assertEquals(List.of(leaderKey(7)), identities(filtered.plan(0).targets()));
-    assertEquals(List.of(new Trouble.Excluded(OptionalLong.of(28))), filtered.plan(0).troubles());
+    assertEquals(
+        List.of("waiting for the next allowed leader, in slot 28"), filtered.exclusions(0));
     assertTrue(filtered.isWaitingForAllowedLeader(3 * SLOT_NS));
     assertFalse(filtered.isWaitingForAllowedLeader(4 * SLOT_NS));
   }
@@ -260,7 +260,9 @@ final class LeaderTrackerTest {
   void reportsThatNoLeaderIsAllowed() {
     LeaderPlan plan = filteredTracker(_ -> false).plan(0);
     assertEquals(List.of(), plan.targets());
-    assertEquals(List.of(new Trouble.Excluded(OptionalLong.empty())), plan.troubles());
+    assertEquals(
+        Optional.of("the leader list allows none of the reachable upcoming leaders"),
+        plan.problem());
   }
 
   @Test
@@ -269,7 +271,10 @@ final class LeaderTrackerTest {
     LeaderTracker filtered = filteredTracker(leader -> !leader.equals(leaderKey(15)));
     LeaderPlan plan = filtered.plan(0);
     assertEquals(List.of(leaderKey(3), leaderKey(4)), identities(plan.targets()));
-    assertEquals(List.of(new Trouble.SharedAddress(leaderKey(2))), plan.troubles());
+    assertEquals(
+        List.of(
+            "leader " + leaderKey(2) + " is skipped: an excluded leader has the same TPU address"),
+        filtered.exclusions(0));
     assertFalse(
         filtered.allows(
             leaderKey(2), new InetSocketAddress(InetAddress.getLoopbackAddress(), 8_002)));

@@ -43,7 +43,7 @@ final class LeaderFilteringTest {
     isAllowed.set(false);
     lab.server(target.address(), ServerLimits.DEFAULT, true);
     TpuLab.await("the transaction to end", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
-    assertEquals(1, sender.counters().losses(LossReason.EXCLUDED));
+    assertEquals(1, sender.counters().losses(LossReason.NO_LONGER_WANTED));
     assertEquals(0, sender.counters().sent());
   }
 
@@ -69,7 +69,7 @@ final class LeaderFilteringTest {
     assertEquals(Submission.ACCEPTED, sender.submit(delivered));
     TpuLab.await("the delivery", () -> sender.pending() == 0 && lab.received.count.get() > 0);
     assertEquals(Set.of(delivered.signature()), lab.received.transactions.keySet());
-    assertEquals(1, lab.events.losses(LossReason.EXCLUDED));
+    assertEquals(1, lab.events.losses(LossReason.NO_LONGER_WANTED));
   }
 
   @Test

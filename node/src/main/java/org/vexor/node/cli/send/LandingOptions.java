@@ -334,7 +334,7 @@ public final class LandingOptions {
     if (!await(() -> !sender.plan().targets().isEmpty())) {
       sender.close();
       throw new UserException(
-          sender.rpcTrouble().orElseGet(() -> "no leader is known: " + sender.plan().troubles()));
+          sender.rpcTrouble().or(sender.plan()::problem).orElse("no leader is known"));
     }
     if (clusterLink.isPresent()
         && !await(() -> clusterLink.get().hasContactInfoFor(sender.plan().targets()))) {

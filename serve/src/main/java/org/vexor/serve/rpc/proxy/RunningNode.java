@@ -39,7 +39,7 @@ record RunningNode(
       case ACCEPTED, DUPLICATE -> new SubmitResult.Accepted();
       case NO_TARGET ->
           new SubmitResult.Refused(
-              "no leader is known: " + sending.transactions().plan().troubles());
+              sending.transactions().plan().problem().orElse("no leader is known"));
       case FULL -> new SubmitResult.Refused("too many transactions are pending; retry later");
       case CLOSED -> new SubmitResult.Refused("the node is shutting down");
       default -> new SubmitResult.Refused(submission.name());

@@ -188,7 +188,7 @@ public final class SendDriver implements ClusterFeed.CompleteBlocks {
     List<Trouble> troubles = new ArrayList<>();
     source.upkeep().doWork(troubles);
     troubles.addAll(service.currentPlan().troubles());
-    int _ = source.log().update(troubles);
+    int _ = source.log().update(troubles, service.exclusions());
     if (slotBegan || nowNs - statusesDueNs >= 0) {
       slotBegan = false;
       statusesDueNs = nowNs + slotNs;
