@@ -8,9 +8,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeConfig;
@@ -18,6 +23,8 @@ import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// A localnet of embedded nodes, on an in-memory network and a simulated clock.
@@ -90,6 +97,13 @@ final class Simulation implements AutoCloseable {
 
   /// Starts an unstaked node that knows only the entrypoint.
   VexorNode join(NodeConfig.Builder config) throws Exception {
+    localnet.ranks().ifPresent(config::rankMap);
+    return join(config, _ -> false);
+  }
+
+  /// Starts an unstaked node that loses some shreds, from turbine and repair alike. It has no
+  /// validator set unless `config` has one.
+  VexorNode join(NodeConfig.Builder config, Predicate<ShredView> isLost) throws Exception {
     var host =
         new NodeEnvironment() {
           @Override
@@ -109,12 +123,14 @@ final class Simulation implements AutoCloseable {
 
           @Override
           public PacketEngine tvuEngine(Selection selection) {
-            return network.engine(EngineOptions.DEFAULT);
+            return losing(network.engine(EngineOptions.DEFAULT), isLost);
           }
 
           @Override
           public PacketEngine engine(String role, EngineOptions engine) {
-            return network.engine(engine);
+            return role.equals("repair")
+                ? losing(network.engine(engine), isLost)
+                : network.engine(engine);
           }
 
           @Override
@@ -122,7 +138,6 @@ final class Simulation implements AutoCloseable {
             return new Entrypoints.Survey(List.of(localnet.entrypoint()), List.of(), List.of());
           }
         };
-    localnet.ranks().ifPresent(config::rankMap);
     return launch(
         config
             .environment(host)
@@ -132,6 +147,23 @@ final class Simulation implements AutoCloseable {
             .shredVersion(localnet.cluster().shredVersion())
             .leaders(SlotLeaders.of(localnet.cluster().schedule()))
             .build());
+  }
+
+  private static PacketEngine losing(PacketEngine engine, Predicate<ShredView> isLost) {
+    var shred = new ShredView();
+    return new ForwardingEngine(engine) {
+      @Override
+      public PacketPort open(PortOptions options, DatagramHandler handler) {
+        return engine.open(
+            options,
+            (port, datagram) -> {
+              if (shred.parse(datagram.toByteArray(), 0, datagram.length()) != ShredRefusal.NONE
+                  || !isLost.test(shred)) {
+                handler.onDatagram(port, datagram);
+              }
+            });
+      }
+    };
   }
 
   static Outcome run(LocalnetOptions options, long stallNs) throws Exception {

@@ -40,13 +40,11 @@ final class FinalityService extends ReportingService {
                 node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
               }
             });
-    if (node.config.repairs()) {
-      node.finality()
-          .followClaims(
-              node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
-              node.receiver()::newestSlot,
-              entry -> onClaimedEntry(node, entry));
-    }
+    node.finality()
+        .followClaims(
+            node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
+            node.receiver()::newestSlot,
+            entry -> onClaimedEntry(node, entry));
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
     var status =
@@ -59,7 +57,8 @@ final class FinalityService extends ReportingService {
     node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
     if (entry instanceof ChainEntry.Gap gap) {
       node.finality().figures().gap(gap);
-      node.log().warn("repair without a validator set left a " + gap.describe());
+      node.log().warn("without verified finality: " + gap.describe());
+      node.subscribe().chain.forEach(listener -> listener.unverifiedGap(gap));
     }
   }
 

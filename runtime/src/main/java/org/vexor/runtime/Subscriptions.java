@@ -62,6 +62,17 @@ public final class Subscriptions {
     chain.add(ChainListener.of(consumer));
   }
 
+  /// The blocks that are lost while finality cannot be verified: [ChainListener#unverifiedGap].
+  public void unverifiedGaps(Consumer<ChainEntry.Gap> consumer) {
+    chain.add(
+        new NodeListener() {
+          @Override
+          public void unverifiedGap(ChainEntry.Gap gap) {
+            consumer.accept(gap);
+          }
+        });
+  }
+
   /// The Tower votes that arrive through gossip.
   public void gossipVotes(Consumer<CrdsData.Vote> consumer) {
     gossipVotes = gossipVotes.andThen(consumer);
@@ -98,6 +109,16 @@ public final class Subscriptions {
       @Override
       public void abandoned(BlockSummary partial, AbandonReason reason) {
         all.forEach(each -> each.abandoned(partial, reason));
+      }
+
+      @Override
+      public void aborted(BlockSummary partial) {
+        all.forEach(each -> each.aborted(partial));
+      }
+
+      @Override
+      public void lost(BlockSummary partial) {
+        all.forEach(each -> each.lost(partial));
       }
 
       @Override

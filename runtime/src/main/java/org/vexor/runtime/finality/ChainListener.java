@@ -15,6 +15,11 @@ public interface ChainListener {
   /// It is not part of the chain until it is verified.
   default void unverified(FinalBlock block) {}
 
+  /// Called with slots whose blocks were not received although, according to the leaders'
+  /// unverified claims and parent links, at least one of them is finalized. Like [#unverified], it
+  /// is not part of the chain.
+  default void unverifiedGap(ChainEntry.Gap gap) {}
+
   /// A listener for outputs that need only the chain itself.
   static ChainListener of(Consumer<ChainEntry> output) {
     return new ChainListener() {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
@@ -28,6 +29,9 @@ final class FinalizedChain {
   /// offline, so missing responses do not show that peers lack a block.
   private static final long OFFLINE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /// More gaps than fit into the 512 slots behind the chain for which the TVU accepts shreds.
+  private static final int MAX_RECENT_GAPS = 1_024;
+
   /// Why a block is finalized.
   record Proof(FinalBlock.How how, long stake, long totalStake, OptionalLong carrier) {
     static final Proof DESCENDANT = new Proof(FinalBlock.How.ANCESTOR, 0, 0, OptionalLong.empty());
@@ -47,6 +51,7 @@ final class FinalizedChain {
   /// progress.
   private final NavigableMap<Long, Long> missing = new TreeMap<>();
 
+  private List<ChainEntry.Gap> recentGaps = List.of();
   private long firstSlot = -1;
   private long nextSlot = -1;
   private long finalizedSlot = -1;
@@ -181,6 +186,7 @@ final class FinalizedChain {
 
   private void gap(long lastSlot, ChainEntry.Reason reason) {
     var gap = new ChainEntry.Gap(nextSlot, lastSlot, reason);
+    recentGaps = Stream.concat(Stream.of(gap), recentGaps.stream()).limit(MAX_RECENT_GAPS).toList();
     advanceTo(lastSlot + 1);
     listeners.forEach(listener -> listener.gap(gap));
   }
@@ -205,6 +211,6 @@ final class FinalizedChain {
               before == null ? nextSlot : before + 1,
               Objects.requireNonNull(links.get(slot)).block()));
     }
-    return new ChainProgress(firstSlot, nextSlot, finalizedSlot, holes);
+    return new ChainProgress(firstSlot, nextSlot, finalizedSlot, holes, recentGaps);
   }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,7 +31,12 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
     List<Slot> recentSlots =
         allSlots.subList(Math.max(0, allSlots.size() - MAX_SLOTS), allSlots.size());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("final", finalizedSlot.getAsLong());
+    long finalized = finalizedSlot.getAsLong();
+    json.put("final", finalized);
+    NavigableSet<Long> chain = new TreeSet<>();
+    for (long slot = finalized; slot >= 0 && chain.add(slot); ) {
+      slot = progress.parentSlot(slot);
+    }
     ArrayNode slots = json.putArray("slots");
     for (Slot slot : recentSlots) {
       slots
@@ -39,13 +46,27 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
           .add(slot.recovered())
           .add(slot.missing())
           .add(slot.state().ordinal())
-          .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()));
+          .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()))
+          .add(outcome(slot.slot(), chain));
     }
     if (!recentSlots.isEmpty()) {
       addLeaders(
           json.putArray("leaders"), recentSlots.getFirst().slot(), recentSlots.getLast().slot());
     }
     return json;
+  }
+
+  /// Returns `finalized`, `aborted` or `skipped`, or an empty string if that is not known.
+  ///
+  /// @param chain the last finalized slot and its ancestors, up to the first one without a block
+  private String outcome(long slot, NavigableSet<Long> chain) {
+    if (chain.contains(slot)) {
+      return "finalized";
+    }
+    if (progress.isAborted(slot)) {
+      return "aborted";
+    }
+    return chain.lower(slot) != null && chain.higher(slot) != null ? "skipped" : "";
   }
 
   /// Adds the first slot and the leader of each leader window, from the window of `oldestSlot` to

@@ -30,6 +30,16 @@ record EntryListeners(List<EntryListener> listeners) implements EntryListener {
   }
 
   @Override
+  public void aborted(long slot) {
+    listeners.forEach(listener -> listener.aborted(slot));
+  }
+
+  @Override
+  public void unverifiedGap(ChainEntry.Gap gap) {
+    listeners.forEach(listener -> listener.unverifiedGap(gap));
+  }
+
+  @Override
   public void finalized(long slot, Hash blockId) {
     listeners.forEach(listener -> listener.finalized(slot, blockId));
   }

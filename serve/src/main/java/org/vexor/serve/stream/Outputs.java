@@ -152,6 +152,11 @@ final class Outputs implements ComponentSource {
       }
 
       @Override
+      public void aborted(BlockSummary partial) {
+        entryStream.aborted(partial);
+      }
+
+      @Override
       public void replaced(BlockRef replacement) {
         entryStream.replaced(replacement);
       }
@@ -173,6 +178,7 @@ final class Outputs implements ComponentSource {
     node.shreds(sink());
     node.blocks(blocks());
     node.chain(this::finalized);
+    node.unverifiedGaps(entryStream::unverifiedGap);
     if (history.stored().isEmpty()) {
       // Apply backpressure to the node only without a ledger. With a ledger, dropped shreds are
       // read back from it, whereas backpressure would pause repair, which could time out and cause
@@ -264,6 +270,8 @@ final class Outputs implements ComponentSource {
                     switch (gap.reason()) {
                       case UNREADABLE -> "upgrade Vexor if other slots follow";
                       case NOT_STORED -> "check the ledger row and --ledger-size";
+                      case UNAVAILABLE, BACKFILL_LIMIT, REPAIR_DISABLED ->
+                          "check the TVU and repair rows";
                       default -> "use --ledger, " + overloadAdvice;
                     }))
         .or(

@@ -20,6 +20,7 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SubscribeUpdate;
+import org.vexor.serve.stream.history.LiveBlocks;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tests the streams with a leader that equivocates, or sends blocks long before their slots.
@@ -50,6 +51,21 @@ final class FaultyLeaderTest {
       rig.receiveAndFinalize(block);
       assertEquals("D10 10/0 10/1", trace(call.until(status(10, SLOT_PROCESSED))));
       assertEquals("F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      assertEquals(0, rig.metric("gaps"));
+      assertEquals(0, rig.metric("unknown_formats"));
+    }
+  }
+
+  @Test
+  void anAbortedBlockIsDeadAndNeverComplete() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(all());
+      rig.receive(TestBlock.aborted(10, 9));
+      rig.receive(TestBlock.of(11, 9).shreds());
+      SubscribeUpdate outcome =
+          call.until(status(10, SLOT_DEAD).or(SubscribeUpdate::hasBlockMeta)).getLast();
+      assertEquals(LiveBlocks.ABORTED, outcome.getSlot().getDeadError());
+      assertEquals("11/0 11/1", trace(call.until(status(11, SLOT_PROCESSED))));
       assertEquals(0, rig.metric("gaps"));
       assertEquals(0, rig.metric("unknown_formats"));
     }

@@ -51,12 +51,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
   static TestBlock of(
       long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
     List<byte[]> shreds = new ArrayList<>();
-    ShredSink sink =
-        (bytes, offset, length) -> {
-          if (length == ShredLayout.DATA_SHRED_BYTES) {
-            shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
-          }
-        };
+    ShredSink sink = dataShredsTo(shreds);
     var shredder = new BlockShredder(new Ed25519Signer(PAYER)::sign, SHRED_VERSION);
     shredder.begin(
         slot,
@@ -89,6 +84,26 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
             .flatMap(List::stream)
             .map(each -> each.signatures().getFirst().toString())
             .toList());
+  }
+
+  /// The data shreds of a block that its leader aborts after one transfer.
+  public static List<byte[]> aborted(long slot, long parent) {
+    List<byte[]> shreds = new ArrayList<>();
+    ShredSink sink = dataShredsTo(shreds);
+    var shredder = new BlockShredder(new Ed25519Signer(PAYER)::sign, SHRED_VERSION);
+    shredder.begin(slot, new BlockComponent.Header(parent, Hash.ZERO), new byte[32], sink::accept);
+    shredder.entries(
+        List.of(new EntryChain(Hash.ZERO).record(1, transfers(slot).getFirst())), sink::accept);
+    shredder.abort(sink::accept);
+    return shreds;
+  }
+
+  private static ShredSink dataShredsTo(List<byte[]> shreds) {
+    return (bytes, offset, length) -> {
+      if (length == ShredLayout.DATA_SHRED_BYTES) {
+        shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+      }
+    };
   }
 
   /// A block whose parent is the previous slot, with `batchCount` batches that each hold

@@ -261,6 +261,16 @@ public final class BlockAssembler {
     }
   }
 
+  /// Abandons a slot, if it is open, because it lies in a gap of the finalized chain.
+  public void markLost(long slot) {
+    SlotAssembler open = slots.get(slot);
+    if (open != null) {
+      BlockSummary partial = close(open);
+      discard(open);
+      listener.lost(partial);
+    }
+  }
+
   /// Returns the open slots in ascending order.
   public long[] openSlots() {
     return slots.inOrder().stream().mapToLong(SlotAssembler::slot).toArray();
@@ -305,8 +315,12 @@ public final class BlockAssembler {
   }
 
   private void finish(SlotAssembler slot) {
-    progress.close(slot, SlotProgress.State.COMPLETE, clockNs.getAsLong());
     BlockSummary block = close(slot);
+    if (block.aborted()) {
+      discard(slot);
+      listener.aborted(block);
+      return;
+    }
     finished.add(slot);
     block.parentSlot().ifPresent(this::trackUnseenParent);
     closed.close(
@@ -316,16 +330,21 @@ public final class BlockAssembler {
   }
 
   private void abandon(SlotAssembler slot, AbandonReason reason) {
-    progress.close(slot, SlotProgress.State.ABANDONED, clockNs.getAsLong());
     BlockSummary partial = close(slot);
-    slot.release();
-    closed.close(slot.slot(), false, Optional.empty(), Hash.ZERO);
-    increment(ABANDONED);
+    discard(slot);
     listener.abandoned(partial, reason);
   }
 
+  private void discard(SlotAssembler slot) {
+    slot.release();
+    closed.close(slot.slot(), false, Optional.empty(), Hash.ZERO);
+    increment(ABANDONED);
+  }
+
   private BlockSummary close(SlotAssembler slot) {
+    long nowNs = clockNs.getAsLong();
     BlockSummary summary = summarizer.summarize(slot, closed);
+    progress.close(slot, summary, nowNs);
     slots.remove(slot.slot());
     return summary;
   }

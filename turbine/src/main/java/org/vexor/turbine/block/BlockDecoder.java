@@ -221,13 +221,20 @@ public final class BlockDecoder {
         entries == 0 ? Optional.empty() : Optional.of(Hash.of(lastHash)),
         List.copyOf(firstSignatures),
         signedTransactions == 0 ? Optional.empty() : Optional.of(Signature.of(lastSignature)),
-        entries == 0 ? PohResult.UNKNOWN : pohCheck.result(complete),
+        entries == 0 ? PohResult.UNKNOWN : pohCheck.result(complete && !isAborted(components)),
         pohCheck.verifiedEntries(),
         markers(),
         checks.digests() ? Optional.of(digests()) : Optional.empty(),
         List.copyOf(components),
         entries - discardedEntries,
         transactions - discardedTransactions);
+  }
+
+  /// Returns whether an empty entry batch follows the last `UpdateParent` marker, if there is one.
+  static boolean isAborted(List<BlockComponent> components) {
+    return components.reversed().stream()
+        .takeWhile(component -> !(component instanceof BlockComponent.UpdateParent))
+        .anyMatch(BlockComponent.GivenUp.class::isInstance);
   }
 
   private List<BlockMarker> markers() {

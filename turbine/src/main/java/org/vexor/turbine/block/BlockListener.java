@@ -3,11 +3,11 @@ package org.vexor.turbine.block;
 import org.vexor.solana.certificate.BlockRef;
 
 /// Receives the outcome of each slot, on the thread of the [BlockAssembler]. For each slot of which
-/// a shred was accepted, either [#finished] or [#abandoned] is called once. If consensus later
-/// certifies another block for the slot and that block is fetched, [#replaced] and [#finished]
-/// follow.
+/// a shred was accepted, one of [#finished], [#abandoned], [#aborted] and [#lost] is called once.
+/// If consensus later certifies another block for the slot and that block is fetched, [#replaced]
+/// and [#finished] follow.
 public interface BlockListener {
-  /// Called when all data shreds of a slot are present.
+  /// Called when all data shreds of a block are present.
   void finished(BlockSummary block);
 
   /// Called when the assembler stops collecting shreds for an incomplete slot.
@@ -15,13 +15,26 @@ public interface BlockListener {
   /// @param partial a summary of what was received
   void abandoned(BlockSummary partial, AbandonReason reason);
 
+  /// Called when the leader has ended its slot without completing the block, as Agave does when the
+  /// cluster has moved on. Validators mark such a slot dead. By default it is reported as abandoned
+  /// with [AbandonReason#END_OF_INPUT].
+  default void aborted(BlockSummary partial) {
+    abandoned(partial, AbandonReason.END_OF_INPUT);
+  }
+
+  /// Called when an incomplete slot falls into a gap of the finalized chain, so its block may have
+  /// been finalized. By default it is reported as abandoned with [AbandonReason#TOO_OLD].
+  default void lost(BlockSummary partial) {
+    abandoned(partial, AbandonReason.TOO_OLD);
+  }
+
   /// Called when the certified block `by` replaces the earlier outcome of its slot, before the
   /// shreds of that block are offered to the assembler.
   default void replaced(BlockRef by) {}
 
   /// The reason why a slot was abandoned.
   enum AbandonReason {
-    /// The slot exceeded the maximum age.
+    /// The slot exceeded the maximum age, or repair timed out ([BlockListener#lost]).
     TOO_OLD,
     /// The slot was evicted by the limit on open slots.
     TOO_MANY_SLOTS,
@@ -30,7 +43,8 @@ public interface BlockListener {
     /// Recovered shreds contradict the received ones or the signed Merkle root, so the block is
     /// invalid.
     CONTRADICTORY,
-    /// The input ended before the slot was complete.
+    /// The input ended before the block was complete, or the leader aborted the block
+    /// ([BlockListener#aborted]).
     END_OF_INPUT,
     /// The finalized chain has skipped the slot.
     SKIPPED

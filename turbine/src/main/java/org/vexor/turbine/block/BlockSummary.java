@@ -15,7 +15,7 @@ import org.vexor.turbine.fec.ShredFate;
 ///
 /// @param slot the slot
 /// @param shredVersion the shred version
-/// @param complete whether all data shreds are present
+/// @param complete whether all data shreds are present and the block is not [#aborted]
 /// @param shreds the distinct data and coding shreds received
 /// @param fecSets the FEC sets in index order
 /// @param chained whether the chained Merkle roots of adjacent FEC sets match
@@ -76,6 +76,12 @@ public record BlockSummary(
         rejected,
         Optional.empty(),
         Optional.empty());
+  }
+
+  /// Returns whether the leader aborted the block: it has an empty entry batch that no later
+  /// `UpdateParent` marker discards (Agave's `BlockAborted`).
+  public boolean aborted() {
+    return BlockDecoder.isAborted(content.components());
   }
 
   /// Totals over a block's entries and transactions. An `UpdateParent` marker switches a block to

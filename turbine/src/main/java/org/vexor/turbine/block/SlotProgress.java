@@ -12,8 +12,8 @@ public final class SlotProgress {
   /// The number of slots that are tracked, a power of two.
   public static final int SLOTS = 128;
 
-  /// The number of longs that each slot occupies in `values`. The six constants that follow are
-  /// offsets within those longs.
+  /// The number of longs that each slot occupies in `values`. The constants that follow are offsets
+  /// within those longs.
   private static final int FIELDS = 8;
 
   private static final int SLOT = 0;
@@ -22,6 +22,8 @@ public final class SlotProgress {
   private static final int EXPECTED = 3;
   private static final int STATE = 4;
   private static final int DURATION_NS = 5;
+  private static final int PARENT = 6;
+  private static final int IS_ABORTED = 7;
 
   private static final State[] STATES = State.values();
 
@@ -39,7 +41,7 @@ public final class SlotProgress {
     FILLING,
     /// All data shreds are present.
     COMPLETE,
-    /// The slot was abandoned while incomplete.
+    /// The slot was abandoned while incomplete, or its leader aborted the block.
     ABANDONED
   }
 
@@ -53,15 +55,24 @@ public final class SlotProgress {
       long slot, int received, int recovered, int missing, State state, long tookNs) {}
 
   void update(SlotAssembler slot) {
-    write(slot, State.FILLING, 0);
+    write(slot, State.FILLING, 0, -1, false);
   }
 
-  void close(SlotAssembler slot, State state, long nowNs) {
-    write(slot, state, nowNs - slot.firstSeenNs());
+  void close(SlotAssembler slot, BlockSummary block, long nowNs) {
+    write(
+        slot,
+        block.complete() ? State.COMPLETE : State.ABANDONED,
+        nowNs - slot.firstSeenNs(),
+        block.complete() ? block.parentSlot().orElse(-1) : -1,
+        block.aborted());
   }
 
-  private void write(SlotAssembler slot, State state, long tookNs) {
-    int offset = (int) (slot.slot() & (SLOTS - 1)) * FIELDS;
+  private static int offset(long slot) {
+    return (int) (slot & (SLOTS - 1)) * FIELDS;
+  }
+
+  private void write(SlotAssembler slot, State state, long tookNs, long parent, boolean isAborted) {
+    int offset = offset(slot.slot());
     if (values.getPlain(offset + SLOT) > slot.slot()) {
       return;
     }
@@ -70,7 +81,19 @@ public final class SlotProgress {
     values.setPlain(offset + PRESENT, slot.dataPresent());
     values.setPlain(offset + EXPECTED, slot.dataExpected());
     values.setPlain(offset + DURATION_NS, tookNs);
+    values.setPlain(offset + PARENT, parent);
+    values.setPlain(offset + IS_ABORTED, isAborted ? 1 : 0);
     values.setRelease(offset + STATE, state.ordinal()); // pairs with getAcquire in slots()
+  }
+
+  /// Returns the parent of a recent complete block, or -1 for any other slot.
+  public long parentSlot(long slot) {
+    return values.get(offset(slot) + SLOT) == slot ? values.get(offset(slot) + PARENT) : -1;
+  }
+
+  /// Returns whether the slot is recent and its leader aborted the block.
+  public boolean isAborted(long slot) {
+    return values.get(offset(slot) + SLOT) == slot && values.get(offset(slot) + IS_ABORTED) != 0;
   }
 
   /// Returns the recent slots in ascending order.

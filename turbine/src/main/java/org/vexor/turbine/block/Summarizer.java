@@ -30,6 +30,7 @@ final class Summarizer {
     List<BatchSummary> summaries = new ArrayList<>();
     Content content = decode(slot, sets, closed, summaries);
     BlockIdentity.Parent parent = identity.parent(slot, sets, content.components());
+    boolean isComplete = slot.isComplete() && !BlockDecoder.isAborted(content.components());
     int recovered = 0;
     int shreds = 0;
     List<SetSummary> setSummaries = new ArrayList<>();
@@ -41,7 +42,7 @@ final class Summarizer {
     return new BlockSummary(
         slot.slot(),
         slot.version(),
-        slot.isComplete(),
+        isComplete,
         shreds,
         List.copyOf(setSummaries),
         isChained(sets),
@@ -52,7 +53,7 @@ final class Summarizer {
         recovered,
         slot.fates(ShredFate.DUPLICATE),
         rejected(slot),
-        slot.isComplete() ? identity.blockId(sets, content.components(), parent) : Optional.empty(),
+        isComplete ? identity.blockId(sets, content.components(), parent) : Optional.empty(),
         parent.blockId());
   }
 

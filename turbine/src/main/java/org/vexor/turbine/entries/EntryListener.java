@@ -42,6 +42,11 @@ public interface EntryListener {
   /// Called when the listener must discard all batches of the slot. No more batches of it follow.
   void abandoned(long slot);
 
+  /// Called instead of [#abandoned] when the leader aborted the block.
+  default void aborted(long slot) {
+    abandoned(slot);
+  }
+
   /// Called when a block is finalized, normally after [#finished].
   default void finalized(long slot, Hash blockId) {}
 
@@ -49,6 +54,12 @@ public interface EntryListener {
   /// chain is reported in slot order, between the calls of [#finalized]. A block that the stream
   /// itself loses is reported immediately.
   default void gap(ChainEntry.Gap gap) {}
+
+  /// Called with a range of slots whose blocks were lost while finality cannot be verified. It is
+  /// not an entry of the finalized chain.
+  default void unverifiedGap(ChainEntry.Gap gap) {
+    gap(gap);
+  }
 
   /// Called when validators chose another block for the slot, so that its batches must be
   /// discarded. All batches of the chosen block follow.

@@ -64,6 +64,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int REPLACED = 4;
   private static final int DROPPED = 5;
   private static final int LOST = 6;
+  private static final int ABORTED = 7;
 
   // Offsets in a record, which starts with its type. A SHRED record continues with the shred. The
   // others (control records) have a slot, an argument and an optional block ID.
@@ -201,6 +202,11 @@ public final class EntryStream implements ShredSink, BlockListener {
   }
 
   @Override
+  public void aborted(BlockSummary partial) {
+    writeControlOrMarkLost(ABORTED, partial.slot(), 0, Optional.empty());
+  }
+
+  @Override
   public void replaced(BlockRef by) {
     slotsWithDrops[dropIndex(by.slot())] = -1;
     writeControlOrMarkLost(REPLACED, by.slot(), 0, Optional.of(by.id()));
@@ -295,6 +301,11 @@ public final class EntryStream implements ShredSink, BlockListener {
     finalityEvent(() -> slots.finalized(entry));
   }
 
+  /// Queues a call of [EntryListener#unverifiedGap]. Thread-safe.
+  public void unverifiedGap(ChainEntry.Gap gap) {
+    finalityEvent(() -> listener.unverifiedGap(gap));
+  }
+
   private void finalityEvent(Runnable action) {
     boolean _ = finalityEvents.offer(new FinalityEvent(produced.getAcquire(), action));
     schedule();
@@ -324,6 +335,7 @@ public final class EntryStream implements ShredSink, BlockListener {
       case REPLACED -> slots.replace(slot, blockId(recordOffset).orElseThrow());
       case DROPPED -> slots.dropped(slot, argument);
       case LOST -> slots.lost(slot, argument);
+      case ABORTED -> slots.abort(slot);
       default -> slots.abandon(slot);
     }
   }

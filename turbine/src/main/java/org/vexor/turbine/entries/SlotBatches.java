@@ -169,6 +169,11 @@ final class SlotBatches {
     listener.abandoned(slot);
   }
 
+  void abort() {
+    close(new Outcome.Abandoned());
+    listener.aborted(slot);
+  }
+
   /// Closes the slot, notifies the listener to discard its batches, and reports it as a gap.
   void closeAsGap(ChainEntry.Reason reason) {
     close(new Outcome.Lost());

@@ -143,6 +143,10 @@ final class StreamedSlots {
     update(slotNumber, SlotBatches::abandon);
   }
 
+  void abort(long slotNumber) {
+    update(slotNumber, SlotBatches::abort);
+  }
+
   void replace(long slotNumber, Hash replacementId) {
     if (closed.containsKey(slotNumber)) {
       listener.replaced(slotNumber, replacementId);

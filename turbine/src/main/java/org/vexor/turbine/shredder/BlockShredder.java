@@ -3,6 +3,7 @@ package org.vexor.turbine.shredder;
 import java.util.List;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.BlockComponent.GivenUp;
 import org.vexor.solana.entry.BlockComponent.Header;
 import org.vexor.solana.entry.BlockComponent.Marker;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
@@ -84,6 +85,12 @@ public final class BlockShredder {
     shredComponent(footer.serialize(), LAST_TICK, false, output);
     shredComponent(EntryBatches.serialize(List.of(tick)), LAST_TICK, true, output);
     return tree.blockId(parent.parentSlot(), parent.parentBlockId());
+  }
+
+  /// Ends the slot without completing the block, with an empty entry batch, as Agave's broadcast
+  /// stage does for an interrupted slot. Validators mark the slot dead.
+  public void abort(ShredOutput output) {
+    shredComponent(new GivenUp().serialize(), LAST_TICK, true, output);
   }
 
   /// Returns a copy of the 32-byte Merkle root of the last FEC set.

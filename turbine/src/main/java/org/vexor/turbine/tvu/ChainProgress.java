@@ -2,6 +2,7 @@ package org.vexor.turbine.tvu;
 
 import java.util.List;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Describes how far the node has followed the finalized chain, and which blocks it still lacks. A
 /// [TvuReceiver] uses it to choose the slots that it accepts and the shreds that it repairs.
@@ -11,7 +12,13 @@ import org.vexor.solana.certificate.BlockRef;
 ///   or unavailable
 /// @param finalizedSlot the highest slot with a verified finalization certificate
 /// @param holes the ranges up to `finalizedSlot` that lack blocks, lowest first
-public record ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, List<Hole> holes) {
+/// @param gaps the most recent ranges before `nextSlot` that were passed as unavailable
+public record ChainProgress(
+    long firstSlot,
+    long nextSlot,
+    long finalizedSlot,
+    List<Hole> holes,
+    List<ChainEntry.Gap> gaps) {
   /// The progress before any certificate has been verified.
   public static final ChainProgress UNKNOWN =
       new ChainProgress(Long.MAX_VALUE, Long.MAX_VALUE, -1, List.of());
@@ -22,9 +29,20 @@ public record ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, L
   /// @param last the missing finalized block that ends the range
   public record Hole(long firstSlot, BlockRef last) {}
 
-  /// Copies the list.
+  /// Copies the lists.
   public ChainProgress {
     holes = List.copyOf(holes);
+    gaps = List.copyOf(gaps);
+  }
+
+  /// Creates the progress of a chain without gaps.
+  public ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, List<Hole> holes) {
+    this(firstSlot, nextSlot, finalizedSlot, holes, List.of());
+  }
+
+  /// Returns whether the slot lies in one of the [#gaps], so it may have a finalized block.
+  boolean isInGap(long slot) {
+    return gaps.stream().anyMatch(gap -> gap.firstSlot() <= slot && slot <= gap.lastSlot());
   }
 
   /// Returns whether the slot is within the followed chain and outside all holes, so that no more

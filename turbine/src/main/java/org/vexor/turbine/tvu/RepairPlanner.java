@@ -88,7 +88,11 @@ final class RepairPlanner {
     int open = 0;
     for (long slot : assembler.openSlots()) {
       if (chain.isSettled(slot)) {
-        assembler.skip(slot);
+        if (chain.isInGap(slot)) {
+          assembler.markLost(slot);
+        } else {
+          assembler.skip(slot);
+        }
       } else if (slot < head - LIVE_SLOTS) {
         open++;
         assembler.missing(slot, nowNs, backlog);

@@ -44,7 +44,20 @@ public final class BlockEvents implements NodeListener {
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
-    String reasonName = reason.name().toLowerCase(Locale.ROOT);
+    printAbandoned(partial, reason.name().toLowerCase(Locale.ROOT));
+  }
+
+  @Override
+  public void aborted(BlockSummary partial) {
+    printAbandoned(partial, "aborted");
+  }
+
+  @Override
+  public void lost(BlockSummary partial) {
+    printAbandoned(partial, "lost");
+  }
+
+  private void printAbandoned(BlockSummary partial, String reasonName) {
     print(
         json
             ? toJson(partial, Optional.of(reasonName))

@@ -40,11 +40,16 @@ public final class FinalityEvents implements NodeListener {
 
   @Override
   public void gap(ChainEntry.Gap gap) {
-    print(
-        json
-            ? GapJson.write(gap, JsonNodeFactory.instance.objectNode().put("event", "gap"))
-                .toString()
-            : gap.describe());
+    print(json ? toJson(gap).toString() : gap.describe());
+  }
+
+  @Override
+  public void unverifiedGap(ChainEntry.Gap gap) {
+    print(json ? toJson(gap).put("verified", false).toString() : "unverified " + gap.describe());
+  }
+
+  private static ObjectNode toJson(ChainEntry.Gap gap) {
+    return GapJson.write(gap, JsonNodeFactory.instance.objectNode().put("event", "gap"));
   }
 
   private void print(String line) {

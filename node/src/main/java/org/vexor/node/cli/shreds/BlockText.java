@@ -40,7 +40,9 @@ public final class BlockText {
         block.slot(),
         block.complete()
             ? "complete"
-            : block.lastInSlot() ? "incomplete" : "incomplete, last shred missing",
+            : block.aborted()
+                ? "aborted by its leader"
+                : block.lastInSlot() ? "incomplete" : "incomplete, last shred missing",
         block.parentSlot().isPresent() ? block.parentSlot().getAsLong() : "unknown",
         block.shredVersion());
     block.blockId().ifPresent(id -> out.printf("  block id      %s%n", id));

@@ -43,6 +43,16 @@ final class FinalityEventsTest {
   }
 
   @Test
+  void marksAGapWithoutVerifiedFinality() {
+    var text = new StringWriter();
+    new FinalityEvents(new PrintWriter(text), true)
+        .unverifiedGap(new ChainEntry.Gap(12, 20, ChainEntry.Reason.UNAVAILABLE));
+    assertEquals(
+        "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable','verified':false}",
+        text.toString().replace('"', '\'').strip());
+  }
+
+  @Test
   void printsTextLines() {
     assertEquals(
         List.of(

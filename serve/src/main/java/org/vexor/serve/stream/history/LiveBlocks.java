@@ -24,6 +24,9 @@ public final class LiveBlocks implements EntryListener {
   /// The `reason` of the [StreamEvent.Dead] event of an abandoned block.
   public static final String ABANDONED = "abandoned: the block is incomplete, invalid or skipped";
 
+  /// The `reason` of the [StreamEvent.Dead] event of a block that its leader aborted.
+  public static final String ABORTED = "aborted: the leader ended the slot without a block";
+
   /// The prefix of the `reason` of the [StreamEvent.Dead] event of a replaced block.
   public static final String REPLACED = "validators agreed on another block, which comes next: ";
 
@@ -208,6 +211,11 @@ public final class LiveBlocks implements EntryListener {
   }
 
   @Override
+  public void aborted(long slot) {
+    retractBlock(slot, ABORTED, Optional.empty());
+  }
+
+  @Override
   public void replaced(long slot, Hash blockId) {
     retractBlock(slot, REPLACED + blockId, Optional.of(blockId));
     nextGeneration(slot);
@@ -248,6 +256,11 @@ public final class LiveBlocks implements EntryListener {
       unknownFormats.incrementAndGet();
     }
     eventSink.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
+  }
+
+  @Override
+  public void unverifiedGap(ChainEntry.Gap gap) {
+    eventSink.accept(new StreamEvent.Gap(gap, false));
   }
 
   /// The ID of the current version of a slot's block. The high bits hold the slot, and the low

@@ -48,7 +48,7 @@ function draw() {
       context.fillStyle = colours[strip];
       context.fillRect(x, (strip + 1) * row - 3 - barHeight, step - gap, barHeight);
     }
-    if (slot[4] === COMPLETE && number <= last) {
+    if (slot[4] === COMPLETE && slot[6] === 'finalized') {
       context.fillStyle = colours[3];
       context.fillRect(x, 3 * row + 3, step - gap, maxHeight);
     }
@@ -62,8 +62,9 @@ function draw() {
 function describe(number_) {
   const slot = slots.get(number_), identity = leader(number_), by = identity ? ', leader ' + (clients.get(identity) || '') + ' ' + identity.slice(0, 8) : '';
   if (!slot) return 'slot ' + number(number_) + by + ': no shreds received';
-  const [, received, recovered, missing, state, ms] = slot;
-  const outcome = state === COMPLETE ? 'complete after ' + ms + ' ms' + (number_ <= last ? ', finalized' : ', not finalized') : state === FILLING ? 'incomplete' : 'abandoned';
+  const [, received, recovered, missing, state, ms, fate] = slot;
+  const progress = state === COMPLETE ? 'complete after ' + ms + ' ms' : state === FILLING ? 'incomplete' : 'abandoned';
+  const outcome = progress + (fate ? ', ' + fate : state === COMPLETE && number_ > last ? ', not finalized' : '');
   return `slot ${number(number_)}${by}: ${received} received, ${recovered} recovered, ${missing} missing; ${outcome}`;
 }
 
