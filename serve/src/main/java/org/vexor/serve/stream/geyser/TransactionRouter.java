@@ -14,6 +14,7 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.Resolution;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
@@ -127,13 +128,10 @@ final class TransactionRouter {
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        matchFilters(reader.transaction(), shouldResolve);
-        if (!accounts.isComplete()) {
-          if (tables.isPending(view, position.slot())) {
-            defer(recipients, position, transactionIndex);
-          } else {
-            unresolvedCount.incrementAndGet();
-          }
+        Resolution resolution = select(reader.transaction(), position.slot(), shouldResolve);
+        matchFilters();
+        if (resolution == Resolution.PENDING) {
+          defer(recipients, position, transactionIndex);
         }
         sendToMatched(position, transactionIndex++);
       }
@@ -149,18 +147,26 @@ final class TransactionRouter {
     }
   }
 
-  /// Makes `transaction` the current one, and records the matching filters in each recipient's
-  /// [Subscriber#matches].
+  /// Makes `transaction` the current one.
   ///
   /// @param shouldResolve whether to resolve the addresses that it loads from lookup tables
-  private void matchFilters(TransactionView transaction, boolean shouldResolve) {
+  private Resolution select(TransactionView transaction, long slot, boolean shouldResolve) {
     view = transaction;
     sequence++;
-    if (shouldResolve) {
-      tables.resolve(view, accounts);
-    } else {
+    if (!shouldResolve) {
       accounts.reset(view);
+      return Resolution.RESOLVED;
     }
+    Resolution resolution = tables.resolve(view, slot, accounts);
+    if (resolution == Resolution.ABSENT) {
+      unresolvedCount.incrementAndGet();
+    }
+    return resolution;
+  }
+
+  /// Records the filters that match the current transaction in each recipient's
+  /// [Subscriber#matches].
+  private void matchFilters() {
     unindexedRoutes.forEach(testRoute);
     index.candidates(view, accounts, testRoute);
   }
@@ -265,7 +271,7 @@ final class TransactionRouter {
       return true;
     }
     var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
-    if (tables.isPending(deferredView, pending.position().slot())) {
+    if (select(deferredView, pending.position().slot(), true) == Resolution.PENDING) {
       boolean isExpired = ticks >= pending.deadlineTick();
       if (isExpired) {
         pending
@@ -280,8 +286,7 @@ final class TransactionRouter {
         .forEach(
             subscriber -> subscriber.removeDeferred(pending.position().slot(), pending.sequence()));
     selectRecipients(pending.recipients());
-    matchFilters(deferredView, true);
-    unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
+    matchFilters();
     sendToMatched(pending.position(), pending.index());
     for (Subscriber subscriber : pending.recipients()) {
       subscriber.isRecipient = false;

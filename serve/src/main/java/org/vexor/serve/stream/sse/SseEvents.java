@@ -55,20 +55,20 @@ final class SseEvents {
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        writeJson(reader.transaction(), transactions.addObject());
+        writeJson(reader.transaction(), batch.slot(), transactions.addObject());
       }
     }
     return json;
   }
 
-  private void writeJson(TransactionView transaction, ObjectNode json) {
+  private void writeJson(TransactionView transaction, long slot, ObjectNode json) {
     if (transaction.signatureCount() > 0) {
       json.put(
           "signature",
           Base58.encode(transaction.bytes(), transaction.signatureOffset(0), Signature.LENGTH));
     }
     ArrayNode keys = json.put("vote", transaction.isSimpleVote()).putArray("accounts");
-    tables.resolve(transaction, accounts);
+    tables.resolve(transaction, slot, accounts);
     for (int i = 0; i < accounts.count(); i++) {
       keys.add(Base58.encode(accounts.packed(), i * Pubkey.LENGTH, Pubkey.LENGTH));
     }

@@ -221,16 +221,24 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
             metrics));
   }
 
-  /// Fills `accounts` with the known accounts of a transaction, and requests its unknown tables.
-  public void resolve(TransactionView transaction, TransactionAccounts accounts) {
+  /// Fills `accounts` with the known accounts of a transaction in `slot`, requests its unknown
+  /// tables, and returns whether to wait for them. The accounts and the result come from the same
+  /// state of the cache.
+  public Resolution resolve(TransactionView transaction, long slot, TransactionAccounts accounts) {
     accounts.reset(transaction);
-    if (transaction.lookupCount() > 0) {
+    if (transaction.lookupCount() == 0) {
+      return Resolution.RESOLVED;
+    }
+    synchronized (this) {
       resolveLookups(transaction, accounts);
+      if (accounts.isComplete) {
+        return Resolution.RESOLVED;
+      }
+      return isPending(transaction, slot) ? Resolution.PENDING : Resolution.ABSENT;
     }
   }
 
-  private synchronized void resolveLookups(
-      TransactionView transaction, TransactionAccounts accounts) {
+  private void resolveLookups(TransactionView transaction, TransactionAccounts accounts) {
     for (var cursor = lookupCursor.wrap(transaction); cursor.next(); ) {
       addTableAddresses(
           transaction.bytes(), cursor.writableOffset(), cursor.writableCount(), accounts);
@@ -264,7 +272,8 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   /// Requests the unknown tables of a transaction in `slot`, and returns whether the transaction
   /// should wait for any of them. It does not wait for a table if the RPC node has already
-  /// responded for that table at `slot` or later.
+  /// responded for that table at `slot` or later. This is only for prefetching: the cache can
+  /// change before the transaction is resolved.
   public boolean isPending(TransactionView transaction, long slot) {
     return source.isPresent() && transaction.lookupCount() > 0 && requestMissing(transaction, slot);
   }

@@ -20,6 +20,7 @@ import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.serve.stream.table.Resolution;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -114,11 +115,10 @@ final class TransactionWriterTest {
             .toByteArray();
     var view = new TransactionView();
     assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
-    while (tables.isPending(view, 0)) {
+    var accounts = new TransactionAccounts();
+    while (tables.resolve(view, 0, accounts) == Resolution.PENDING) {
       tables.fetch();
     }
-    var accounts = new TransactionAccounts();
-    tables.resolve(view, accounts);
     var update =
         SubscribeUpdate.parseFrom(
             new TransactionWriter().update(POSITION, 7, view, accounts, true));
@@ -155,7 +155,7 @@ final class TransactionWriterTest {
     var view = new TransactionView();
     if (bytes != null && view.parse(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
       var accounts = new TransactionAccounts();
-      new LookupTableResolver().resolve(view, accounts);
+      new LookupTableResolver().resolve(view, 0, accounts);
       recordFields(
           SubscribeUpdate.parseFrom(
               new TransactionWriter().update(POSITION, 0, view, accounts, true)));

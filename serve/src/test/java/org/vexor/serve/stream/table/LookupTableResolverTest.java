@@ -178,6 +178,9 @@ final class LookupTableResolverTest {
     tables.fetch();
     assertFalse(tables.isPending(transfer(), 100));
     assertTrue(tables.isPending(transfer(), 101));
+    var accounts = new TransactionAccounts();
+    assertEquals(Resolution.ABSENT, tables.resolve(transfer(), 100, accounts));
+    assertEquals(Resolution.PENDING, tables.resolve(transfer(), 101, accounts));
   }
 
   @Test
@@ -218,7 +221,7 @@ final class LookupTableResolverTest {
 
   private static boolean resolvesRecipient(LookupTableResolver tables) {
     var accounts = new TransactionAccounts();
-    tables.resolve(transfer(), accounts);
+    tables.resolve(transfer(), 0, accounts);
     return accounts.contains(RECIPIENT.bytes(), 0);
   }
 

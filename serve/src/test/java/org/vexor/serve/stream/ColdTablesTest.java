@@ -1,0 +1,70 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.TestBlock.key;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.transaction.AddressTable;
+
+/// Tests account filters while another thread stores the lookup tables that they depend on.
+final class ColdTablesTest {
+  private static final int USES_PER_TABLE = 100;
+
+  @Test
+  void aTableThatArrivesDuringABatchLosesNoTransaction(@TempDir Path directory) throws Exception {
+    var tables =
+        new LookupTableResolver(
+            (keys, _) ->
+                new ClusterRpc.Tables(
+                    Long.MAX_VALUE,
+                    keys.stream().map(each -> new AddressTable(each, List.of(key(0)))).toList()));
+    var filter =
+        SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(key(0).toString());
+    var fetcher =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  while (!Thread.interrupted()) {
+                    tables.fetch();
+                    LockSupport.parkNanos(1);
+                  }
+                });
+    try (var rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            tables,
+            Optional.empty())) {
+      var call = rig.subscribe(all().putTransactions("t", filter.build()));
+      var batches =
+          LongStream.rangeClosed(1, 60)
+              .mapToObj(i -> TestBlock.transferVia(new AddressTable(key(i), List.of(key(0)))))
+              .map(transfer -> Collections.nCopies(USES_PER_TABLE, transfer))
+              .toList();
+      rig.receive(TestBlock.of(10, 9, List.of(), batches).shreds());
+      assertEquals(
+          (long) batches.size() * USES_PER_TABLE,
+          call.until(status(10, SLOT_PROCESSED)).stream()
+              .filter(SubscribeUpdate::hasTransaction)
+              .count());
+    } finally {
+      fetcher.interrupt();
+    }
+  }
+}
