@@ -3,13 +3,11 @@ package org.vexor.tpu.vote;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 import org.vexor.base.DurableFile;
+import org.vexor.base.LockedFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.TowerSync;
 
@@ -21,15 +19,17 @@ import org.vexor.solana.vote.TowerSync;
 /// other processes. Not thread-safe.
 public final class VoteGuard implements VoteGate, AutoCloseable {
   private final Path file;
+  private final LockedFile lock;
   private final FileChannel channel;
   private final Pubkey voteAccount;
   private long sequence;
   private Optional<LastVote> last;
 
   private VoteGuard(
-      Path file, FileChannel channel, Pubkey voteAccount, Optional<GuardCell> newestCell) {
+      Path file, LockedFile lock, Pubkey voteAccount, Optional<GuardCell> newestCell) {
     this.file = file;
-    this.channel = channel;
+    this.lock = lock;
+    this.channel = lock.channel();
     this.voteAccount = voteAccount;
     this.sequence = newestCell.map(GuardCell::sequence).orElse(0L);
     this.last = newestCell.map(GuardCell::vote);
@@ -44,34 +44,15 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   public static VoteGuard open(Path directory, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directory);
     Path file = directory.resolve(voteAccount + ".vote-guard");
-    FileChannel channel =
-        FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    LockedFile lock = LockedFile.open(file, "vote history " + file);
     try {
-      lock(channel, file);
-      Optional<GuardCell> newestCell = readNewestCell(channel, file, voteAccount);
+      Optional<GuardCell> newestCell = readNewestCell(lock.channel(), file, voteAccount);
       DurableFile.syncDirectory(directory);
-      return new VoteGuard(file, channel, voteAccount, newestCell);
+      return new VoteGuard(file, lock, voteAccount, newestCell);
     } catch (IOException | RuntimeException e) {
-      channel.close();
+      lock.close();
       throw e;
     }
-  }
-
-  private static void lock(FileChannel channel, Path file) throws IOException {
-    try {
-      // The lock is released when the channel is closed or the process exits.
-      FileLock lock = channel.tryLock();
-      if (lock != null) {
-        return;
-      }
-    } catch (OverlappingFileLockException e) {
-      throw new IOException("vote history " + file + " is already open in this process", e);
-    }
-    throw new IOException(
-        "vote history "
-            + file
-            + " is locked by another process; only one process may vote for an account");
   }
 
   private static Optional<GuardCell> readNewestCell(
@@ -143,6 +124,6 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   /// Closes the file, which releases its lock.
   @Override
   public void close() throws IOException {
-    channel.close();
+    lock.close();
   }
 }

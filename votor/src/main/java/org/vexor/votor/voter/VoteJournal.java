@@ -3,13 +3,13 @@ package org.vexor.votor.voter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.base.DurableFile;
+import org.vexor.base.LockedFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 
@@ -19,13 +19,13 @@ import org.vexor.solana.certificate.Vote;
 final class VoteJournal implements AutoCloseable {
   private final Path file;
   private final Pubkey voteAccount;
-  private final FileChannel lock;
+  private final LockedFile lock;
   private final List<Vote> votes = new ArrayList<>();
   private FileChannel channel;
   private long root;
   private long voteCount;
 
-  private VoteJournal(Path file, Pubkey voteAccount, FileChannel lock) throws IOException {
+  private VoteJournal(Path file, Pubkey voteAccount, LockedFile lock) throws IOException {
     this.file = file;
     this.voteAccount = voteAccount;
     this.lock = lock;
@@ -38,13 +38,9 @@ final class VoteJournal implements AutoCloseable {
   static VoteJournal open(Path directoryPath, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directoryPath);
     Path file = directoryPath.resolve(voteAccount + ".votor-history");
-    FileChannel lock =
-        FileChannel.open(
-            directoryPath.resolve(voteAccount + ".votor-lock"),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE);
+    LockedFile lock =
+        LockedFile.open(directoryPath.resolve(voteAccount + ".votor-lock"), "vote history " + file);
     try {
-      acquireLock(lock, file);
       var journal = new VoteJournal(file, voteAccount, lock);
       journal.read();
       DurableFile.syncDirectory(directoryPath);
@@ -53,20 +49,6 @@ final class VoteJournal implements AutoCloseable {
       lock.close();
       throw e;
     }
-  }
-
-  private static void acquireLock(FileChannel lock, Path file) throws IOException {
-    try {
-      if (lock.tryLock() != null) {
-        return;
-      }
-    } catch (OverlappingFileLockException e) {
-      throw new IOException("vote history " + file + " is already open in this process", e);
-    }
-    throw new IOException(
-        "vote history "
-            + file
-            + " is locked by another process; only one process may vote for an account");
   }
 
   private void read() throws IOException {
