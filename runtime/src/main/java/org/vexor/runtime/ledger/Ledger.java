@@ -44,7 +44,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final ShredStore store;
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
-  private final long unverifiedAtStart;
+  private final long resumeUnverifiedAfter;
   private volatile Optional<LedgerRepair> repair = Optional.empty();
   private final Supervisor standalone =
       new Supervisor(System::nanoTime, System.getLogger(Ledger.class.getName())::log);
@@ -88,8 +88,13 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       store.close();
       throw new IOException("cannot rebuild the finalized chain: " + e.getMessage(), e);
     }
+    try {
+      resumeUnverifiedAfter = lastStoredSlot();
+    } catch (IOException e) {
+      store.close();
+      throw e;
+    }
     this.clockNs = clockNs;
-    unverifiedAtStart = store.unverifiedSlot();
     recorder = new StoreRecorder(store, clockNs, () -> unixMs.getAsLong() * 1_000_000);
   }
 
@@ -124,7 +129,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     if (!failure.isEmpty()) {
       warning = "cannot write: " + failure;
     } else if (readFailure.isPresent()) {
-      warning = "cannot read an index: " + readFailure.get();
+      warning = "cannot read: " + readFailure.get();
     } else if (lost > reportedLosses) {
       warning = "%,d damaged blocks could not be repaired".formatted(lost - reportedLosses);
     } else if (dropped > reportedDrops) {
@@ -189,15 +194,26 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// The slot after which a restarted node continues while it has no validator set.
   public long resumeUnverifiedAfter() {
+    return Math.max(
+        resumeUnverifiedAfter, content().finality().last().map(ChainEntry::lastSlot).orElse(-1L));
+  }
+
+  /// The slot up to which earlier runs have stored the chain, verified or not; negative if none.
+  private long lastStoredSlot() throws IOException {
     long finalized = content().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
-    OptionalLong last = content().lastSlot();
+    OptionalLong last = content().highestSlot();
     if (last.isEmpty()) {
       return finalized;
     }
-    long recorded = Math.max(unverifiedAtStart, finalized);
+    long recorded = Math.max(store.unverifiedSlot(), finalized);
     return recorded >= 0
         ? recorded
-        : Math.max(content().ceilingSlot(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
+        : Math.max(content().lowestSlotFrom(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
+  }
+
+  /// Moves the data of earlier runs aside; see [StoreRecorder#moveAside]. Thread-safe.
+  public void moveAside(String reason) {
+    recorder.moveAside(reason);
   }
 
   /// Records the slot up to which the chain is stored, according to the leaders' unverified claims.
@@ -222,6 +238,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     Map<String, Number> metrics = new LinkedHashMap<>();
     metrics.put("stored", recorder.stored());
     metrics.put("dropped", recorder.dropped());
+    metrics.put("already_finalized", recorder.ignored());
     metrics.put("bytes", store.content().bytes());
     metrics.put("segments_purged_early", store.purgedForSpace());
     metrics.put("blocks_repaired", repair.map(LedgerRepair::repaired).orElse(0L));

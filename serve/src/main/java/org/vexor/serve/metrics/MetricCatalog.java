@@ -120,6 +120,9 @@ public final class MetricCatalog {
               List.of(
                   counter("stored", "Shreds stored"),
                   counter("dropped", "Shreds that could not be stored"),
+                  counter(
+                      "already_finalized",
+                      "Shreds ignored because their slot was already finalized"),
                   gauge("bytes", "Size on disk"),
                   counter("segments_purged_early", "Segments purged because the disk was full"),
                   counter("blocks_repaired", "Damaged blocks that were fetched again"),

@@ -21,6 +21,7 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Repairs damaged blocks in the ledger. For each slot in [SuspectSlots], it checks that the stored
 /// shreds form the finalized block, and otherwise fetches that block from peers by its ID. The ID
@@ -37,6 +38,7 @@ public final class LedgerRepair implements Agent {
   private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long READ_RETRY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
   private static final long COMMIT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// The timeout for fetching a block. It is long enough for a node that has just started to
@@ -54,6 +56,7 @@ public final class LedgerRepair implements Agent {
 
   private final AtomicLong repaired = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
+  private OptionalLong readRetryDeadlineNs = OptionalLong.empty();
   private long nextCheckNs;
   private long nextPollNs;
 
@@ -74,21 +77,16 @@ public final class LedgerRepair implements Agent {
     publishFetches();
   }
 
-  /// Returns the parent of a block, or empty unless the stored shreds of its slot form exactly that
-  /// block.
+  /// Returns the parent of a block, or empty unless all of exactly that block is stored.
   ///
   /// @throws UncheckedIOException if the store cannot be read
   public static Optional<BlockRef> parentOf(StoreContent content, BlockRef block) {
-    var stored = new StoredBlock(block.slot());
     try {
-      content.standing(block.slot()).forEach(stored::add);
+      return IdentifiedBlock.find(block, content.readBlock(block).orElse(List.of()))
+          .map(IdentifiedBlock::parent);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return stored
-        .identity()
-        .filter(identity -> identity.blockId().equals(block.id()))
-        .map(identity -> new BlockRef(identity.parentSlot(), identity.parentBlockId()));
   }
 
   @Override
@@ -112,18 +110,29 @@ public final class LedgerRepair implements Agent {
     }
     OptionalLong suspect = content.suspects().last();
     if (suspect.isPresent() && fetchDeadlinesNs.size() < MAX_FETCHES) {
-      try {
-        check(suspect.getAsLong(), nowNs);
-      } catch (UncheckedIOException e) {
-        reportFailure(suspect.getAsLong(), "cannot be read: " + e.getMessage());
-      } finally {
-        publishFetches();
-        // Remove the slot only now, because reading it in check() may add it again.
-        content.suspects().remove(suspect.getAsLong());
-      }
+      checkSuspect(suspect.getAsLong(), nowNs);
     }
     publishFetches();
     return 0;
+  }
+
+  /// Checks a suspect slot. If it cannot be read, it stays a suspect until reads have failed for
+  /// [#READ_RETRY_TIMEOUT_NS].
+  private void checkSuspect(long slot, long nowNs) {
+    try {
+      check(slot, nowNs);
+      readRetryDeadlineNs = OptionalLong.empty();
+    } catch (IOException e) {
+      long deadlineNs = readRetryDeadlineNs.orElse(nowNs + READ_RETRY_TIMEOUT_NS);
+      if (nowNs - deadlineNs < 0) {
+        readRetryDeadlineNs = OptionalLong.of(deadlineNs);
+        return;
+      }
+      reportFailure(slot, "cannot be read: " + e.getMessage());
+    }
+    publishFetches();
+    // Remove the slot only now, because reading it in check() may add it again.
+    content.suspects().remove(slot);
   }
 
   /// Passes the blocks being fetched to the repair client, and marks their slots as under repair.
@@ -149,12 +158,12 @@ public final class LedgerRepair implements Agent {
     }
   }
 
-  private void check(long slot, long nowNs) {
-    if (content.finality().from(slot).orElse(null) instanceof ChainEntry.Block entry
+  private void check(long slot, long nowNs) throws IOException {
+    if (content.finality().read(slot).orElse(null) instanceof ChainEntry.Block entry
         && entry.lastSlot() == slot
         && !committedByNs.containsKey(slot)
         && !fetchDeadlinesNs.containsKey(entry.block())
-        && parentOf(content, entry.block()).isEmpty()) {
+        && content.readBlock(entry.block()).isEmpty()) {
       if (desk.isPresent()) {
         fetchDeadlinesNs.put(entry.block(), nowNs + FETCH_TIMEOUT_NS);
       } else {

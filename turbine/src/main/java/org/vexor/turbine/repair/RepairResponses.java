@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.merkle.MerkleTree;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Builds the responses to repair requests from the stored blocks. Not thread-safe. The responses
 /// have these little-endian layouts, with sizes in bytes:
@@ -67,9 +68,9 @@ final class RepairResponses {
     };
   }
 
-  private static Optional<StoredBlock.Identity> requestedIdentity(
+  private static Optional<IdentifiedBlock> requestedIdentity(
       RepairRequest request, StoredBlock block) {
-    return block.identity().filter(id -> id.blockId().equals(request.block()));
+    return block.identity().filter(id -> id.block().id().equals(request.block()));
   }
 
   private List<byte[]> ancestors(RepairRequest request) {
@@ -94,20 +95,20 @@ final class RepairResponses {
     return packet(shred.length, 0).put(shred).putInt(request.nonce()).array();
   }
 
-  private static byte[] parent(StoredBlock.Identity id, RepairRequest request) {
+  private static byte[] parent(IdentifiedBlock id, RepairRequest request) {
     byte[] proof = proof(id, id.sets());
     return packet(PARENT_HEADER_BYTES, proof.length)
         .putInt(0)
         .putInt(id.sets())
-        .putLong(id.parentSlot())
-        .put(id.parentBlockId().bytes())
+        .putLong(id.parent().slot())
+        .put(id.parent().id().bytes())
         .putLong(proof.length)
         .put(proof)
         .putInt(request.nonce())
         .array();
   }
 
-  private static byte[] setRoot(StoredBlock.Identity id, RepairRequest request) {
+  private static byte[] setRoot(IdentifiedBlock id, RepairRequest request) {
     int set = (int) request.index() / SET_SHREDS;
     byte[] proof = proof(id, set);
     return packet(ROOT_HEADER_BYTES, proof.length)
@@ -119,7 +120,7 @@ final class RepairResponses {
         .array();
   }
 
-  private static byte[] proof(StoredBlock.Identity id, int leaf) {
+  private static byte[] proof(IdentifiedBlock id, int leaf) {
     byte[] proof = new byte[MerkleTree.proofEntries(id.sets() + 1) * PROOF_ENTRY_BYTES];
     id.tree().writeProof(leaf, proof, 0);
     return proof;

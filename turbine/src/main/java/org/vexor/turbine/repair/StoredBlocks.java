@@ -48,17 +48,24 @@ final class StoredBlocks {
   }
 
   /// Returns the stored shreds of a slot. Returns empty if there are none, or if the slot is not
-  /// cached and reading it would exceed a rate limit.
+  /// cached and reading it fails or would exceed a rate limit.
   Optional<StoredBlock> of(long slot) {
+    try {
+      return lookUp(slot);
+    } catch (IOException _) {
+      // The protocol has no error response. The failure is not cached, so the peer's retry reads
+      // again, and the ledger's status reports it through StoreContent.takeReadFailure().
+      return Optional.empty();
+    }
+  }
+
+  private Optional<StoredBlock> lookUp(long slot) throws IOException {
     long now = clockNs.getAsLong();
     if (now - nextRefreshNs >= 0) {
       nextRefreshNs = now + TimeUnit.SECONDS.toNanos(1);
+      Optional<ChainEntry> last = content.finality().last();
       oldestRecentSlot =
-          content
-                  .finality()
-                  .last()
-                  .map(ChainEntry::lastSlot)
-                  .orElseGet(() -> content.lastSlot().orElse(0))
+          (last.isPresent() ? last.get().lastSlot() : content.highestSlot().orElse(0))
               - RECENT_SLOTS;
     }
     Cached cached = cache.get(slot);
@@ -66,7 +73,7 @@ final class StoredBlocks {
         || (slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
       return Optional.ofNullable(cached).map(Cached::block);
     }
-    int shredCount = content.shreds(slot);
+    int shredCount = content.shredCount(slot);
     if (cached != null && cached.shredCount() == shredCount) {
       cache.put(slot, new Cached(cached.block(), shredCount, now));
     } else if (shredCount > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
@@ -75,13 +82,9 @@ final class StoredBlocks {
     return shredCount == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
   }
 
-  private Cached read(long slot, int shredCount, long now) {
+  private Cached read(long slot, int shredCount, long now) throws IOException {
     StoredBlock block = new StoredBlock(slot);
-    try {
-      content.standing(slot).forEach(block::add);
-    } catch (IOException e) {
-      // Treat the slot as empty. The store's writer reports disk failures.
-    }
+    content.standing(slot).forEach(block::add);
     Cached read = new Cached(block, shredCount, now);
     Cached previous = cache.put(slot, read);
     cachedBytes += block.bytes() - (previous == null ? 0 : previous.block().bytes());

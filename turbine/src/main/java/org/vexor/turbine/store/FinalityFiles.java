@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -66,7 +67,7 @@ final class FinalityFiles {
 
   private final Path directory;
   private final NavigableSet<Long> rotatedFiles = new TreeSet<>();
-  private final List<Path> corruptHeaders = new ArrayList<>();
+  private final NavigableSet<Long> corruptHeaders = new TreeSet<>();
   private volatile long currentFile = 1;
 
   /// The number of records in the current file, up to and including its last valid one.
@@ -113,7 +114,7 @@ final class FinalityFiles {
     long record = 0;
     long validCount = 0;
     try (FileChannel channel = FileChannel.open(path, READ)) {
-      checkHeader(path, fill(channel, buffer(HEADER_BYTES), 0));
+      checkHeader(file, fill(channel, buffer(HEADER_BYTES), 0));
       var crc = new CRC32C();
       ByteBuffer in = buffer(SCAN_RECORDS * RECORD_BYTES);
       while (fill(channel, in.clear(), offset(record)).limit() >= RECORD_BYTES) {
@@ -131,36 +132,43 @@ final class FinalityFiles {
     return validCount;
   }
 
-  private void checkHeader(Path path, ByteBuffer header) throws IOException {
+  private void checkHeader(long file, ByteBuffer header) throws IOException {
     if (header.limit() < HEADER_BYTES) {
       return;
     }
     if (!header.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
-      corruptHeaders.add(path);
+      corruptHeaders.add(file);
     } else if (header.getInt(MAGIC.length) != VERSION) {
       throw new IOException(
           "%s has format version %d, but this release reads version %d; upgrade Vexor"
-              .formatted(path, header.getInt(MAGIC.length), VERSION));
+              .formatted(path(file), header.getInt(MAGIC.length), VERSION));
     }
   }
 
-  List<Path> corruptHeaders() {
+  /// Returns the files in which the last scan found a corrupt header.
+  List<Long> corruptHeaders() {
     return List.copyOf(corruptHeaders);
   }
 
   /// Reads `count` records, and returns the valid ones.
+  ///
+  /// @throws NoSuchFileException if the file is gone; see [#isPurged]
   List<ChainEntry> read(Position from, int count) throws IOException {
-    Path path = path(from.file());
+    Path rotated = rotatedPath(from.file());
     ByteBuffer in = buffer(count * RECORD_BYTES);
-    try (FileChannel channel = FileChannel.open(path, READ)) {
-      fill(channel, in, offset(from.record()));
-    } catch (NoSuchFileException _) {
-      in.limit(0);
-    }
-    if (path.endsWith(CURRENT_FILE_NAME) && Files.exists(rotatedPath(from.file()))) {
-      try (FileChannel channel = FileChannel.open(rotatedPath(from.file()), READ)) {
-        fill(channel, in.clear(), offset(from.record()));
+    boolean isCurrent = from.file() == currentFile;
+    if (isCurrent) {
+      try {
+        read(directory.resolve(CURRENT_FILE_NAME), from, in);
+      } catch (NoSuchFileException e) {
+        if (!Files.exists(rotated)) {
+          throw e;
+        }
       }
+    }
+    // The writer may have rotated the file before it was opened above.
+    if (!isCurrent || Files.exists(rotated)) {
+      read(rotated, from, in);
     }
     List<ChainEntry> entries = new ArrayList<>(count);
     var crc = new CRC32C();
@@ -171,6 +179,21 @@ final class FinalityFiles {
       }
     }
     return entries;
+  }
+
+  private static void read(Path path, Position from, ByteBuffer in) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, READ)) {
+      fill(channel, in.clear(), offset(from.record()));
+    }
+  }
+
+  /// Returns whether a file that is gone was purged, which is so if it was rotated and no older one
+  /// exists. Thread-safe.
+  boolean isPurged(long file) throws IOException {
+    return file < currentFile
+        && list(directory).stream()
+            .mapToLong(path -> FileNames.number(path, PREFIX, SUFFIX))
+            .noneMatch(number -> number >= 0 && number < file);
   }
 
   /// Appends records, and returns the position of the first.
@@ -205,21 +228,27 @@ final class FinalityFiles {
     isPrepared = false;
   }
 
-  /// Overwrites records in place, and syncs them.
-  void overwrite(Position from, List<ChainEntry> entries) throws IOException {
-    try (FileChannel channel = FileChannel.open(path(from.file()), WRITE)) {
-      write(channel, encode(entries), offset(from.record()));
-      channel.force(false);
-    }
-  }
-
-  void rewriteCorruptHeaders() throws IOException {
-    for (Path path : corruptHeaders) {
-      try (FileChannel channel = FileChannel.open(path, WRITE)) {
-        write(channel, header(), 0);
-      }
-    }
-    corruptHeaders.clear();
+  /// Replaces a file atomically with a copy that has a valid header and no corrupt records. The log
+  /// must then be scanned again.
+  ///
+  /// @param insertions entries to insert before the records at these positions
+  void rewrite(long file, Map<Position, List<ChainEntry>> insertions) throws IOException {
+    List<ChainEntry> entries = new ArrayList<>();
+    long _ =
+        scan(
+            file,
+            (_, record, entry) -> {
+              entries.addAll(insertions.getOrDefault(new Position(file, record), List.of()));
+              if (entry != null) {
+                entries.add(entry);
+              }
+            });
+    DurableFile.replace(
+        path(file),
+        out -> {
+          out.write(header().array());
+          out.write(encode(entries).array());
+        });
   }
 
   /// Deletes the record at `end` and all later ones.
@@ -249,6 +278,7 @@ final class FinalityFiles {
       DurableFile.move(file, target.resolve(file.getFileName()));
     }
     rotatedFiles.clear();
+    corruptHeaders.clear();
     startFile(1);
   }
 

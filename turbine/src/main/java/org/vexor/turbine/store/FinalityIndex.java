@@ -35,11 +35,8 @@ final class FinalityIndex {
     this.files = files;
   }
 
-  /// Adds a record. Earlier entries that end in or after the new entry's last slot are removed.
-  void add(long file, long record, ChainEntry entry) throws IOException {
-    if (entry.lastSlot() <= lastSlot()) {
-      var _ = truncate(entry.lastSlot());
-    }
+  /// Adds a record that ends after all others.
+  void add(long file, long record, ChainEntry entry) {
     boolean isGap = entry instanceof ChainEntry.Gap;
     synchronized (this) {
       Page page = tail;
@@ -128,8 +125,10 @@ final class FinalityIndex {
     }
     if (entries == null) {
       entries = files.read(page.start(), page.count());
-      synchronized (this) {
-        cache.put(page, entries);
+      if (entries.size() == page.count()) {
+        synchronized (this) {
+          cache.put(page, entries);
+        }
       }
     }
     return entries;

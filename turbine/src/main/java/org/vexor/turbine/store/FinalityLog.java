@@ -1,6 +1,7 @@
 package org.vexor.turbine.store;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.FinalityFiles.Position;
@@ -21,26 +21,24 @@ import org.vexor.turbine.store.FinalityIndex.Page;
 /// been stored, and the entries cover every slot between the first and the last. Queries are
 /// thread-safe. The newest entries are in memory; a query for an older one may read from disk.
 ///
-/// A record supersedes earlier records that end in or after its own last slot. A corrupt or
-/// unreadable record is reported as a gap.
+/// The log is append-only. In files of earlier releases, a record supersedes the records before it
+/// that end in or after its own last slot. Records that were corrupt or missing when the log was
+/// opened read as a gap until they are rebuilt.
 public final class FinalityLog {
   static final String FILE = FinalityFiles.CURRENT_FILE_NAME;
 
   private static final int RECENT_ENTRIES = 1_024;
 
+  /// Boxed once, because [#lastSlot] is called for every shred.
+  private static final Long HIGHEST_KEY = Long.MAX_VALUE;
+
   /// The maximum number of unwritten entries kept while writes fail; older ones become a gap.
   private static final int MAX_UNWRITTEN = 65_536;
-
-  /// A run of consecutive corrupt records in one file.
-  ///
-  /// @param afterSlot the last slot of the valid record before the run; negative if there is none
-  /// @param next the first valid entry after the run; null if there is none
-  private record CorruptRun(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
 
   private final FinalityFiles files;
   private final FinalityIndex index;
   private final Consumer<IOException> onReadFailure;
-  private final List<CorruptRun> corruptRuns = new ArrayList<>();
+  private final FinalityDamage damage;
 
   /// The newest entries, keyed by their last slot, including all that are not written yet.
   private final NavigableMap<Long, ChainEntry> recent = new ConcurrentSkipListMap<>();
@@ -55,6 +53,7 @@ public final class FinalityLog {
   private FinalityLog(Path directory, Consumer<IOException> onReadFailure) {
     files = new FinalityFiles(directory);
     index = new FinalityIndex(files);
+    damage = new FinalityDamage(files);
     this.onReadFailure = onReadFailure;
   }
 
@@ -68,29 +67,22 @@ public final class FinalityLog {
   private void load() throws IOException {
     do {
       index.clear();
-      corruptRuns.clear();
+      damage.clear();
     } while (!files.scan(this::loadRecord));
     loadRecent();
   }
 
   private void loadRecord(long file, long record, @Nullable ChainEntry entry) throws IOException {
-    CorruptRun open =
-        corruptRuns.isEmpty() || corruptRuns.getLast().next() != null
-            ? null
-            : corruptRuns.getLast();
-    if (entry != null) {
-      for (int i = corruptRuns.size() - 1; i >= 0 && corruptRuns.get(i).next() == null; i--) {
-        CorruptRun each = corruptRuns.get(i);
-        corruptRuns.set(i, new CorruptRun(each.start(), each.count(), each.afterSlot(), entry));
-      }
-      index.add(file, record, entry);
-    } else if (open != null && open.start().file() == file) {
-      corruptRuns.set(
-          corruptRuns.size() - 1,
-          new CorruptRun(open.start(), open.count() + 1, open.afterSlot(), null));
-    } else {
-      corruptRuns.add(new CorruptRun(new Position(file, record), 1, index.lastSlot(), null));
+    var position = new Position(file, record);
+    if (entry == null) {
+      damage.onCorruptRecord(position);
+      return;
     }
+    if (entry.lastSlot() <= index.lastSlot()) {
+      var _ = index.truncate(entry.lastSlot());
+    }
+    damage.onRecord(position, entry, index.lastSlot());
+    index.add(file, record, entry);
   }
 
   private void loadRecent() throws IOException {
@@ -101,12 +93,12 @@ public final class FinalityLog {
     }
   }
 
-  /// Appends entries. If the write fails, queries still see the entries, and the next call tries to
-  /// write them again.
+  /// Appends the entries that end after the log does, and ignores the others. If the write fails,
+  /// queries still see the entries, and the next call tries to write them again.
   void append(List<ChainEntry> entries) throws IOException {
     for (ChainEntry entry : entries) {
-      if (entry.lastSlot() <= last().map(ChainEntry::lastSlot).orElse(-1L)) {
-        var _ = removeFrom(entry.lastSlot());
+      if (entry.lastSlot() <= lastSlot()) {
+        continue;
       }
       long next = last().map(last -> last.lastSlot() + 1).orElse(entry.firstSlot());
       if (next < entry.firstSlot()) {
@@ -134,31 +126,20 @@ public final class FinalityLog {
     }
   }
 
-  private Optional<Position> removeFrom(long slot) throws IOException {
-    Optional<Position> end = index.truncate(slot);
-    unwritten.removeIf(entry -> entry.lastSlot() >= slot);
-    recent.tailMap(slot, true).clear();
-    if (recent.isEmpty()) {
-      loadRecent();
-    }
-    purgedSlot = Math.min(purgedSlot, slot - 1);
-    return end;
-  }
-
-  /// Deletes the entries that end in `slot` or later.
+  /// Deletes the entries that end in `slot` or later. Must be called before the first [#append].
   void truncate(long slot) throws IOException {
-    Optional<Position> end = removeFrom(slot);
+    Optional<Position> end = index.truncate(slot);
     if (end.isPresent()) {
       files.truncate(end.get());
       load();
+      purgedSlot = Math.min(purgedSlot, slot - 1);
     }
   }
 
   /// Hides the entries that end in `slot` or earlier. The newest entry is never hidden, because the
   /// node resumes from it after a restart.
   void purge(long slot) {
-    purgedSlot =
-        Math.max(purgedSlot, Math.min(slot, last().map(last -> last.lastSlot() - 1).orElse(-1L)));
+    purgedSlot = Math.max(purgedSlot, Math.min(slot, lastSlot() - 1));
     index.purge(purgedSlot);
   }
 
@@ -180,76 +161,54 @@ public final class FinalityLog {
     index.clear();
     recent.clear();
     unwritten.clear();
-    corruptRuns.clear();
+    damage.clear();
     purgedSlot = -1;
+    listener.run();
   }
 
-  /// Returns one message for each corruption that was found when the log was opened.
+  /// Returns one message for each damage that was found when the log was opened.
   List<String> corruptionMessages() {
-    List<String> corruptionMessages = new ArrayList<>();
-    files
-        .corruptHeaders()
-        .forEach(path -> corruptionMessages.add(path + ": the header is corrupt"));
-    for (CorruptRun each : corruptRuns) {
-      corruptionMessages.add(
-          "%s: %d corrupt %s after slot %d"
-              .formatted(
-                  files.path(each.start().file()),
-                  each.count(),
-                  each.count() == 1 ? "record" : "records",
-                  Math.max(0, each.afterSlot())));
-    }
-    return corruptionMessages;
+    return damage.messages();
   }
 
-  /// Rewrites corrupt records by following the parent IDs in the blocks that come after them
-  /// (SIMD-0337). Slots that cannot be derived this way remain a gap. Must be called before the
+  /// Rebuilds corrupt and missing records; see [FinalityDamage#repair]. Must be called before the
   /// first [#append].
-  ///
-  /// @param parentOf returns the parent of a block, or empty unless exactly that block is stored
   void rebuild(Function<BlockRef, Optional<BlockRef>> parentOf) throws IOException {
-    files.rewriteCorruptHeaders();
-    if (corruptRuns.isEmpty()) {
-      return;
+    if (damage.repair(parentOf)) {
+      load();
+      purge(purgedSlot);
     }
-    ChainEntry oldest = null;
-    ChainEntry previousNext = null;
-    for (CorruptRun each : corruptRuns.reversed()) {
-      ChainEntry next = each.next();
-      if (next == null) {
-        files.truncate(each.start());
-        continue;
-      }
-      // If corruption spans two files, resume from the oldest entry rebuilt in the later file.
-      oldest = oldest != null && next.equals(previousNext) ? oldest : next;
-      previousNext = next;
-      var entries = new ArrayDeque<ChainEntry>();
-      while (entries.size() < each.count()) {
-        if (oldest.firstSlot() > each.afterSlot() + 1 && oldest instanceof ChainEntry.Block child) {
-          oldest = parentEntry(child, parentOf).orElse(oldest);
-        }
-        entries.addFirst(oldest); // may repeat an entry, which is harmless
-      }
-      files.overwrite(each.start(), List.copyOf(entries));
-    }
-    load();
-    purge(purgedSlot);
-  }
-
-  private static Optional<ChainEntry> parentEntry(
-      ChainEntry.Block child, Function<BlockRef, Optional<BlockRef>> parentOf) {
-    return parentOf
-        .apply(child.block())
-        .flatMap(
-            parent ->
-                parentOf
-                    .apply(parent)
-                    .map(grandparent -> new ChainEntry.Block(parent, grandparent.slot())));
   }
 
   /// Returns the entry that covers `slot`, or the first entry if the log begins after `slot`.
   /// Returns empty if the log ends before `slot`.
+  ///
+  /// @throws IOException if the record cannot be read, or was damaged after the log was opened
+  public Optional<ChainEntry> read(long slot) throws IOException {
+    try {
+      return lookUp(slot);
+    } catch (IOException e) {
+      onReadFailure.accept(e);
+      throw e;
+    }
+  }
+
+  /// Like [#read], but returns a gap for an unreadable record.
   public Optional<ChainEntry> from(long slot) {
+    return readOrGap(slot);
+  }
+
+  private Optional<ChainEntry> readOrGap(long slot) {
+    try {
+      return read(slot);
+    } catch (IOException _) {
+      long first = Math.max(slot, purgedSlot + 1);
+      return Optional.ofNullable(index.ceiling(first))
+          .map(page -> notStored(Math.max(first, page.firstSlot()), page.lastSlot()));
+    }
+  }
+
+  private Optional<ChainEntry> lookUp(long slot) throws IOException {
     long purged = purgedSlot;
     long targetSlot = Math.max(slot, purged + 1);
     Map.Entry<Long, ChainEntry> candidate = recent.ceilingEntry(targetSlot);
@@ -271,14 +230,23 @@ public final class FinalityLog {
       return Optional.of(notStored(previous + 1, page.firstSlot() - 1));
     }
     targetSlot = Math.max(targetSlot, page.firstSlot());
-    previous = Math.max(purged, page.firstSlot() - 1);
-    for (ChainEntry entry : readOrEmpty(page)) {
-      if (entry.lastSlot() >= targetSlot) {
-        return Optional.of(orGapBefore(entry, targetSlot, previous));
+    List<ChainEntry> entries;
+    try {
+      entries = index.entries(page);
+    } catch (NoSuchFileException e) {
+      if (!files.isPurged(page.start().file())) {
+        throw e;
       }
-      previous = entry.lastSlot();
+      return Optional.of(notStored(Math.max(purged + 1, page.firstSlot()), page.lastSlot()));
     }
-    return Optional.of(notStored(previous + 1, page.lastSlot()));
+    for (ChainEntry entry : entries) {
+      if (entry.firstSlot() <= targetSlot && entry.lastSlot() >= targetSlot) {
+        return Optional.of(entry);
+      }
+    }
+    throw new IOException(
+        "%s: the record of slot %d is corrupt or missing; restart the node to rebuild it"
+            .formatted(files.path(page.start().file()), targetSlot));
   }
 
   /// Returns `entry`, unless `slot` lies in the uncovered range between the slot `previous` and
@@ -289,35 +257,43 @@ public final class FinalityLog {
         : entry;
   }
 
-  /// Returns the entries whose last slot is between `first` and `last`, inclusive. They are read
-  /// lazily during iteration.
-  Iterable<ChainEntry> between(long first, long last) {
-    return () ->
-        Stream.iterate(
-                from(first),
-                entry -> entry.isPresent() && entry.get().lastSlot() <= last,
-                entry ->
-                    entry
-                        .filter(each -> each.lastSlot() < last)
-                        .flatMap(each -> from(each.lastSlot() + 1)))
-            .flatMap(Optional::stream)
-            .iterator();
+  /// Returns the entries whose last slot is between `first` and `last`, inclusive.
+  List<ChainEntry> between(long first, long last) throws IOException {
+    List<ChainEntry> entries = new ArrayList<>();
+    for (var entry = read(first);
+        entry.isPresent() && entry.get().lastSlot() <= last;
+        entry = after(entry.get())) {
+      entries.add(entry.get());
+    }
+    return entries;
   }
 
-  private List<ChainEntry> readOrEmpty(Page page) {
-    try {
-      return index.entries(page);
-    } catch (IOException e) {
-      onReadFailure.accept(e);
-      return List.of();
+  /// Returns the entry that follows `entry`, or empty at the end of the log.
+  Optional<ChainEntry> after(ChainEntry entry) throws IOException {
+    return entry.lastSlot() == Long.MAX_VALUE ? Optional.empty() : read(entry.lastSlot() + 1);
+  }
+
+  /// Returns whether the log records another block for, or as having skipped, a slot that `entry`
+  /// covers. Two such blocks cannot be finalized in one cluster. Gaps and slots outside the log
+  /// contradict nothing.
+  public boolean contradicts(ChainEntry.Block entry) throws IOException {
+    for (var recorded = read(entry.firstSlot());
+        recorded.isPresent() && recorded.get().firstSlot() <= entry.lastSlot();
+        recorded = after(recorded.get())) {
+      if (recorded.get() instanceof ChainEntry.Block other
+          && !other.block().equals(entry.block())) {
+        return true;
+      }
     }
+    return false;
   }
 
   private static ChainEntry.Gap notStored(long first, long last) {
     return new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED);
   }
 
-  /// Sets the callback for new entries. It runs on the writing thread and must not block.
+  /// Sets the callback for new entries, which also runs when the log starts anew for another
+  /// cluster. It runs on the writing thread and must not block.
   public void onAppend(Runnable callback) {
     listener = callback;
   }
@@ -327,10 +303,29 @@ public final class FinalityLog {
     return Optional.ofNullable(recent.lastEntry()).map(Map.Entry::getValue);
   }
 
+  /// Returns the last slot of the newest entry, or -1 if the log is empty.
+  long lastSlot() {
+    Long last = recent.floorKey(HIGHEST_KEY);
+    return last == null ? -1 : last;
+  }
+
   /// Returns all gaps, oldest first.
+  public List<ChainEntry.Gap> readGaps() throws IOException {
+    return gaps(this::read);
+  }
+
+  /// Like [#readGaps], but returns gaps for unreadable records.
   public List<ChainEntry.Gap> gaps() {
+    return gaps(this::readOrGap);
+  }
+
+  private interface Lookup<E extends Exception> {
+    Optional<ChainEntry> from(long slot) throws E;
+  }
+
+  private <E extends Exception> List<ChainEntry.Gap> gaps(Lookup<E> lookup) throws E {
     List<ChainEntry.Gap> gaps = new ArrayList<>();
-    for (var entry = from(0); entry.isPresent(); ) {
+    for (var entry = lookup.from(0); entry.isPresent(); ) {
       long slot = entry.get().lastSlot();
       if (entry.get() instanceof ChainEntry.Gap gap) {
         gaps.add(gap);
@@ -338,7 +333,7 @@ public final class FinalityLog {
         Page page = index.ceiling(slot);
         slot = page == null || page.hasGaps() ? slot : page.lastSlot();
       }
-      entry = slot == Long.MAX_VALUE ? Optional.empty() : from(slot + 1);
+      entry = slot == Long.MAX_VALUE ? Optional.empty() : lookup.from(slot + 1);
     }
     return gaps;
   }

@@ -60,6 +60,40 @@ final class OtherClusterLedger {
     }
   }
 
+  /// Moves the subdirectory's files back if they have this shred version and the ledger has no
+  /// shreds, which undoes a start with a wrong version.
+  static void restoreIfUnused(Path ledger, int shredVersion) throws IOException {
+    Path directory = ledger.resolve(DIRECTORY_NAME);
+    Set<Path> segments = segmentSizes(directory).keySet();
+    // The marker lets the next start finish a move that a crash has interrupted.
+    Path marker = directory.resolve("restoring");
+    if (!Files.exists(marker)) {
+      NavigableMap<Path, Long> current = segmentSizes(ledger);
+      if (segments.isEmpty()
+          || current.values().stream().anyMatch(size -> size > SegmentFormat.HEADER_BYTES)
+          || !versions(StoreContent.open(directory)).equals(Set.of(shredVersion))) {
+        return;
+      }
+      for (Path empty : current.keySet()) {
+        Files.delete(empty);
+      }
+      for (Path file : FinalityFiles.list(ledger)) {
+        Files.delete(file);
+      }
+      DurableFile.replace(marker, new byte[0]);
+    }
+    for (Path file : FinalityFiles.list(directory)) {
+      DurableFile.move(file, ledger.resolve(file.getFileName()));
+    }
+    for (Path file : segments) {
+      Files.move(file, ledger.resolve(file.getFileName()));
+    }
+    DurableFile.syncDirectory(ledger);
+    Files.delete(marker);
+    LOG.log(
+        Level.INFO, "restored the ledger of shred version " + shredVersion + " from " + directory);
+  }
+
   /// Moves segments and the finality log to the subdirectory, replacing its previous contents.
   ///
   /// @param reason completes the warning that starts with "the ledger"
@@ -87,7 +121,8 @@ final class OtherClusterLedger {
     Set<Integer> versions = new TreeSet<>();
     var view = new ShredView();
     for (long slot :
-        LongStream.concat(content.ceilingSlot(Long.MIN_VALUE).stream(), content.lastSlot().stream())
+        LongStream.concat(
+                content.lowestSlotFrom(Long.MIN_VALUE).stream(), content.highestSlot().stream())
             .toArray()) {
       content.read(
           slot,

@@ -22,7 +22,7 @@ final class PowerFailureRecovery {
       long dropped = entry.lastSlot();
       firstDropped = dropped;
       entry =
-          log.from(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
+          log.read(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
     }
     if (firstDropped >= 0) {
       log.truncate(firstDropped);
@@ -33,7 +33,7 @@ final class PowerFailureRecovery {
   /// dirty pages in any order, so any block in `segment` may be damaged or missing entirely.
   ///
   /// @param segment the segment file that was still being written when the store stopped
-  static void suspectUnsyncedBlocks(StoreContent content, Segment segment) {
+  static void suspectUnsyncedBlocks(StoreContent content, Segment segment) throws IOException {
     Consumer<ChainEntry> markSuspect = entry -> content.suspects().add(entry.lastSlot());
     FinalityLog log = content.finality();
     long last = log.last().map(ChainEntry::lastSlot).orElse(-1L);

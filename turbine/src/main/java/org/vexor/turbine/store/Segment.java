@@ -35,8 +35,8 @@ final class Segment {
   /// Whether the segment is closed for writing.
   volatile boolean isSealed;
 
-  /// The reason why the whole segment is unreadable, or an empty string if it is readable.
-  String damage = "";
+  /// Whether the file's magic number is wrong. Its records are read anyway: they have checksums.
+  boolean hasCorruptHeader;
 
   volatile long shredCount;
 
@@ -76,13 +76,8 @@ final class Segment {
       long size = file.size();
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       file.read(header, 0);
-      if (!hasMagic(header.flip())) {
-        damage = "corrupt header; the segment is skipped";
-        length = size;
-        isSealed = true;
-        return;
-      }
-      if (header.getInt(8) != VERSION) {
+      hasCorruptHeader = !hasMagic(header.flip());
+      if (!hasCorruptHeader && header.getInt(8) != VERSION) {
         throw new IOException(
             "%s: has format version %d, but this release reads version %d; upgrade Vexor"
                 .formatted(path(), header.getInt(8), VERSION));
@@ -94,6 +89,16 @@ final class Segment {
       length = content.length();
       isSealed = indexed.isPresent();
       inMemoryIndex = isSealed ? null : content.index();
+    }
+  }
+
+  /// Rewrites the file's header if it is corrupt.
+  void repairHeader() throws IOException {
+    if (hasCorruptHeader) {
+      try (FileChannel file = FileChannel.open(path(), StandardOpenOption.WRITE)) {
+        file.write(header(sequence), 0);
+      }
+      hasCorruptHeader = false;
     }
   }
 

@@ -8,7 +8,6 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.vexor.base.DurableFile;
+import org.vexor.base.LockedFile;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
@@ -36,7 +36,7 @@ public final class ShredStore implements Closeable {
 
   private final Path directory;
   private final StoreOptions options;
-  private final FileChannel lock;
+  private final LockedFile lock;
   private final StoreContent content;
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer buffer =
@@ -52,11 +52,14 @@ public final class ShredStore implements Closeable {
   private final AtomicLong purgedForSpace = new AtomicLong();
 
   private ShredStore(
-      Path directory, StoreOptions options, FileChannel lock, OptionalInt shredVersion)
+      Path directory, StoreOptions options, LockedFile lock, OptionalInt shredVersion)
       throws IOException {
     this.directory = directory;
     this.options = options;
     this.lock = lock;
+    if (shredVersion.isPresent()) {
+      OtherClusterLedger.restoreIfUnused(directory, shredVersion.getAsInt());
+    }
     otherCluster = new OtherClusterLedger(directory);
     content = StoreContent.open(directory);
     table = content.table();
@@ -64,6 +67,9 @@ public final class ShredStore implements Closeable {
       otherCluster.moveIfOtherCluster(content, shredVersion.getAsInt());
     }
     List<Segment> segments = table.all();
+    for (Segment each : segments) {
+      each.repairHeader();
+    }
     if (segments.isEmpty()) {
       segment = new Segment(directory, 1);
     } else if (segments.getLast().isSealed) {
@@ -83,27 +89,17 @@ public final class ShredStore implements Closeable {
     saveIndexFiles();
   }
 
-  /// Moves the data of earlier runs to `other-cluster` if `entry` contradicts their finalized
-  /// chain. This happens if a cluster, such as a localnet, is reset but keeps its shred version.
-  void moveAsideIfDiverged(ChainEntry entry) throws IOException {
-    if (entry instanceof ChainEntry.Block
-        && content
-            .finality()
-            .from(entry.lastSlot())
-            .filter(recorded -> !recorded.equals(entry))
-            .isPresent()) {
-      List<Segment> earlier =
-          table.all().stream().filter(each -> each.sequence < firstSequence).toList();
-      if (!earlier.isEmpty()) {
-        otherCluster.moveHere(
-            content,
-            earlier,
-            "diverges from the cluster's finalized chain at slot " + entry.lastSlot());
-      }
-    }
+  /// Moves the finalized chain and the segments of earlier runs to `other-cluster`.
+  ///
+  /// @param reason completes the warning that starts with "the ledger"
+  void moveAside(String reason) throws IOException {
+    otherCluster.moveHere(
+        content,
+        table.all().stream().filter(each -> each.sequence < firstSequence).toList(),
+        reason);
   }
 
-  /// Rebuilds corrupt records of the finalized chain from the stored blocks that follow them. Call
+  /// Rebuilds damaged records of the finalized chain from the stored blocks that follow them. Call
   /// it before any new chain entry is recorded.
   ///
   /// @param parentOf returns the parent of a block, or empty unless exactly that block is stored
@@ -132,14 +128,15 @@ public final class ShredStore implements Closeable {
 
   /// Opens or creates a store. A partial record at the end is truncated.
   ///
-  /// @throws IOException if the directory is not writable, another process has locked it, or a file
+  /// @throws IOException if the directory is not writable or is locked by another writer, or a file
   ///   has a newer format
   public static ShredStore open(Path directory, StoreOptions options) throws IOException {
     return open(directory, options, OptionalInt.empty());
   }
 
   /// Opens the store of a cluster. Contents with another shred version are moved to the
-  /// subdirectory `other-cluster`, which counts towards the size limit and is purged first.
+  /// subdirectory `other-cluster`, which counts towards the size limit and is purged first. They
+  /// are moved back if their version is opened again before anything else was stored.
   ///
   /// @param shredVersion empty to accept any contents
   public static ShredStore open(Path directory, StoreOptions options, OptionalInt shredVersion)
@@ -147,16 +144,11 @@ public final class ShredStore implements Closeable {
     DurableFile.createDirectories(directory);
     // Create it now, so that this user owns it even if root later writes a repair request to it.
     DurableFile.createDirectories(directory.resolve(IndexFile.DIRECTORY));
-    FileChannel channel =
-        FileChannel.open(
-            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    LockedFile lock = LockedFile.open(directory.resolve("lock"), directory + ": the ledger");
     try {
-      if (!tryLock(channel)) {
-        throw new IOException(directory + ": the ledger is locked by another process");
-      }
-      return new ShredStore(directory, options, channel, shredVersion);
+      return new ShredStore(directory, options, lock, shredVersion);
     } catch (IOException | RuntimeException e) {
-      channel.close();
+      lock.close();
       throw e;
     }
   }
@@ -167,14 +159,6 @@ public final class ShredStore implements Closeable {
     sizes.putAll(
         OtherClusterLedger.segmentSizes(directory.resolve(OtherClusterLedger.DIRECTORY_NAME)));
     return sizes.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  private static boolean tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock() != null;
-    } catch (OverlappingFileLockException e) {
-      return false; // another instance in this process holds the lock
-    }
   }
 
   private FileChannel openSegment() throws IOException {
@@ -318,19 +302,17 @@ public final class ShredStore implements Closeable {
   /// Deletes a segment, and the finalized chain entries up to the last block with shreds in it.
   private void purge(Segment oldest) throws IOException {
     FinalityLog log = content.finality();
-    List<SlotRange> ranges = List.of();
     try {
-      ranges = table.index(oldest).all();
+      for (SlotRange range : table.index(oldest).all().reversed()) {
+        if (log.read(range.slot()).orElse(null) instanceof ChainEntry.Block block
+            && block.lastSlot() == range.slot()) {
+          log.purge(range.slot());
+          break;
+        }
+      }
     } catch (IOException e) {
       // Delete the segment anyway. The next purge also removes its finalized chain entries.
       content.readFailed(e);
-    }
-    for (SlotRange range : ranges.reversed()) {
-      if (log.from(range.slot()).orElse(null) instanceof ChainEntry.Block block
-          && block.lastSlot() == range.slot()) {
-        log.purge(range.slot());
-        break;
-      }
     }
     table.remove(oldest);
     Files.deleteIfExists(oldest.path());

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -12,15 +13,18 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Reads the shreds and the finalized chain in a ledger directory. Thread-safe. An instance from
 /// [ShredStore#content] sees new data as it is committed; one from [#open] shows the ledger as it
 /// was when it was opened.
 ///
-/// Queries read indexes from disk. Those that declare no `IOException` treat an unreadable index as
-/// empty, and report the failure through [#takeReadFailure].
+/// Queries read from disk. An `IOException` means that the data is unreadable, perhaps only for a
+/// moment; an empty result means that it is absent. Failures are also reported through
+/// [#takeReadFailure].
 public final class StoreContent {
   private final Path directory;
   private final AtomicReference<Optional<String>> readFailure =
@@ -37,7 +41,7 @@ public final class StoreContent {
   /// @param shreds the number of intact shred records
   /// @param damaged the number of bytes that belong to no intact record
   /// @param faults one message per problem; damage that has been repaired is not listed
-  /// @param damagedSlots the slots of the finalized blocks that lack shreds
+  /// @param damagedSlots the slots of the finalized blocks that are not stored completely
   public record Check(long shreds, long damaged, List<String> faults, List<Long> damagedSlots) {
     public Check {
       faults = List.copyOf(faults);
@@ -88,6 +92,12 @@ public final class StoreContent {
     return suspects;
   }
 
+  /// Reports that [#readBlock] did not find the finalized block of a slot. If repair is enabled,
+  /// [#isBeingRepaired] is true from now until the block is stored or its repair has failed.
+  public void reportDamaged(long slot) {
+    suspects.add(slot);
+  }
+
   /// Sets the lowest slot for which the node still fetches missing shreds from peers.
   public void repairsFrom(long slot) {
     firstRepairableSlot = slot;
@@ -118,54 +128,74 @@ public final class StoreContent {
     return directory;
   }
 
-  /// Returns the number of shreds of every stored slot. This reads all indexes and takes about 80
-  /// bytes of heap per slot; prefer [#slots(long, long)], [#ceilingSlot] and [#lastSlot].
-  public NavigableMap<Long, Integer> slots() {
-    return slots(Long.MIN_VALUE, Long.MAX_VALUE);
-  }
-
-  /// Returns the number of shreds of each stored slot from `first` to `last`, inclusive.
-  public NavigableMap<Long, Integer> slots(long first, long last) {
+  /// Returns the number of shreds of each stored slot from `first` to `last`, inclusive. The result
+  /// takes about 80 bytes of heap per slot.
+  public NavigableMap<Long, Integer> shredCounts(long first, long last) throws IOException {
     NavigableMap<Long, Integer> counts = new TreeMap<>();
-    for (SegmentTable.Part part : parts(first, last)) {
+    for (SegmentTable.Part part : reporting(() -> table.parts(first, last))) {
       counts.merge(part.range().slot(), part.range().shreds(), Integer::sum);
     }
     return counts;
   }
 
+  /// Returns the number of stored shreds of a slot.
+  public int shredCount(long slot) throws IOException {
+    return shredCounts(slot, slot).getOrDefault(slot, 0);
+  }
+
   /// Returns the lowest stored slot that is not below `slot`.
-  public OptionalLong ceilingSlot(long slot) {
-    return query(() -> table.ceiling(slot), OptionalLong.empty());
+  public OptionalLong lowestSlotFrom(long slot) throws IOException {
+    return reporting(() -> table.ceiling(slot));
   }
 
   /// Returns the highest stored slot.
+  public OptionalLong highestSlot() throws IOException {
+    return reporting(table::last);
+  }
+
+  /// Like [#shredCounts] for all slots, but returns an empty map if an index is unreadable.
+  public NavigableMap<Long, Integer> slots() {
+    return slots(Long.MIN_VALUE, Long.MAX_VALUE);
+  }
+
+  /// Like [#shredCounts], but returns an empty map if an index is unreadable.
+  public NavigableMap<Long, Integer> slots(long first, long last) {
+    return orElse(() -> shredCounts(first, last), new TreeMap<>());
+  }
+
+  /// Like [#lowestSlotFrom], but returns empty if an index is unreadable.
+  public OptionalLong ceilingSlot(long slot) {
+    return orElse(() -> lowestSlotFrom(slot), OptionalLong.empty());
+  }
+
+  /// Like [#highestSlot], but returns empty if an index is unreadable.
   public OptionalLong lastSlot() {
-    return query(table::last, OptionalLong.empty());
+    return orElse(this::highestSlot, OptionalLong.empty());
   }
 
-  /// Returns the number of stored shreds of a slot.
+  /// Like [#shredCount], but returns 0 if an index is unreadable.
   public int shreds(long slot) {
-    int count = 0;
-    for (SegmentTable.Part part : parts(slot, slot)) {
-      count += part.range().shreds();
-    }
-    return count;
-  }
-
-  private List<SegmentTable.Part> parts(long first, long last) {
-    return query(() -> table.parts(first, last), List.of());
+    return orElse(() -> shredCount(slot), 0);
   }
 
   private interface Query<T> {
     T run() throws IOException;
   }
 
-  private <T> T query(Query<T> query, T fallback) {
+  private <T> T reporting(Query<T> query) throws IOException {
     try {
       return query.run();
     } catch (IOException e) {
       readFailed(e);
-      return fallback;
+      throw e;
+    }
+  }
+
+  private static <T> T orElse(Query<T> query, T fallback) {
+    try {
+      return query.run();
+    } catch (IOException _) {
+      return fallback; // takeReadFailure() has the exception
     }
   }
 
@@ -173,7 +203,7 @@ public final class StoreContent {
     readFailure.set(Optional.of(e.toString()));
   }
 
-  /// Returns and clears the message of the latest failure to read an index.
+  /// Returns and clears the message of the latest read failure.
   public Optional<String> takeReadFailure() {
     return readFailure.getAndSet(Optional.empty());
   }
@@ -193,6 +223,10 @@ public final class StoreContent {
   ///
   /// @return the number of shreds passed
   public int read(long slot, StoredShreds sink) throws IOException {
+    return reporting(() -> scan(slot, sink));
+  }
+
+  private int scan(long slot, StoredShreds sink) throws IOException {
     int count = 0;
     int expected = 0;
     for (SegmentTable.Part part : table.parts(slot, slot)) {
@@ -215,15 +249,35 @@ public final class StoreContent {
     return count;
   }
 
-  /// Returns the current shreds of a slot, without duplicates. If two different blocks were stored
-  /// for the slot, these are the shreds of the one stored later, which is the finalized one.
-  public List<byte[]> standing(long slot) throws IOException {
-    LatestShreds standing = new LatestShreds();
-    int _ = read(slot, (timeNs, shred) -> standing.add(shred));
-    return standing.all();
+  /// Returns the data shreds of exactly this block in index order, whatever else is stored for its
+  /// slot. Returns empty if any of them is absent or corrupt.
+  public Optional<List<byte[]>> readBlock(BlockRef block) throws IOException {
+    return IdentifiedBlock.find(block, readAll(block.slot())).map(IdentifiedBlock::shreds);
   }
 
-  /// Verifies every record, and that the finalized blocks are stored.
+  /// Returns the current shreds of a slot, without duplicates: those of its finalized block if that
+  /// is recorded and complete, and otherwise the shred of each index that was stored last.
+  public List<byte[]> standing(long slot) throws IOException {
+    List<byte[]> shreds = readAll(slot);
+    if (finality.read(slot).orElse(null) instanceof ChainEntry.Block entry
+        && entry.lastSlot() == slot) {
+      Optional<IdentifiedBlock> finalized = IdentifiedBlock.find(entry.block(), shreds);
+      if (finalized.isPresent()) {
+        return finalized.get().shreds();
+      }
+    }
+    var latest = new LatestShreds();
+    shreds.forEach(latest::add);
+    return latest.all();
+  }
+
+  private List<byte[]> readAll(long slot) throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    int _ = read(slot, (_, shred) -> shreds.add(shred));
+    return shreds;
+  }
+
+  /// Verifies every record, and that each finalized block is stored with its recorded ID.
   public Check verify() throws IOException {
     return verify(_ -> {});
   }

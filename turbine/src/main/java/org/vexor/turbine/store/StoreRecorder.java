@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,9 @@ public final class StoreRecorder implements ShredSink, Agent {
   private final BlockingQueue<ChainEntry> pendingEntries =
       new LinkedBlockingQueue<>(MAX_CHAIN_ENTRIES);
   private final AtomicInteger queued = new AtomicInteger();
+  private final FinalizedSlotFilter filter;
   private volatile String trouble = "";
+  private volatile Optional<String> moveAsideReason = Optional.empty();
 
   /// The value of `dropped` when it was last checked. After it changes, each finalized block up to
   /// `checkUpToSlot` is read back to check that it is complete before it is recorded.
@@ -69,6 +72,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// @param unixNs Unix time in nanoseconds, for the shreds' timestamps
   public StoreRecorder(ShredStore store, LongSupplier clockNs, LongSupplier unixNs) {
     this.store = store;
+    filter = new FinalizedSlotFilter(store.content());
     this.clockNs = clockNs;
     this.unixNs = unixNs;
     nextCommitNs = clockNs.getAsLong();
@@ -93,9 +97,20 @@ public final class StoreRecorder implements ShredSink, Agent {
   }
 
   /// Records the next entry of the finalized chain, after the shreds accepted so far. A block that
-  /// could not be stored is recorded as a gap. Thread-safe.
+  /// could not be stored is recorded as a gap. An entry that does not extend the chain is ignored,
+  /// but a block that contradicts it has the effect of [#moveAside]. Thread-safe.
   public void finalized(ChainEntry entry) {
     boolean _ = pendingEntries.offer(entry); // if the queue is full, the log records a gap
+    ring.wakeup();
+  }
+
+  /// Moves the finalized chain and the shreds of earlier runs to the subdirectory `other-cluster`,
+  /// before any further entry is recorded. Call it only with proof that they belong to another
+  /// cluster. Thread-safe.
+  ///
+  /// @param reason completes the warning that starts with "the ledger"
+  public void moveAside(String reason) {
+    moveAsideReason = Optional.of(reason);
     ring.wakeup();
   }
 
@@ -115,7 +130,6 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (dequeued > stored.get() + unwritten || !pendingEntries.isEmpty() || queued.get() > 0) {
       LockSupport.parkNanos(COMMIT_INTERVAL_NS / 2);
     } else {
-
       ring.await(BACKOFF_NS / 4);
     }
   }
@@ -129,6 +143,9 @@ public final class StoreRecorder implements ShredSink, Agent {
     // Count the chain entries before reading the ring, so that their shreds are already in it.
     int entries = pendingEntries.size();
     long unverified = unverifiedSlot;
+    if (!moveAsideIfRequested()) {
+      return 0;
+    }
     int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);
     boolean isChainDue = entries > 0 && read < MAX_BATCH;
@@ -155,43 +172,102 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
   }
 
-  private void recordFinalized(int count) {
-    StoreContent content = store.content();
-    long drops = dropped.get();
-    if (drops != checkedDrops) {
-      checkUpToSlot = Long.MAX_VALUE;
-      checkedDrops = drops;
-    } else if (checkUpToSlot == Long.MAX_VALUE) {
-      checkUpToSlot = content.lastSlot().orElse(Long.MAX_VALUE);
-    }
-    List<ChainEntry> entries = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        ChainEntry entry = pendingEntries.remove();
-        store.moveAsideIfDiverged(entry);
-        long slot = entry.lastSlot();
-        boolean isLost =
-            entry instanceof ChainEntry.Block
-                && (content.shreds(slot) == 0
-                    || (slot <= checkUpToSlot && !content.isComplete(slot)));
-        entries.add(
-            isLost
-                ? new ChainEntry.Gap(entry.firstSlot(), slot, ChainEntry.Reason.NOT_STORED)
-                : entry);
+  /// Returns false if the move failed; the next duty cycle retries it.
+  private boolean moveAsideIfRequested() {
+    Optional<String> reason = moveAsideReason;
+    if (reason.isPresent()) {
+      try {
+        store.moveAside(reason.get());
+      } catch (IOException e) {
+        fail(e);
+        return false;
       }
-      content.finality().append(entries);
+      moveAsideReason = Optional.empty();
+      filter.onMovedAside((timeNs, bytes) -> write(timeNs, bytes, bytes.length));
+      commit();
+    }
+    return true;
+  }
+
+  private void recordFinalized(int count) {
+    FinalityLog log = store.content().finality();
+    try {
+      updateCheckedRange();
+      List<ChainEntry> entries = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        ChainEntry entry = pendingEntries.element();
+        if (isContradiction(entry)) {
+          moveAside("diverges from the cluster's finalized chain at slot " + entry.lastSlot());
+          if (!moveAsideIfRequested()) {
+            return;
+          }
+          entries.clear();
+        }
+        if (entry.lastSlot() > log.lastSlot()) {
+          entries.add(orGapIfLost(entry));
+          filter.onChainContinued();
+        }
+        pendingEntries.remove();
+      }
+      log.append(entries);
     } catch (IOException e) {
       fail(e);
     }
   }
 
-  private void append(int position, int length) {
-    dequeued++;
-    int bytes = length - Long.BYTES;
-    MemorySegment.copy(
-        ring.memory(), ValueLayout.JAVA_BYTE, position + Long.BYTES, shred, 0, bytes);
+  private void updateCheckedRange() {
+    long drops = dropped.get();
+    if (drops != checkedDrops) {
+      checkUpToSlot = Long.MAX_VALUE;
+      checkedDrops = drops;
+    } else if (checkUpToSlot == Long.MAX_VALUE) {
+      try {
+        checkUpToSlot = store.content().highestSlot().orElse(Long.MAX_VALUE);
+      } catch (IOException _) {
+        // Keep checking every block. StoreContent reports the failure.
+      }
+    }
+  }
+
+  private boolean isContradiction(ChainEntry entry) {
     try {
-      store.append(ring.memory().get(ValueLayout.JAVA_LONG, position), shred, 0, bytes);
+      return entry instanceof ChainEntry.Block block
+          && store.content().finality().contradicts(block);
+    } catch (IOException _) {
+      return false; // an unreadable record proves nothing; StoreContent reports the failure
+    }
+  }
+
+  /// Returns `entry`, or a gap if it is a block whose shreds are known to be missing.
+  private ChainEntry orGapIfLost(ChainEntry entry) {
+    StoreContent content = store.content();
+    long slot = entry.lastSlot();
+    try {
+      if (entry instanceof ChainEntry.Block
+          && (content.shredCount(slot) == 0
+              || (slot <= checkUpToSlot && !content.isComplete(slot)))) {
+        return new ChainEntry.Gap(entry.firstSlot(), slot, ChainEntry.Reason.NOT_STORED);
+      }
+    } catch (IOException _) {
+      content.reportDamaged(slot); // unreadable is not absent: ledger repair checks it later
+    }
+    return entry;
+  }
+
+  private void append(int position, int length) {
+    MemorySegment memory = ring.memory();
+    int bytes = length - Long.BYTES;
+    long timeNs = memory.get(ValueLayout.JAVA_LONG, position);
+    MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, position + Long.BYTES, shred, 0, bytes);
+    if (filter.accepts(timeNs, shred, bytes)) {
+      write(timeNs, shred, bytes);
+    }
+  }
+
+  private void write(long timeNs, byte[] bytes, int length) {
+    dequeued++;
+    try {
+      store.append(timeNs, bytes, 0, length);
     } catch (IOException e) {
       fail(e);
     }
@@ -254,6 +330,12 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// Thread-safe.
   public long dropped() {
     return dropped.get();
+  }
+
+  /// Returns the number of shreds ignored because their slot was already finalized and stored, or
+  /// skipped. Thread-safe.
+  public long ignored() {
+    return filter.rejected();
   }
 
   /// Returns the message of the current write error, or an empty string if writes succeed.

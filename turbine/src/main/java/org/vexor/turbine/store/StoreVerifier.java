@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -28,12 +29,24 @@ final class StoreVerifier {
   private final ShredView view = new ShredView();
   private final List<String> problems = new ArrayList<>();
   private final NavigableSet<Long> damagedSlots = new TreeSet<>();
+
+  /// The highest slot up to which the finalized blocks have been checked.
+  private long checkedSlot = -1;
+
+  /// The segments that the writer had not purged at the last check, oldest first.
+  private final ArrayDeque<Segment> unpurged;
+
+  /// Whether the blocks checked so far may all have lost shreds to purging.
+  private boolean isInPurgedPrefix;
+
   private long shreds;
   private long damagedBytes;
 
   StoreVerifier(StoreContent content) {
     this.content = content;
     finality = content.finality();
+    unpurged = new ArrayDeque<>(content.table().all());
+    isInPurgedPrefix = !unpurged.isEmpty() && unpurged.getFirst().sequence > 1;
   }
 
   StoreContent.Check run(LongConsumer verifiedBytes) throws IOException {
@@ -44,33 +57,30 @@ final class StoreVerifier {
     for (Segment segment : segments) {
       try {
         verify(segment, segment.sequence == segments.getLast().sequence);
+        if (segment.spans.length > 0) {
+          checkChainUpTo(segment.spans[1] - NEARBY_SLOTS); // while the file is in the page cache
+        }
         verifiedBytes.accept(segment.length);
       } catch (NoSuchFileException _) {
         // The writer has purged the segment since the ledger was opened.
       }
     }
-    if (!segments.isEmpty()) {
-      findAbsentBlocks(
-          segments.getFirst().sequence > 1 || !Files.exists(segments.getFirst().path()));
-    }
+    checkChainUpTo(Long.MAX_VALUE);
     if (!damagedSlots.isEmpty()) {
       problems.add(
-          "%d finalized %s shreds, in slots %d to %d"
+          "%d finalized %s incomplete or stored with another block ID, in slots %d to %d"
               .formatted(
                   damagedSlots.size(),
-                  damagedSlots.size() == 1 ? "block lacks" : "blocks lack",
+                  damagedSlots.size() == 1 ? "block is" : "blocks are",
                   damagedSlots.first(),
                   damagedSlots.last()));
     }
-    content.takeReadFailure().ifPresent(reason -> problems.add("cannot read an index: " + reason));
     return new StoreContent.Check(shreds, damagedBytes, problems, List.copyOf(damagedSlots));
   }
 
   private void verify(Segment segment, boolean isNewest) throws IOException {
-    if (!segment.damage.isEmpty()) {
-      damagedBytes += segment.length;
-      problems.add("%s: %s".formatted(segment.path(), segment.damage));
-      return;
+    if (segment.hasCorruptHeader) {
+      problems.add(segment.path() + ": the header is corrupt; restart the node to rewrite it");
     }
     long intactShreds = 0;
     long invalidShreds = 0;
@@ -124,9 +134,9 @@ final class StoreVerifier {
     }
   }
 
-  private boolean isInChain(long slot) {
+  private boolean isInChain(long slot) throws IOException {
     return finality
-        .from(slot)
+        .read(slot)
         .filter(entry -> entry instanceof ChainEntry.Block && entry.firstSlot() <= slot)
         .isPresent();
   }
@@ -137,7 +147,7 @@ final class StoreVerifier {
     boolean areComplete = true;
     for (ChainEntry entry : finality.between(first, last)) {
       long slot = entry.lastSlot();
-      if (entry instanceof ChainEntry.Block && !content.isComplete(slot)) {
+      if (entry instanceof ChainEntry.Block block && content.readBlock(block.block()).isEmpty()) {
         damagedSlots.add(slot);
         areComplete = false;
       }
@@ -145,26 +155,28 @@ final class StoreVerifier {
     return areComplete;
   }
 
-  /// Finds the finalized blocks of which no shred is stored, as happens if a segment file is lost.
-  ///
-  /// @param hasPurged whether old segments may have been purged, in which case blocks that are
-  ///   absent at the start of the log do not count as damaged
-  private void findAbsentBlocks(boolean hasPurged) throws IOException {
-    boolean isInPurgedPrefix = hasPurged;
-    boolean wasAbsent = false;
-    for (ChainEntry entry : finality.between(0, Long.MAX_VALUE)) {
-      long slot = entry.lastSlot();
-      if (entry instanceof ChainEntry.Block) {
-        boolean isAbsent = content.shreds(slot) == 0;
-        isInPurgedPrefix &= isAbsent;
-        if (!isInPurgedPrefix && isAbsent) {
-          damagedSlots.add(slot);
-        }
-        if (!isInPurgedPrefix && isAbsent != wasAbsent) {
-          boolean _ = checkBlocks(slot - NEARBY_SLOTS, slot + NEARBY_SLOTS);
-          wasAbsent = isAbsent;
+  /// Adds the finalized blocks up to `last` that are not stored with their recorded ID to
+  /// `damagedSlots`. Blocks that are incomplete because of purging do not count.
+  private void checkChainUpTo(long last) throws IOException {
+    for (var entry = finality.read(checkedSlot + 1);
+        entry.isPresent() && entry.get().lastSlot() <= last;
+        entry = finality.after(entry.get())) {
+      checkedSlot = entry.get().lastSlot();
+      if (entry.get() instanceof ChainEntry.Block block) {
+        if (content.readBlock(block.block()).isPresent()) {
+          isInPurgedPrefix = false;
+        } else if (!mayBePurged() || content.isComplete(checkedSlot)) {
+          damagedSlots.add(checkedSlot);
         }
       }
     }
+  }
+
+  private boolean mayBePurged() {
+    while (!unpurged.isEmpty() && Files.notExists(unpurged.getFirst().path())) {
+      unpurged.removeFirst();
+      isInPurgedPrefix = true;
+    }
+    return isInPurgedPrefix;
   }
 }

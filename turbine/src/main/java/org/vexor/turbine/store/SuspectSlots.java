@@ -17,14 +17,21 @@ public final class SuspectSlots {
   private final NavigableSet<Long> slots = new TreeSet<>();
   private Set<Long> fetching = Set.of();
   private boolean isRepairEnabled;
+  private long additions;
 
   SuspectSlots() {}
 
   /// Adds a slot. If the set is full, drops the lowest slot, which peers are least likely to have.
   synchronized void add(long slot) {
+    additions++;
     if (slots.add(slot) && slots.size() > CAPACITY) {
       slots.removeFirst();
     }
+  }
+
+  /// Returns how often a slot has been added.
+  synchronized long additions() {
+    return additions;
   }
 
   /// Returns the highest suspect slot, or empty if there is none.

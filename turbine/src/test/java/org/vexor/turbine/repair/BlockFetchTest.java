@@ -47,7 +47,7 @@ final class BlockFetchTest {
   private static BlockRef blockRef(long slot, List<byte[]> shreds) {
     StoredBlock block = new StoredBlock(slot);
     shreds.forEach(block::add);
-    return new BlockRef(slot, block.identity().orElseThrow().blockId());
+    return block.identity().orElseThrow().block();
   }
 
   private TvuReceiver receiver() {

@@ -64,7 +64,7 @@ final class LedgerRepairTest {
           recorder.accept(shred, 0, shred.length);
         }
       }
-      var ref = new BlockRef(block.getKey(), stored.identity().orElseThrow().blockId());
+      var ref = new BlockRef(block.getKey(), stored.identity().orElseThrow().block().id());
       recorder.finalized(new ChainEntry.Block(ref, block.getKey() - 1));
       recorder.doWork();
     }

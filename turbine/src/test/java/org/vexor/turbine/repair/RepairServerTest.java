@@ -196,7 +196,7 @@ final class RepairServerTest {
   private Hash idOf(long slot) {
     StoredBlock next = new StoredBlock(slot + 1);
     data(slot + 1).forEach(next::add);
-    return next.identity().orElseThrow().parentBlockId();
+    return next.identity().orElseThrow().parent().id();
   }
 
   @Test

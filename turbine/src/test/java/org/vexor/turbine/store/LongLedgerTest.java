@@ -1,7 +1,7 @@
 package org.vexor.turbine.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class LongLedgerTest {
   }
 
   @Test
-  void theLogMatchesAModelThroughRotationReplacementAndReopening() throws IOException {
+  void theLogMatchesAModelThroughRotationTruncationAndReopening() throws IOException {
     var random = new Random(1);
     NavigableMap<Long, ChainEntry> model = new TreeMap<>();
     FinalityLog log = log();
@@ -68,9 +68,8 @@ final class LongLedgerTest {
       if (round % 11 == 10) {
         next = model.floorKey(next - 1 - random.nextInt(1_500)) + 1;
         model.tailMap(next).clear();
-        if (random.nextBoolean()) {
-          log.truncate(next);
-        }
+        log = log();
+        log.truncate(next);
       }
       List<ChainEntry> batch = new ArrayList<>();
       for (int i = 0; i < 500; i++) {
@@ -133,7 +132,7 @@ final class LongLedgerTest {
     corrupt(FinalityLog.FILE, 0);
     corrupt(FinalityLog.FILE, 9);
     FinalityLog log = log();
-    assertEquals(6, log.corruptionMessages().size());
+    assertEquals(5, log.corruptionMessages().size());
     assertEquals(
         List.of(notStored(10, 11), notStored(500, 500), notStored(20_000, 20_001)), log.gaps());
 
@@ -150,11 +149,13 @@ final class LongLedgerTest {
   }
 
   @Test
-  void aRecordCorruptedWhileTheLogIsOpenReadsAsAGap() throws IOException {
-    FinalityLog log = log();
+  void aRecordCorruptedWhileTheLogIsOpenIsAnErrorAndNoGap() throws IOException {
+    List<IOException> failures = new ArrayList<>();
+    FinalityLog log = FinalityLog.open(directory, failures::add);
     log.append(chain(1, 3_000));
     corrupt(FinalityLog.FILE, 9);
-    assertEquals(Optional.of(notStored(10, 10)), log.from(10));
+    assertEquals(List.of(assertThrows(IOException.class, () -> log.read(10))), failures);
+    assertTrue(failures.getFirst().toString().contains("slot 10 is corrupt"), failures::toString);
     assertEquals(Optional.of(chain(11, 11).getFirst()), log.from(11));
   }
 
@@ -183,7 +184,7 @@ final class LongLedgerTest {
     Path first = new Segment(directory, 1).path();
     ShredStore.open(directory, options).close();
     Files.write(first, new byte[100]);
-    assertFalse(StoreContent.open(directory).table().all().getFirst().damage.isEmpty());
+    assertTrue(StoreContent.open(directory).table().all().getFirst().hasCorruptHeader);
   }
 
   private static void assertMatches(NavigableMap<Long, Integer> model, StoreContent content) {

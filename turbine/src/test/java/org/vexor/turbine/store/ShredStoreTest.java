@@ -165,9 +165,13 @@ final class ShredStoreTest {
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       damaged.write(0);
     }
+    assertEquals(63, read(StoreContent.open(directory), 5).size(), "despite the magic number");
+    assertTrue(StoreContent.open(directory).verify().faults().getFirst().contains("header"));
     try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(6));
       store.commit();
+      assertEquals(63, read(store.content(), 5).size());
+      assertEquals(check.faults(), StoreContent.open(directory).verify().faults());
       assertShredsEqual(slot(6), read(store.content(), 6));
       assertEquals(1, store.content().verify().faults().size());
     }
@@ -216,7 +220,7 @@ final class ShredStoreTest {
       append(store, slot(5));
       String message =
           assertThrows(IOException.class, () -> ShredStore.open(directory, SMALL)).getMessage();
-      assertEquals(directory + ": the ledger is locked by another process", message);
+      assertEquals(directory + ": the ledger is already open in this process", message);
     }
     try (RandomAccessFile newer = new RandomAccessFile(newestSegment(directory).toFile(), "rw")) {
       // The format version is at offset 8.

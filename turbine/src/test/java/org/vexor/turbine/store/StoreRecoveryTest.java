@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.vexor.solana.Hash;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
 /// Tests how a store handles a ledger from another cluster, and damaged files.
@@ -101,20 +100,18 @@ final class StoreRecoveryTest {
   }
 
   @Test
-  void aContradictedChainIsSetAside() throws IOException {
-    var recordedBlock = new ChainEntry.Block(new BlockRef(100, Hash.ZERO), 99);
-    write(1, 100, 2);
-    try (var store = ShredStore.open(directory, SMALL, OptionalInt.of(1))) {
-      store.content().finality().append(List.of(recordedBlock));
-      byte[] shred = EndlessWriter.shred(50, 0);
-      store.append(0, shred, 0, shred.length);
-      store.commit();
-      store.moveAsideIfDiverged(recordedBlock);
-      store.moveAsideIfDiverged(new ChainEntry.Block(new BlockRef(101, Hash.ZERO), 100));
-      assertEquals(Set.of(50L, 100L, 101L), store.content().slots().keySet());
-      store.moveAsideIfDiverged(new ChainEntry.Block(new BlockRef(50, Hash.ZERO), 49));
-      assertEquals(Set.of(50L), store.content().slots().keySet());
-      assertEquals(Optional.empty(), store.content().finality().last());
-    }
+  void aStartWithAWrongShredVersionIsUndone() throws IOException {
+    write(1, 1_000, 5);
+    var gap = new ChainEntry.Gap(1, 999, ChainEntry.Reason.UNAVAILABLE);
+    FinalityLog.open(directory, Assertions::fail).append(List.of(gap));
+    write(2, 0, 0);
+    write(3, 0, 0);
+    assertEquals(Map.of(), StoreContent.open(directory).shredCounts(0, 2_000));
+
+    write(1, 1_005, 1);
+
+    StoreContent content = StoreContent.open(directory);
+    assertEquals(6, content.shredCounts(0, 2_000).size());
+    assertEquals(Optional.of(gap), content.finality().last());
   }
 }

@@ -66,19 +66,19 @@ public final class LedgerCommand implements Runnable {
 
   /// Counts the stored slots and shreds in a range. It reads in batches, so that memory use does
   /// not grow with the size of the ledger.
-  static Count count(StoreContent content, SlotSpan span) {
+  static Count count(StoreContent content, SlotSpan span) throws IOException {
     long slots = 0;
     long shreds = 0;
-    OptionalLong batchStart = content.ceilingSlot(span.first());
+    OptionalLong batchStart = content.lowestSlotFrom(span.first());
     while (batchStart.isPresent() && batchStart.getAsLong() <= span.last()) {
       long batchEnd =
           batchStart.getAsLong() + Math.min(BATCH_SLOTS, span.last() - batchStart.getAsLong());
-      for (int shredsInSlot : content.slots(batchStart.getAsLong(), batchEnd).values()) {
+      for (int shredsInSlot : content.shredCounts(batchStart.getAsLong(), batchEnd).values()) {
         slots++;
         shreds += shredsInSlot;
       }
       batchStart =
-          batchEnd == span.last() ? OptionalLong.empty() : content.ceilingSlot(batchEnd + 1);
+          batchEnd == span.last() ? OptionalLong.empty() : content.lowestSlotFrom(batchEnd + 1);
     }
     return new Count(slots, shreds);
   }

@@ -56,14 +56,19 @@ final class LedgerExportCommand implements Callable<Integer> {
       throw new UserException(file + ": already exists; choose another name");
     }
     StoreContent content = LedgerCommand.open(directory);
-    long slotCount = LedgerCommand.count(content, slotRange).slots();
+    long slotCount;
+    try {
+      slotCount = LedgerCommand.count(content, slotRange).slots();
+    } catch (IOException e) {
+      throw LedgerCommand.ioFailure(directory, e);
+    }
     long shredCount = 0;
     try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slotCount)) {
       // Visit the stored slots in ascending order; -1 means that there is no further slot.
-      for (long slot = content.ceilingSlot(slotRange.first()).orElse(-1);
+      for (long slot = content.lowestSlotFrom(slotRange.first()).orElse(-1);
           slot >= slotRange.first() && slot <= slotRange.last();
-          slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
+          slot = slot == Long.MAX_VALUE ? -1 : content.lowestSlotFrom(slot + 1).orElse(-1)) {
         shredCount += writeSlot(content, slot, writer);
         progress.add(1);
       }

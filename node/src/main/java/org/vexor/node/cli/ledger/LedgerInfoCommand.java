@@ -1,6 +1,7 @@
 package org.vexor.node.cli.ledger;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -35,13 +36,21 @@ final class LedgerInfoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    StoreContent content = LedgerCommand.open(directory);
+    try {
+      print(LedgerCommand.open(directory));
+    } catch (IOException e) {
+      throw LedgerCommand.ioFailure(directory, e);
+    }
+    return 0;
+  }
+
+  private void print(StoreContent content) throws IOException {
     LedgerCommand.Count count = LedgerCommand.count(content, SlotSpan.ALL);
     long slotCount = count.slots();
     long shredCount = count.shreds();
-    OptionalLong firstSlot = content.ceilingSlot(0);
+    OptionalLong firstSlot = content.lowestSlotFrom(0);
     // An empty ledger has no last slot; the placeholder -1 is then not printed.
-    long lastSlot = content.lastSlot().orElse(-1);
+    long lastSlot = content.highestSlot().orElse(-1);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       var info = JsonNodeFactory.instance.objectNode();
@@ -51,7 +60,7 @@ final class LedgerInfoCommand implements Callable<Integer> {
       info.put("shreds", shredCount).put("files", content.files()).put("bytes", content.bytes());
       info.put("finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
       var gaps = info.putArray("gaps");
-      content.finality().gaps().forEach(gap -> GapJson.write(gap, gaps.addObject()));
+      content.finality().readGaps().forEach(gap -> GapJson.write(gap, gaps.addObject()));
       out.println(info.toPrettyString());
     } else {
       out.printf(
@@ -68,9 +77,8 @@ final class LedgerInfoCommand implements Callable<Integer> {
           .last()
           .ifPresent(
               lastFinalized -> out.println("finalized up to slot " + lastFinalized.lastSlot()));
-      content.finality().gaps().forEach(gap -> out.println(gap.describe()));
+      content.finality().readGaps().forEach(gap -> out.println(gap.describe()));
     }
     out.flush();
-    return 0;
   }
 }

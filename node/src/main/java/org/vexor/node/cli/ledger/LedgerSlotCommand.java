@@ -42,15 +42,13 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(directory);
-    var slots = content.slots(slotRange.first(), slotRange.last()).keySet();
-    if (slots.isEmpty()) {
-      throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
-    }
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
+      var slots = content.shredCounts(slotRange.first(), slotRange.last()).keySet();
+      if (slots.isEmpty()) {
+        throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
+      }
       for (long slot : slots) {
-        // StoreContent.standing() returns the slot's shreds without duplicates. If two blocks were
-        // stored for the slot, it returns the shreds of the later one.
         content.standing(slot).forEach(decoder::add);
       }
     } catch (IOException e) {
