@@ -1,9 +1,11 @@
 package org.vexor.runtime;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -13,12 +15,18 @@ import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.verify.SlotLeaders;
 
 /// Requests the shreds that turbine did not deliver from gossip peers.
 final class RepairService extends ReportingService {
+  private static final int LEADER_LOOKAHEAD_SLOTS = 2;
+  private static final String STALL_ADVICE =
+      "these slots become a gap after --repair-timeout; fetch their blocks from an RPC node if you need them";
+
   private final RepairDesk desk = new RepairDesk();
 
   @Override
@@ -48,6 +56,10 @@ final class RepairService extends ReportingService {
                           host::nanoTime,
                           host::currentTimeMillis,
                           new SplittableRandom(host.random().nextLong()))));
+      node.leaders()
+          .ifPresent(
+              schedule ->
+                  client.avoidLeaders(() -> leaders(schedule, node.receiver().newestSlot())));
       node.repairClient = Optional.of(client);
       node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
       rows.add(() -> List.of(row(client)));
@@ -55,6 +67,19 @@ final class RepairService extends ReportingService {
       engine.close();
       throw new ConfigException("cannot open the repair port: " + e.getMessage(), e);
     }
+  }
+
+  /// Returns the leaders of the cluster's slot and of the slots just ahead, in which a request sent
+  /// now may arrive.
+  private static Set<Pubkey> leaders(SlotLeaders schedule, long slot) {
+    Set<Pubkey> leaders = new HashSet<>();
+    byte[] key = new byte[Pubkey.LENGTH];
+    for (int ahead = 0; slot >= 0 && ahead <= LEADER_LOOKAHEAD_SLOTS; ahead++) {
+      if (schedule.leader(slot + ahead, key)) {
+        leaders.add(Pubkey.of(key));
+      }
+    }
+    return leaders;
   }
 
   private static ComponentStatus row(RepairClient client) {
@@ -66,15 +91,21 @@ final class RepairService extends ReportingService {
     metrics.put("timeouts", client.timeouts());
     metrics.put("dropped", client.dropped());
     boolean hasResponsivePeers = client.responsivePeers() > 0;
+    Optional<String> stall = client.stallReason();
+    String action =
+        hasResponsivePeers
+            ? stall.map(_ -> STALL_ADVICE).orElse("")
+            : "check the Gossip row, and that the firewall passes responses to outgoing UDP";
     return new ComponentStatus(
         "repair",
-        hasResponsivePeers ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+        hasResponsivePeers && stall.isEmpty()
+            ? ComponentStatus.State.READY
+            : ComponentStatus.State.DEGRADED,
         "%,d peers serve repair, %d active peers respond"
-            .formatted(client.peers(), client.responsivePeers()),
+                .formatted(client.peers(), client.responsivePeers())
+            + stall.map(reason -> "; " + reason).orElse(""),
         "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
-        hasResponsivePeers
-            ? ""
-            : "check the Gossip row, and that the firewall passes responses to outgoing UDP",
+        action,
         metrics);
   }
 }

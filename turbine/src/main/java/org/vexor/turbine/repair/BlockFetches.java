@@ -15,6 +15,7 @@ final class BlockFetches {
   private static final int MAX_FETCHES = 8;
 
   private final RepairDesk desk;
+  private final SlotBackoff backoff = new SlotBackoff();
   private final Map<BlockRef, BlockFetch> fetches = new LinkedHashMap<>();
   private final Set<BlockRef> deliveredBlocks = new HashSet<>();
   private List<BlockRef> damagedBlocks = List.of();
@@ -30,6 +31,7 @@ final class BlockFetches {
   /// @param damaged the blocks whose copy in the ledger is damaged
   void setBlocksToFetch(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
     damagedBlocks = damaged;
+    backoff.prune(nowNs);
     Set<BlockRef> requestedBlocks = new LinkedHashSet<>(forReceiver);
     requestedBlocks.addAll(damaged);
     fetches.keySet().retainAll(requestedBlocks);
@@ -47,9 +49,12 @@ final class BlockFetches {
 
   /// Returns the next part of a block to request, if one is due.
   Optional<BlockFetch.Part> next(long nowNs) {
-    for (BlockFetch fetch : fetches.values()) {
-      Optional<BlockFetch.Part> part = fetch.next(nowNs);
+    for (Map.Entry<BlockRef, BlockFetch> fetch : fetches.entrySet()) {
+      long slot = fetch.getKey().slot();
+      Optional<BlockFetch.Part> part =
+          backoff.hasCredit(slot, nowNs) ? fetch.getValue().next(nowNs) : Optional.empty();
       if (part.isPresent()) {
+        backoff.onRequest(slot, nowNs);
         return part;
       }
     }
@@ -57,11 +62,12 @@ final class BlockFetches {
   }
 
   /// Handles a response, and returns whether it is a valid response for `part`.
-  boolean accept(BlockFetch.Part part, byte[] response, long nowNs) {
+  boolean accept(BlockFetch.Part part, byte[] response, WarmPeer peer, long nowNs) {
     BlockFetch fetch = fetches.get(part.block());
     if (fetch == null || !fetch.accept(part, response, nowNs)) {
       return false;
     }
+    backoff.onResponse(part.block().slot(), peer);
     Optional<List<byte[]>> completeShreds = fetch.completeShreds();
     if (completeShreds.isPresent()) {
       fetches.remove(part.block());

@@ -16,12 +16,17 @@ final class OutstandingRequests {
   /// Handles the outcome of a request.
   interface ResponseHandler {
     /// Handles a response, given without its nonce, and returns whether it matches the request.
-    boolean accept(byte[] response, long nowNs);
+    boolean accept(byte[] response, WarmPeer peer, long nowNs);
 
-    /// Returns whether a timeout counts as the peer's failure. It does not if the requested shred
+    /// Returns whether a missing response counts as a timeout. It does not if the requested shred
     /// may not exist.
     default boolean expectsResponse() {
       return false;
+    }
+
+    /// Returns whether the timeout of the request sent at `sentNs` counts as the peer's failure.
+    default boolean isPeerFailure(long sentNs) {
+      return true;
     }
 
     /// Called when the peer sent a ping instead of a response.
@@ -60,7 +65,7 @@ final class OutstandingRequests {
   /// it.
   boolean onResponse(int nonce, byte[] response, long nowNs) {
     Request request = byNonce.get(nonce);
-    if (request == null || !request.handler.accept(response, nowNs)) {
+    if (request == null || !request.handler.accept(response, request.peer, nowNs)) {
       return false;
     }
     byNonce.remove(nonce);
@@ -84,14 +89,15 @@ final class OutstandingRequests {
     }
   }
 
-  /// Ends the requests whose deadline has passed, and returns how many of them count as a timeout
-  /// of their peer.
+  /// Ends the requests whose deadline has passed, and returns how many of them count as a timeout.
   int expire(long nowNs) {
     int expired = 0;
     while (!byDeadline.isEmpty() && nowNs - byDeadline.element().deadlineNs >= 0) {
       Request request = byDeadline.remove();
       if (markCompleted(request) && request.handler.expectsResponse()) {
-        request.peer.onTimeout(nowNs);
+        if (request.handler.isPeerFailure(request.sentNs)) {
+          request.peer.onTimeout(nowNs);
+        }
         expired++;
       }
     }

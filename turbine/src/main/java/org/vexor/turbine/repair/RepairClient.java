@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,6 +20,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -83,6 +85,8 @@ public final class RepairClient implements Agent {
   private final ShredRequests shreds;
   private final BlockFetches blocks;
   private final OutstandingRequests outstanding = new OutstandingRequests();
+  private final SlotBackoff backoff = new SlotBackoff();
+  private final StallDetector stall = new StallDetector();
   private final TokenBucket pacer;
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
@@ -98,6 +102,7 @@ public final class RepairClient implements Agent {
   private List<BlockRef> previouslyMissingBlocks = List.of();
   private List<BlockRef> overdueBlocks = List.of();
   private boolean hasResponses;
+  private Supplier<Set<Pubkey>> leaders = Set::of;
 
   /// Opens the port.
   ///
@@ -106,16 +111,22 @@ public final class RepairClient implements Agent {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
     peers = new WarmPeers(wiring.random());
-    shreds =
-        new ShredRequests(
-            peers,
-            this::request,
-            shred -> (wiring.desk().deliver(shred) ? answered : dropped).incrementAndGet());
+    shreds = new ShredRequests(peers, backoff, this::request, this::onRepaired);
     blocks = new BlockFetches(wiring.desk());
     nextRefreshNs = wiring.clockNs().getAsLong();
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nextRefreshNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
     wiring.desk().onPlan(wiring.engine()::wakeup);
+  }
+
+  /// Makes the client prefer other peers to the current leaders. Call it before the agent runs.
+  public void avoidLeaders(Supplier<Set<Pubkey>> current) {
+    leaders = current;
+  }
+
+  private void onRepaired(byte[] shred, long slot) {
+    stall.onResponse(slot);
+    (wiring.desk().deliver(shred) ? answered : dropped).incrementAndGet();
   }
 
   @Override
@@ -128,6 +139,8 @@ public final class RepairClient implements Agent {
       plan = next;
       nextUrgent = 0;
       nextBacklog = 0;
+      peers.setLeaders(leaders.get());
+      wiring.desk().setUnansweredSlots(backoff.unanswered(now));
       updateBlocks(now);
     }
     if (now - nextRefreshNs >= 0) {
@@ -177,10 +190,12 @@ public final class RepairClient implements Agent {
     responsiveCount = peers.responsiveCount();
     for (WarmPeer peer : peers.all()) {
       if (peer.tryStartHandshake(now)) {
-        send(new MissingShred(plan.recentSlot(), 0, true), peer, (_, _) -> true, now);
+        send(new MissingShred(plan.recentSlot(), 0, true), peer, (_, _, _) -> true, now);
       }
     }
     shreds.prune(now);
+    backoff.prune(now);
+    stall.update(plan, !wiring.desk().acceptsBacklog(), now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
     // Fetch only blocks that were also needed a second ago. Most arrive over Turbine by then.
     overdueBlocks = wanted.stream().filter(previouslyMissingBlocks::contains).toList();
@@ -198,7 +213,7 @@ public final class RepairClient implements Agent {
   /// limit was reached.
   private boolean requestUrgent(long now) {
     for (; nextUrgent < plan.urgent().size(); nextUrgent++) {
-      if (!shreds.request(plan.urgent().get(nextUrgent), 1, now)) {
+      if (!shreds.request(plan.urgent().get(nextUrgent), 1, true, now)) {
         return false;
       }
     }
@@ -210,6 +225,7 @@ public final class RepairClient implements Agent {
           new RepairPlan.Need(
               pendingMissing.slot(), pendingMissing.index(), 1, 1, pendingMissing.orLater()),
           0,
+          true,
           now)) {
         return false;
       }
@@ -220,7 +236,7 @@ public final class RepairClient implements Agent {
   private void requestBacklog(long now) {
     while (nextBacklog < plan.backlog().size()
         && outstanding.inFlight() < BACKLOG_IN_FLIGHT
-        && shreds.request(plan.backlog().get(nextBacklog), 0, now)) {
+        && shreds.request(plan.backlog().get(nextBacklog), 0, false, now)) {
       nextBacklog++;
     }
   }
@@ -242,7 +258,16 @@ public final class RepairClient implements Agent {
           packets.request(part, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
           peer);
       outstanding.add(
-          nonce, peer, (response, receivedNs) -> blocks.accept(part, response, receivedNs), now);
+          nonce,
+          peer,
+          (response, responder, receivedNs) -> {
+            boolean isValid = blocks.accept(part, response, responder, receivedNs);
+            if (isValid) {
+              stall.onResponse(part.block().slot());
+            }
+            return isValid;
+          },
+          now);
       pacer.take(1, now);
       asked.incrementAndGet();
     }
@@ -334,6 +359,11 @@ public final class RepairClient implements Agent {
   /// Returns the number of shreds received and passed to the receiver. Thread-safe.
   public long answered() {
     return answered.get();
+  }
+
+  /// Describes the old slots on which repair has made no progress for 5 s, if any. Thread-safe.
+  public Optional<String> stallReason() {
+    return stall.reason();
   }
 
   /// Returns the number of known repair peers. Thread-safe.

@@ -1,6 +1,7 @@
 package org.vexor.turbine.repair;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ public final class RepairDesk {
   private final BoundedQueue<RepairedBlock> ledgerBlocks = new BoundedQueue<>(BLOCK_CAPACITY);
   private volatile List<BlockRef> damagedBlocks = List.of();
   private final AtomicReference<@Nullable RepairPlan> plan = new AtomicReference<>();
+  private volatile Set<Long> unansweredSlots = Set.of();
   private volatile Runnable wakeClient = () -> {};
   private volatile Runnable wakeReceiver = () -> {};
   private volatile BooleanSupplier isCongested = () -> false;
@@ -37,6 +39,15 @@ public final class RepairDesk {
   /// Returns the latest plan if one was published since the last call, or else null.
   @Nullable RepairPlan nextPlan() {
     return plan.getAndSet(null);
+  }
+
+  void setUnansweredSlots(Set<Long> slots) {
+    unansweredSlots = slots;
+  }
+
+  /// Returns whether the client's requests for the slot currently get no response.
+  public boolean isUnanswered(long slot) {
+    return unansweredSlots.contains(slot);
   }
 
   /// Sets how to wake the receiver when repaired shreds are waiting.

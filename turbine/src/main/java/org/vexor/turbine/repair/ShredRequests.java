@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -34,9 +34,13 @@ final class ShredRequests {
   private final ShredView view = new ShredView();
   private final WarmPeers peers;
   private final Sender sender;
-  private final Consumer<byte[]> repaired;
+  private final SlotBackoff backoff;
+  private final ObjLongConsumer<byte[]> repaired;
 
-  ShredRequests(WarmPeers peers, Sender sender, Consumer<byte[]> repaired) {
+  /// @param repaired receives each repaired shred and its slot
+  ShredRequests(
+      WarmPeers peers, SlotBackoff backoff, Sender sender, ObjLongConsumer<byte[]> repaired) {
+    this.backoff = backoff;
     this.peers = peers;
     this.sender = sender;
     this.repaired = repaired;
@@ -49,6 +53,7 @@ final class ShredRequests {
     private long retryNs;
     private int tries;
     private boolean isAnswered;
+    private boolean isUrgent;
 
     private Attempt(MissingShred shred, long nowNs) {
       this.shred = shred;
@@ -56,7 +61,7 @@ final class ShredRequests {
     }
 
     @Override
-    public boolean accept(byte[] response, long nowNs) {
+    public boolean accept(byte[] response, WarmPeer responder, long nowNs) {
       boolean matches =
           view.parse(response, 0, response.length) == ShredRefusal.NONE
               && view.isData()
@@ -67,7 +72,8 @@ final class ShredRequests {
       if (matches) {
         isAnswered = true;
         retryNs = nowNs + VERIFY_TIMEOUT_NS;
-        repaired.accept(response);
+        backoff.onResponse(shred.slot(), responder);
+        repaired.accept(response, shred.slot());
       }
       return matches;
     }
@@ -75,6 +81,12 @@ final class ShredRequests {
     @Override
     public boolean expectsResponse() {
       return !shred.orLater();
+    }
+
+    /// An old slot that no peer serves has probably been purged, which is no peer's failure.
+    @Override
+    public boolean isPeerFailure(long sentNs) {
+      return isUrgent || backoff.hasResponseSince(shred.slot(), sentNs);
     }
 
     @Override
@@ -86,8 +98,12 @@ final class ShredRequests {
   /// Requests those shreds of `need` that are not in flight yet.
   ///
   /// @param spare how many extra shreds to request, so that a lost packet does not require a retry
+  /// @param isUrgent false to request only what the slot's [SlotBackoff] allows
   /// @return false if a rate limit prevented some of the requests
-  boolean request(RepairPlan.Need need, int spare, long nowNs) {
+  boolean request(RepairPlan.Need need, int spare, boolean isUrgent, long nowNs) {
+    if (!isUrgent && !backoff.hasCredit(need.slot(), nowNs)) {
+      return true;
+    }
     int remainingCount = need.count() + spare;
     List<Attempt> due = new ArrayList<>();
     for (int remainingMask = need.absent();
@@ -107,16 +123,22 @@ final class ShredRequests {
         remainingCount--;
       }
     }
-    for (int i = 0; i < Math.min(remainingCount, due.size()); i++) {
-      if (!send(due.get(i), nowNs)) {
+    for (int i = 0;
+        i < Math.min(remainingCount, due.size())
+            && (isUrgent || backoff.hasCredit(need.slot(), nowNs));
+        i++) {
+      if (!send(due.get(i), isUrgent, nowNs)) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean send(Attempt attempt, long nowNs) {
-    WarmPeer peer = peers.select(attempt.peer, attempt.tries >= ATTEMPTS_BEFORE_BACKOFF, nowNs);
+  private boolean send(Attempt attempt, boolean isUrgent, long nowNs) {
+    WarmPeer peer = backoff.holder(attempt.shred.slot());
+    if (peer == null || peer == attempt.peer || !peer.isResponsive() || !peer.canSend(nowNs)) {
+      peer = peers.select(attempt.peer, attempt.tries >= ATTEMPTS_BEFORE_BACKOFF, nowNs);
+    }
     if (peer == null || !sender.send(attempt.shred, peer, attempt, nowNs)) {
       return false;
     }
@@ -124,6 +146,8 @@ final class ShredRequests {
     if (attempt.isAnswered && attempt.peer != null) {
       attempt.peer.onResponseRejected();
     }
+    backoff.onRequest(attempt.shred.slot(), nowNs);
+    attempt.isUrgent = isUrgent;
     attempt.isAnswered = false;
     attempt.peer = peer;
     attempt.tries++;

@@ -35,6 +35,7 @@ final class WarmPeer {
   private int inFlight;
   private int consecutiveTimeouts;
   private boolean isResponsive;
+  private boolean isLeader;
   private long lastResponseNs;
   private long lastHandshakeNs;
   private int unansweredHandshakes;
@@ -52,6 +53,18 @@ final class WarmPeer {
 
   boolean isResponsive() {
     return isResponsive;
+  }
+
+  boolean isLeader() {
+    return isLeader;
+  }
+
+  void setLeader(boolean value) {
+    isLeader = value;
+  }
+
+  boolean hasRequestInFlight() {
+    return inFlight > 0;
   }
 
   boolean canSend(long nowNs) {

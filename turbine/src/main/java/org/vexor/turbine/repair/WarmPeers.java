@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
@@ -27,6 +28,7 @@ final class WarmPeers {
   private final RandomGenerator random;
   private final List<WarmPeer> peers = new ArrayList<>();
   private long refreshes;
+  private Set<Pubkey> leaders = Set.of();
 
   WarmPeers(RandomGenerator random) {
     this.random = random;
@@ -58,6 +60,7 @@ final class WarmPeers {
     while (peers.size() < POOL_SIZE && !candidates.isEmpty()) {
       peers.add(new WarmPeer(candidates.remove(sampleByStake(candidates)), nowNs));
     }
+    setLeaders(leaders);
   }
 
   private int sampleByStake(List<RepairPeer> candidates) {
@@ -76,6 +79,13 @@ final class WarmPeers {
     return Math.max(MIN_WEIGHT, (double) peer.stake());
   }
 
+  /// Sets the current and the next leader, which [#select] avoids: an Agave leader serves only
+  /// about 970 shreds per second, to the whole cluster.
+  void setLeaders(Set<Pubkey> current) {
+    leaders = current;
+    peers.forEach(peer -> peer.setLeader(leaders.contains(peer.contact().identity())));
+  }
+
   /// Returns the peer for the next request, or null if all peers are at their limits.
   ///
   /// @param previous the peer that got the last request for the same shred; it is chosen only if no
@@ -91,6 +101,9 @@ final class WarmPeers {
         double cost = pickRandomly ? random.nextDouble() : peer.cost();
         if (peer == previous) {
           cost = Double.MAX_VALUE;
+        } else if (peer.isLeader() && (!pickRandomly || peer.hasRequestInFlight())) {
+          // A retry may still go to an idle leader, which can be the only peer with the shred.
+          cost = Double.MAX_VALUE / 2;
         }
         if (cost < bestCost) {
           best = peer;

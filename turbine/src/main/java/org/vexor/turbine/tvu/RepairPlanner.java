@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.MissingSink;
@@ -33,8 +34,9 @@ final class RepairPlanner {
 
   private static final int MAX_PROBES = 16;
 
-  /// Probing of old slots pauses while this many backlog slots are being assembled. The limit rises
-  /// to `MAX_OPEN_SLOTS` while the backlog makes no progress.
+  /// Probing of old slots pauses while this many backlog slots are being assembled, not counting
+  /// those that peers do not serve. The limit rises to `MAX_OPEN_SLOTS` while the backlog makes no
+  /// progress.
   private static final int OPEN_SLOTS_LIMIT = 16;
 
   private static final int MAX_OPEN_SLOTS = 80;
@@ -80,7 +82,8 @@ final class RepairPlanner {
     }
   }
 
-  RepairPlan plan(long nowNs) {
+  /// @param isUnanswered whether the requests for a slot currently get no response
+  RepairPlan plan(LongPredicate isUnanswered, long nowNs) {
     ChainProgress chain = window.chain();
     long head = window.head();
     var live = new NeedCollector();
@@ -94,7 +97,7 @@ final class RepairPlanner {
           assembler.skip(slot);
         }
       } else if (slot < head - LIVE_SLOTS) {
-        open++;
+        open += isUnanswered.test(slot) ? 0 : 1;
         assembler.missing(slot, nowNs, backlog);
       } else if (slot <= head || window.isStalled()) {
         assembler.missing(

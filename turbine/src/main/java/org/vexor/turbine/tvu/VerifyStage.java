@@ -118,7 +118,7 @@ final class VerifyStage {
           window.chain().nextSlot(),
           window.head() < 0 ? Long.MAX_VALUE : window.head() + SlotWindow.MAX_STEP);
       if (repair.isPresent()) {
-        repair.get().publish(planner.plan(now));
+        repair.get().publish(planner.plan(repair.get()::isUnanswered, now));
       }
     }
     return work;

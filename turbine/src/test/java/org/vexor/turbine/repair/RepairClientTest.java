@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -22,7 +24,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
@@ -31,6 +35,8 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.tvu.ChainProgress;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -68,6 +74,87 @@ final class RepairClientTest {
             Optional.of(desk)));
   }
 
+  private RepairClient client(List<RepairPeer> peers) {
+    return new RepairClient(
+        new RepairClient.Wiring(
+            network.engine(EngineOptions.DEFAULT),
+            PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
+            new Ed25519Signer(RepairNode.key(9)),
+            new Ed25519Verifier(),
+            desk,
+            () -> peers,
+            () -> nowNs[0],
+            () -> RepairNode.START_MS + nowNs[0] / 1_000_000,
+            new Random(1)));
+  }
+
+  /// After an outage of 300 slots, the peers have purged the first 100 blocks. With `keepsLast`,
+  /// they do so only after answering the probe, so that those slots are open and cannot complete.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void purgedSlotsDoNotStarveTheBackfill(boolean keepsLast, @TempDir Path directory)
+      throws IOException {
+    Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST_SLOT, 300);
+    List<RepairNode> servers = new ArrayList<>();
+    for (int i = 1; i <= 3; i++) {
+      servers.add(new RepairNode(network, i, directory.resolve("" + i), () -> nowNs[0]));
+      List<byte[]> stored = new ArrayList<>();
+      blocks.forEach(
+          (slot, shreds) -> {
+            List<byte[]> data =
+                shreds.stream()
+                    .filter(each -> each.length == ShredLayout.DATA_SHRED_BYTES)
+                    .toList();
+            if (slot >= 200 || keepsLast) {
+              stored.addAll(slot >= 200 ? data : List.of(data.getLast()));
+            }
+          });
+      servers.getLast().store(stored);
+    }
+    RepairClient client = client(servers.stream().map(server -> server.asPeer(1)).toList());
+    TvuReceiver receiver = receiver();
+    var hole = new ChainProgress.Hole(FIRST_SLOT, new BlockRef(399, Hash.ZERO));
+    receiver.follow(new ChainProgress(FIRST_SLOT, FIRST_SLOT, 420, List.of(hole)));
+    network.impair(Impairment.NONE.withDelay(10_000_000, 20_000_000));
+    Runnable step =
+        () -> {
+          nowNs[0] += 2_000_000;
+          servers.forEach(server -> server.server.doWork());
+          receiver.doWork();
+          client.doWork();
+        };
+    // The three peers' rate limits allow the 200 blocks of 96 shreds in 7.1 s.
+    while (finished.size() < 200 && nowNs[0] < 12_000_000_000L) {
+      step.run();
+      assertEquals(Optional.empty(), client.stallReason());
+    }
+    assertEquals(200, finished.size(), "asked " + client.asked());
+    assertTrue(client.asked() < 200 * 96 * 3 / 2, "asked " + client.asked());
+    assertEquals(3, client.responsivePeers());
+
+    receiver.follow(
+        new ChainProgress(
+            FIRST_SLOT,
+            FIRST_SLOT,
+            420,
+            List.of(new ChainProgress.Hole(FIRST_SLOT, new BlockRef(199, Hash.ZERO)))));
+    for (long endNs = nowNs[0] + 8_000_000_000L; nowNs[0] < endNs; ) {
+      step.run();
+    }
+    String stall = client.stallReason().orElseThrow();
+    assertTrue(stall.matches("no progress on slots 1\\d\\d to 199 for \\d s: peers.*"), stall);
+    receiver.follow(new ChainProgress(FIRST_SLOT, 421, 420, List.of()));
+    for (long endNs = nowNs[0] + 1_100_000_000L; nowNs[0] < endNs; ) {
+      step.run();
+    }
+    assertEquals(Optional.empty(), client.stallReason());
+    receiver.onClose();
+    client.onClose();
+    for (RepairNode server : servers) {
+      server.close();
+    }
+  }
+
   /// Turbine loses two thirds of the shreds and some whole blocks, and the network drops 20% of the
   /// packets.
   @Test
@@ -86,18 +173,7 @@ final class RepairClientTest {
       servers.add(server);
       peers.add(server.asPeer(i * 1_000_000_000_000L));
     }
-    RepairClient client =
-        new RepairClient(
-            new RepairClient.Wiring(
-                network.engine(EngineOptions.DEFAULT),
-                PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
-                new Ed25519Signer(RepairNode.key(9)),
-                new Ed25519Verifier(),
-                desk,
-                () -> peers,
-                () -> nowNs[0],
-                () -> 1_800_000_000_000L + nowNs[0] / 1_000_000,
-                new Random(1)));
+    RepairClient client = client(peers);
     TvuReceiver receiver = receiver();
     PacketPort turbine =
         turbineEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});

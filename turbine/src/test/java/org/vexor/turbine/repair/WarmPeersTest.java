@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
@@ -50,6 +51,22 @@ final class WarmPeersTest {
     peers.all().getFirst().onResponse(0, 200 * MS);
     assertSame(fast, peers.select(null, false, 0));
     assertSame(peers.all().getFirst(), peers.select(fast, false, 0));
+  }
+
+  @Test
+  void theLeaderGetsOnlyOneRetryAtATimeWhileOthersAreAvailable() {
+    peers.refresh(knownPeers.subList(0, 2), 0);
+    WarmPeer leader = peers.all().getLast();
+    WarmPeer other = peers.all().getFirst();
+    leader.onResponse(0, 10 * MS);
+    other.onResponse(0, 200 * MS);
+    peers.setLeaders(Set.of(leader.contact().identity()));
+    assertSame(other, peers.select(null, false, 0));
+    assertTrue(IntStream.range(0, 20).anyMatch(_ -> peers.select(null, true, 0) == leader));
+    leader.onRequestSent(0);
+    assertTrue(IntStream.range(0, 20).allMatch(_ -> peers.select(null, true, 0) == other));
+    peers.setLeaders(Set.of());
+    assertSame(leader, peers.select(null, false, 0));
   }
 
   @Test
