@@ -277,7 +277,7 @@ final class ResumptionTest {
 
   @Test
   void aClusterResetEndsCallsThatWaitOnTheOldChain() throws Exception {
-    storeInLedger(TestBlock.of(500, 499));
+    storeInLedger(TestBlock.of(500, 9)); // records slot 10 as skipped
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
       rig.receiveAndFinalize(TestBlock.of(10, 9));
