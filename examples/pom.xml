@@ -38,6 +38,10 @@
       <artifactId>netty-resolver-dns</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+    </dependency>
+    <dependency>
       <groupId>software.sava</groupId>
       <artifactId>sava-core</artifactId>
     </dependency>

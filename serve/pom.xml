@@ -89,6 +89,26 @@
     </resources>
     <plugins>
       <plugin>
+        <!-- The tests use the reference NATS consumer. Its module depends on this one, so they compile its source. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../examples/src/main/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>org/vexor/serve/**/*.java</include>
+                <include>org/vexor/examples/nats/*.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Defines the properties of version.properties. -->
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
