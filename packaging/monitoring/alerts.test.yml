@@ -120,6 +120,12 @@ tests:
       - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorStreamGap", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
   - interval: 30s
     input_series:
+      - { series: 'vexor_component_nats_lag_slots', values: 2x20 60x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsBehind", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
       - { series: 'vexor_component_nats_lost_slots', values: 0x20 1x40 }
     promql_expr_test:
       - { eval_time: 9m, expr: ALERTS, exp_samples: [] }

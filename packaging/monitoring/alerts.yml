@@ -67,7 +67,13 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Publishing to NATS fails"
+          summary: "Publishing to NATS fails, or the node may not read the stream"
+      - alert: VexorNatsBehind
+        expr: vexor_component_nats_lag_slots > 32
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Publishing to NATS stays behind"
       - alert: VexorChainGap
         expr: increase(vexor_final_gaps_total[15m]) > 0
         labels: { severity: critical }

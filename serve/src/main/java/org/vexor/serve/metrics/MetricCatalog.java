@@ -163,7 +163,7 @@ public final class MetricCatalog {
                   counter("dropped", "Messages that the server refused"),
                   counter("refilled_slots", "Slots published from the ledger after an outage"),
                   counter("lost_slots", "Slots that were never published"),
-                  gauge("lag_slots", "Slots by which publishing lags"),
+                  gauge("lag_slots", "Slots by which publishing lags, with queued events"),
                   counter("gaps", "Gaps that were published"),
                   counter("server_rollbacks", "Times that the server lost acknowledged messages"))),
           entry(

@@ -117,7 +117,12 @@ final class Outputs implements ComponentSource {
             .nats()
             .map(
                 natsConfig ->
-                    new NatsFeed(natsConfig, broker.orElseThrow(), history, threads.stream()));
+                    new NatsFeed(
+                        natsConfig,
+                        broker.orElseThrow(),
+                        history,
+                        inputs.finality().isConfigured(),
+                        threads.stream()));
     services =
         Stream.concat(
                 geyser.map(service -> service.bind(streamingCalls)).stream(),

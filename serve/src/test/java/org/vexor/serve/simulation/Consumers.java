@@ -16,9 +16,11 @@ final class Consumers {
   private final FaultSchedule faults;
   private final SplittableRandom random;
   private final ReceivedData natsConsumer;
-  private final SimulatedBroker broker = new SimulatedBroker();
+  private final ReceivedData releasedNatsConsumer;
+  private final SimulatedBroker broker = new SimulatedBroker(() -> 0);
+  private final SimulatedBroker.Connection connection = broker.connection();
   private final List<SimulatedClient> clients = new ArrayList<>();
-  private SimulatedStreams streams = new SimulatedStreams(broker);
+  private SimulatedStreams streams = new SimulatedStreams(connection);
   private long lastSlot;
 
   /// Creates the consumers, all disconnected.
@@ -33,6 +35,7 @@ final class Consumers {
     this.faults = faults;
     this.random = random;
     natsConsumer = new ReceivedData("NATS", chain, false, checkUnavoidable);
+    releasedNatsConsumer = new ReceivedData("NATS by statuses", chain, false, checkUnavoidable);
     for (GrpcSubscriber.Kind kind : GrpcSubscriber.Kind.values()) {
       clients.add(new GrpcSubscriber(kind, chain, checkUnavoidable));
     }
@@ -42,8 +45,8 @@ final class Consumers {
   /// Disconnects all consumers, and returns a new stream service for the node that starts next.
   Service restart() {
     clients.forEach(SimulatedClient::disconnect);
-    broker.disconnect();
-    streams = new SimulatedStreams(broker);
+    connection.disconnect();
+    streams = new SimulatedStreams(connection);
     return streams;
   }
 
@@ -52,7 +55,7 @@ final class Consumers {
   void step(long slot, long nowNs) throws IOException, InterruptedException {
     boolean isNewSlot = slot != lastSlot;
     lastSlot = slot;
-    broker.setDown(faults.isActive(FaultSchedule.Kind.NATS_OUTAGE, slot));
+    connection.setDown(faults.isActive(FaultSchedule.Kind.NATS_OUTAGE, slot));
     if (isNewSlot && faults.isActive(FaultSchedule.Kind.NATS_ROLLBACK, slot)) {
       broker.rollBack(random.nextInt(100));
     }
@@ -83,5 +86,7 @@ final class Consumers {
     clients.forEach(client -> client.checkCaughtUp(slot));
     broker.consume(natsConsumer);
     natsConsumer.checkNoUnreportedGapBefore(slot);
+    broker.consumeAsReleased(releasedNatsConsumer);
+    releasedNatsConsumer.checkNoUnreportedGapBefore(slot);
   }
 }

@@ -3,36 +3,63 @@ package org.vexor.serve.simulation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.vexor.examples.nats.FinalizedBlockReader;
 import org.vexor.serve.stream.nats.Broker;
 
-/// An in-memory JetStream stream. It outlives node restarts, and can simulate an outage, the loss
-/// of its newest messages, and another publisher that sends blocks which will not be finalized.
-final class SimulatedBroker implements Broker {
+/// An in-memory JetStream stream with a maximum age and a duplicate window. It outlives node
+/// restarts, and can lose its newest messages. Each publisher has a [Connection].
+public final class SimulatedBroker {
+  private record Stored(Broker.Message message, long timeNs) {}
+
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final List<Broker.Message> stream = new ArrayList<>();
-  private boolean isDown;
-  private boolean isConnected;
+  private final LongSupplier clock;
+  private final List<Connection> connections = new ArrayList<>();
 
-  void setDown(boolean down) {
-    isDown = down;
-    isConnected &= !down;
+  /// Every message that was stored and not rolled back. Its index plus one is its sequence number.
+  private final List<Stored> log = new ArrayList<>();
+
+  private final Map<String, Integer> sequencesById = new HashMap<>();
+  private long maxAgeNs = Long.MAX_VALUE;
+  private long duplicateWindowNs = Long.MAX_VALUE;
+  private int removedCount;
+
+  /// Creates a stream that keeps everything, until [#setLimits] is called.
+  public SimulatedBroker(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  public void setLimits(Duration maxAge, Duration duplicateWindow) {
+    maxAgeNs = maxAge.toNanos();
+    duplicateWindowNs = duplicateWindow.toNanos();
+  }
+
+  /// Removes all messages, as a size limit would. Their IDs stay in the duplicate window.
+  public void purge() {
+    removedCount = log.size();
   }
 
   /// Simulates a power failure that loses up to `maxLostMessages` of the newest messages. All
   /// messages up to and including the first `final` status count as already on disk, and are kept.
   /// If there is no such status, nothing is lost.
-  void rollBack(int maxLostMessages) {
-    isConnected = false;
+  public void rollBack(int maxLostMessages) {
+    connections.forEach(Connection::disconnect);
     int durableCount = 0;
-    while (durableCount < stream.size() && !stream.get(durableCount++).id().contains("final")) {}
-    stream.subList(Math.max(durableCount, stream.size() - maxLostMessages), stream.size()).clear();
+    while (durableCount < log.size()
+        && !log.get(durableCount++).message().id().contains("final")) {}
+    int keptCount = Math.max(Math.max(durableCount, removedCount), log.size() - maxLostMessages);
+    log.subList(keptCount, log.size()).clear();
+    sequencesById.values().removeIf(sequence -> sequence > keptCount);
   }
 
   /// Simulates another node that publishes a batch of a block which will not be finalized.
@@ -47,64 +74,94 @@ final class SimulatedBroker implements Broker {
                 losingBlock.firstBatch()));
   }
 
-  private Ack store(Broker.Message message) {
-    for (int i = 0; i < stream.size(); i++) {
-      if (stream.get(i).id().equals(message.id())) {
-        return new Ack.Stored(i + 1, true);
+  /// Adds a message to the stream, unless it is a duplicate.
+  public Broker.Ack store(Broker.Message message) {
+    Integer earlier = sequencesById.get(message.id());
+    if (earlier != null && ageNs(earlier) < duplicateWindowNs) {
+      return new Broker.Ack.Stored(earlier, true);
+    }
+    log.add(new Stored(message, clock.getAsLong()));
+    sequencesById.put(message.id(), log.size());
+    return new Broker.Ack.Stored(log.size(), false);
+  }
+
+  private long ageNs(int sequence) {
+    return clock.getAsLong() - log.get(sequence - 1).timeNs();
+  }
+
+  private long firstSequence() {
+    while (removedCount < log.size() && ageNs(removedCount + 1) >= maxAgeNs) {
+      removedCount++;
+    }
+    return removedCount + 1L;
+  }
+
+  public long lastSequence() {
+    return log.size();
+  }
+
+  /// The message with this sequence number; empty if it was removed or does not exist yet.
+  public Optional<Broker.Message> get(long sequence) {
+    return sequence < firstSequence() || sequence > log.size()
+        ? Optional.empty()
+        : Optional.of(log.get((int) sequence - 1).message());
+  }
+
+  /// The messages from `sequence` on, by sequence number.
+  public NavigableMap<Long, Broker.Message> messagesFrom(long sequence) {
+    NavigableMap<Long, Broker.Message> messages = new TreeMap<>();
+    for (long each = Math.max(sequence, firstSequence()); each <= log.size(); each++) {
+      messages.put(each, get(each).orElseThrow());
+    }
+    return messages;
+  }
+
+  /// Creates the reference consumer on this stream, for [#readFrom].
+  public FinalizedBlockReader reader(long firstSlot, FinalizedBlockReader.Listener listener) {
+    return new FinalizedBlockReader(
+        firstSlot,
+        sequences ->
+            sequences.stream()
+                .flatMap(each -> get(each).stream())
+                .map(Broker.Message::data)
+                .toList(),
+        listener);
+  }
+
+  /// Passes the statuses from `sequence` on to a reader, and returns the next sequence number.
+  public long readFrom(long sequence, FinalizedBlockReader reader) throws IOException {
+    for (Broker.Message message : messagesFrom(sequence).values()) {
+      if (message.subject().equals("vexor.slots")) {
+        reader.onStatus(message.data());
       }
     }
-    stream.add(message);
-    return new Ack.Stored(stream.size(), false);
+    return lastSequence() + 1;
   }
 
-  private void requireConnection() throws IOException {
-    if (!isConnected) {
-      throw new IOException("Connection refused");
-    }
-  }
-
-  @Override
-  public void connect() throws IOException {
-    isConnected = !isDown;
-    requireConnection();
-  }
-
-  @Override
-  public List<Ack> publish(List<Broker.Message> messages) throws IOException {
-    requireConnection();
-    return messages.stream().map(this::store).toList();
-  }
-
-  @Override
-  public long lastSequence() throws IOException {
-    requireConnection();
-    return stream.size();
-  }
-
-  @Override
-  public Optional<String> idAt(long sequence) throws IOException {
-    requireConnection();
-    return Optional.of(stream.get((int) sequence - 1).id());
-  }
-
-  @Override
-  public Optional<String> lastHeader(String subject, String name) throws IOException {
-    requireConnection();
-    return stream.reversed().stream()
-        .filter(message -> message.subject().equals(subject))
-        .findFirst()
-        .map(message -> message.headers().get(name));
-  }
-
-  @Override
-  public void disconnect() {
-    isConnected = false;
-  }
-
-  /// Reads the whole stream into `receivedData`, as a consumer that follows docs/streams.md would.
+  /// Reads the whole stream into `receivedData` with the reference consumer.
   void consume(ReceivedData receivedData) throws IOException {
+    var listener =
+        new FinalizedBlockReader.Listener() {
+          @Override
+          public void onBlock(FinalizedBlockReader.Block block) {
+            block.batches().stream()
+                .flatMap(batch -> ReceivedData.signatures(batch).stream())
+                .forEach(signature -> receivedData.add(block.slot(), signature));
+            receivedData.onFinalized(block.slot());
+          }
+
+          @Override
+          public void onGap(long firstSlot, long lastSlot) {
+            receivedData.onGap(firstSlot, lastSlot);
+          }
+        };
+    long _ = readFrom(1, reader(ScriptedChain.FIRST_SLOT, listener));
+  }
+
+  /// Reads the whole stream into `receivedData`, as a consumer that applies the statuses in order.
+  void consumeAsReleased(ReceivedData receivedData) throws IOException {
     Map<Long, String> replacements = new HashMap<>();
-    for (Broker.Message message : stream) {
+    for (Broker.Message message : messagesFrom(1).values()) {
       if (message.subject().equals("vexor.entries")) {
         long slot = Long.parseLong(message.headers().getOrDefault("Vexor-Slot", ""));
         if (Objects.equals(replacements.get(slot), message.headers().get("Vexor-Block"))) {
@@ -124,6 +181,126 @@ final class SimulatedBroker implements Broker {
         case "final" -> receivedData.onFinalized(slot);
         default -> {}
       }
+    }
+  }
+
+  /// Creates the connection of one publisher.
+  public Connection connection() {
+    var connection = new Connection();
+    connections.add(connection);
+    return connection;
+  }
+
+  /// A publisher's path to the stream. Requests take effect at once, but each adds a round trip to
+  /// the time for which the publishing thread [is blocked][#isBlocked].
+  public final class Connection implements Broker {
+    private boolean isDown;
+    private boolean isConnected;
+    private boolean deniesConsumers;
+    private long roundTripNs;
+    private long blockedUntilNs = Long.MIN_VALUE;
+    private long roundTrips;
+    private long nextSequence;
+
+    private Connection() {}
+
+    public void setDown(boolean down) {
+      isDown = down;
+      isConnected &= !down;
+    }
+
+    public void setDeniesConsumers(boolean denies) {
+      deniesConsumers = denies;
+    }
+
+    public void setRoundTrip(Duration roundTrip) {
+      roundTripNs = roundTrip.toNanos();
+    }
+
+    /// Whether the publishing thread would still be waiting for its earlier requests.
+    public boolean isBlocked() {
+      return clock.getAsLong() < blockedUntilNs;
+    }
+
+    public long roundTrips() {
+      return roundTrips;
+    }
+
+    private void requireConnection() throws IOException {
+      if (!isConnected) {
+        throw new IOException("Connection refused");
+      }
+    }
+
+    private void request() throws IOException {
+      requireConnection();
+      roundTrips++;
+      blockedUntilNs = Math.max(blockedUntilNs, clock.getAsLong()) + roundTripNs;
+    }
+
+    @Override
+    public void connect() throws IOException {
+      isConnected = !isDown;
+      request();
+    }
+
+    @Override
+    public List<Ack> publish(List<Broker.Message> messages) throws IOException {
+      request();
+      return messages.stream().map(SimulatedBroker.this::store).toList();
+    }
+
+    @Override
+    public Sequences sequences() throws IOException {
+      request();
+      return new Sequences(firstSequence(), lastSequence());
+    }
+
+    @Override
+    public Optional<Envelope> first(String subject, long sequence) throws IOException {
+      return find(subject, messagesFrom(sequence));
+    }
+
+    @Override
+    public Optional<Envelope> last(String subject) throws IOException {
+      return find(subject, messagesFrom(1).descendingMap());
+    }
+
+    private Optional<Envelope> find(String subject, Map<Long, Broker.Message> messages)
+        throws IOException {
+      request();
+      return messages.entrySet().stream()
+          .filter(each -> subject.endsWith(">") || each.getValue().subject().equals(subject))
+          .findFirst()
+          .map(each -> envelope(each.getKey(), each.getValue()));
+    }
+
+    private static Envelope envelope(long sequence, Broker.Message message) {
+      Map<String, String> headers = new HashMap<>(message.headers());
+      headers.put(MESSAGE_ID, message.id());
+      return new Envelope(sequence, headers);
+    }
+
+    @Override
+    public long follow(long sequence) throws IOException {
+      request();
+      if (deniesConsumers) {
+        throw new ReadDeniedException("Permissions Violation");
+      }
+      nextSequence = Math.max(sequence, firstSequence());
+      return lastSequence() + 1 - nextSequence;
+    }
+
+    @Override
+    public Optional<Envelope> next(Duration timeout) throws IOException {
+      requireConnection();
+      nextSequence = Math.max(nextSequence, firstSequence());
+      return get(nextSequence).map(message -> envelope(nextSequence++, message));
+    }
+
+    @Override
+    public void disconnect() {
+      isConnected = false;
     }
   }
 }

@@ -209,7 +209,8 @@ final class NatsTest {
         """
         authorization { users: [{user: admin, password: secret}, {nkey: %s, permissions: {
           subscribe: "_INBOX.>",
-          publish: ["vexor.>", "$JS.API.STREAM.*.vexor", "$JS.API.STREAM.MSG.GET.vexor"]}}]}"""
+          publish: ["vexor.>", "$JS.API.STREAM.*.vexor", "$JS.API.STREAM.MSG.GET.vexor",
+            "$JS.API.CONSUMER.CREATE.vexor", "$JS.API.CONSUMER.MSG.NEXT.vexor.*"]}}]}"""
             .formatted(new String(new NatsCredentials(seedFile).getID())));
     NatsConfig configWithoutDomain = config("", Optional.of(seedFile));
     var config =

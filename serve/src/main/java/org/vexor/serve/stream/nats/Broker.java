@@ -1,6 +1,7 @@
 package org.vexor.serve.stream.nats;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,22 +26,49 @@ public interface Broker {
     record Refused(String reason) implements Ack {}
   }
 
+  /// A stored message without its payload. The headers include [#MESSAGE_ID].
+  record Envelope(long sequence, Map<String, String> headers) {
+    /// The message ID; an empty string if the message has none.
+    public String id() {
+      return headers.getOrDefault(MESSAGE_ID, "");
+    }
+  }
+
+  /// The sequence numbers of the stream's oldest and latest message; `last` is 0 in a new stream.
+  record Sequences(long first, long last) {}
+
+  /// The server does not let this user read the stream. The connection can still publish.
+  final class ReadDeniedException extends IOException {
+    public ReadDeniedException(String reason) {
+      super(reason);
+    }
+  }
+
+  /// The header by which the server detects duplicates.
+  String MESSAGE_ID = "Nats-Msg-Id";
+
   /// Connects, and creates the stream if it is absent.
   void connect() throws IOException, InterruptedException;
 
-  /// Publishes messages in order, and returns the server's response to each.
+  /// Sends messages in order, and then waits for the server's response to each.
   List<Ack> publish(List<Message> messages) throws IOException, InterruptedException;
 
-  /// The sequence number of the stream's latest message; 0 if the stream has never had a message.
-  long lastSequence() throws IOException;
+  Sequences sequences() throws IOException;
 
-  /// The ID of the message with this sequence number; empty if the message was removed or cannot be
-  /// read.
-  Optional<String> idAt(long sequence) throws IOException;
+  /// The first message of a subject at or after `sequence`; empty if there is none.
+  Optional<Envelope> first(String subject, long sequence) throws IOException, InterruptedException;
 
-  /// The value of the header `name` in the last message of a subject; empty if there is no such
-  /// message or header, or if the message cannot be read.
-  Optional<String> lastHeader(String subject, String name) throws IOException;
+  /// The last message of a subject; empty if there is none.
+  Optional<Envelope> last(String subject) throws IOException, InterruptedException;
+
+  /// Starts to follow the stream at `sequence`, until the connection is closed.
+  ///
+  /// @return how many messages the stream already has from there on
+  long follow(long sequence) throws IOException, InterruptedException;
+
+  /// The next message after [#follow], in stream order; empty if none arrives within the timeout,
+  /// which may be zero.
+  Optional<Envelope> next(Duration timeout) throws IOException, InterruptedException;
 
   void disconnect() throws InterruptedException;
 }

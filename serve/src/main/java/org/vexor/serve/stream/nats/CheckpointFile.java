@@ -12,9 +12,8 @@ import org.vexor.base.DurableFile;
 import org.vexor.runtime.io.FileFailure;
 
 /// Stores the NATS checkpoint, the last finalized slot that was published, in a file in the ledger
-/// directory. The slot status messages in the NATS stream carry the checkpoint too; the file is the
-/// fallback for when those messages have expired. The file has one line, `1 STREAM SLOT`: the
-/// format version, the stream's name, and the checkpoint or -1 if there is none.
+/// directory. A ledger without a finalized chain stores the slot of the last status instead. The
+/// file has one line, `1 STREAM SLOT`: the format version, the stream's name, and the slot or -1.
 final class CheckpointFile {
   private static final System.Logger LOG = System.getLogger(CheckpointFile.class.getName());
 

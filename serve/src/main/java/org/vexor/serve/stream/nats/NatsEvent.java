@@ -20,9 +20,10 @@ sealed interface NatsEvent {
       implements NatsEvent {}
 
   /// A gap in the chain of finalized blocks.
-  ///
-  /// @param isFromLedger true if the event comes from the ledger replay, false if it is live
-  record ChainGap(ChainEntry.Gap gap, boolean isFromLedger) implements NatsEvent {}
+  record ChainGap(ChainEntry.Gap gap) implements NatsEvent {}
+
+  /// A gap in the live events of a node with a ledger, which does not advance the checkpoint.
+  record ReplayGap(ChainEntry.Gap gap) implements NatsEvent {}
 
   /// The cluster restarted at a lower slot.
   record Reset() implements NatsEvent {}

@@ -16,7 +16,6 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.History;
-import org.vexor.serve.stream.history.StreamEvent;
 
 /// Publishes the node's entry batches and slot statuses to NATS. The stream thread produces the
 /// events and queues them. A separate thread publishes them, so that the stream thread never waits
@@ -31,7 +30,16 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// published: one minute.
   private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
 
+  /// The status is degraded once the lag has exceeded this many slots for [#LAG_TICKS] in a row.
+  private static final int MAX_LAG_SLOTS = 32;
+
+  private static final int LAG_TICKS = 5_000 / Feed.TICK_MS;
+
+  /// How often the feed reconnects while it may not read the stream, to notice new permissions.
+  private static final int READ_RETRY_TICKS = 60_000 / Feed.TICK_MS;
+
   private final NatsConfig config;
+  private final History history;
   private final Broker broker;
   private final NatsQueue queue;
   private final NatsPublisher publisher;
@@ -41,6 +49,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
       Optional.of(new IOException("not connected yet"));
   private volatile boolean isClosed;
   private volatile long lagSlots;
+  private final AtomicInteger laggingTicks = new AtomicInteger();
+  private final AtomicInteger readDeniedTicks = new AtomicInteger();
   private final AtomicInteger degradedTicksLeft = new AtomicInteger();
 
   // The count of lost slots at the previous tick. Confined to the stream thread.
@@ -54,24 +64,24 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private @Nullable NatsEvent currentEvent;
 
   /// Creates the feed. It must be created before `history` receives its first live event.
-  public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
+  ///
+  /// @param verifiesFinality whether the node has a source of validator sets
+  public NatsFeed(
+      NatsConfig config,
+      Broker broker,
+      History history,
+      boolean verifiesFinality,
+      Executor streamThread) {
     this.config = config;
     this.broker = broker;
+    this.history = history;
     queue = new NatsQueue(history, streamThread);
     checkpointFile =
         history
             .stored()
             .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
-    long finalizedSlot = history.finalizedSlot();
-    long savedCheckpoint =
-        checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalizedSlot);
-    publisher =
-        new NatsPublisher(
-            broker,
-            config.stream(),
-            history.stored().map(_ -> queue::rewind),
-            finalizedSlot,
-            Math.min(savedCheckpoint, finalizedSlot));
+    OptionalLong saved = checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty());
+    publisher = new NatsPublisher(broker, config.stream(), history, verifiesFinality, queue, saved);
   }
 
   /// Starts a thread that calls [#publish] until the feed is closed and its queue is drained.
@@ -85,7 +95,10 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private void run() {
     try {
       try {
-        while (!isClosed || currentEvent != null || queue.size() > 0) {
+        while (!isClosed
+            || currentEvent != null
+            || queue.size() > 0
+            || publisher.writer.hasQueued()) {
           if (!publish(POLL_TIMEOUT_MS)) {
             Thread.sleep(RETRY_DELAY);
           }
@@ -106,21 +119,30 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// @return false after a failure
   public boolean publish(long timeoutMs) throws InterruptedException {
     try {
+      if (readDeniedTicks.get() >= READ_RETRY_TICKS) {
+        readDeniedTicks.set(0);
+        isConnected = false;
+        broker.disconnect();
+      }
       if (!isConnected) {
         broker.connect();
         publisher.onConnected();
         isConnected = true;
       }
-      NatsEvent event = currentEvent == null ? queue.poll(timeoutMs) : currentEvent;
+      NatsEvent event =
+          currentEvent == null
+              ? queue.poll(publisher.writer.hasQueued() ? 0 : timeoutMs)
+              : currentEvent;
       for (; event != null; event = queue.poll(0)) {
         currentEvent = event;
+        long flushes = publisher.writer.flushes();
         publisher.publish(event);
         currentEvent = null;
-        if (!(event instanceof NatsEvent.Live(StreamEvent.Batch _))) {
+        if (publisher.writer.flushes() > flushes) {
           clearFailure();
         }
       }
-      publisher.writer.flush();
+      publisher.flush();
       clearFailure();
       return true;
     } catch (IOException e) {
@@ -144,8 +166,14 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   /// reports. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     queue.tick();
-    lagSlots = queue.lagSlots();
-    long lostSlotCount = publisher.lostSlots.get();
+    long checkpoint = publisher.checkpoint();
+    lagSlots =
+        Math.max(queue.lagSlots(), checkpoint < 0 ? 0 : history.finalizedSlot() - checkpoint);
+    laggingTicks.set(lagSlots > MAX_LAG_SLOTS ? laggingTicks.get() + 1 : 0);
+    if (publisher.follower.denial().isPresent()) {
+      readDeniedTicks.incrementAndGet();
+    }
+    long lostSlotCount = publisher.blocks.lostSlots.get();
     degradedTicksLeft.set(
         lostSlotCount == lastLostSlotCount
             ? Math.max(0, degradedTicksLeft.get() - 1)
@@ -153,11 +181,11 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     lastLostSlotCount = lostSlotCount;
   }
 
-  /// Saves the last published finalized slot to a file, for use after a restart. Does nothing if
-  /// the node has no ledger.
+  /// Saves the last published slot to a file, for use after a restart. Does nothing if the node has
+  /// no ledger.
   public void saveCheckpoint() throws IOException {
     if (checkpointFile.isPresent()) {
-      checkpointFile.get().save(publisher.writer.checkpoint);
+      checkpointFile.get().save(publisher.savedSlot());
     }
   }
 
@@ -170,33 +198,48 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     metrics.put("waiting", queue.size());
     metrics.put("lag_slots", lagSlots);
     metrics.put("dropped", writer.refused.get());
-    metrics.put("refilled_slots", publisher.refilledSlots.get());
-    metrics.put("lost_slots", publisher.lostSlots.get());
+    metrics.put("refilled_slots", publisher.blocks.refilledSlots.get());
+    metrics.put("lost_slots", publisher.blocks.lostSlots.get());
     metrics.put("gaps", publisher.gaps.get());
     metrics.put("server_rollbacks", publisher.rollbacks.get());
-    Optional<IOException> error = failure;
-    Optional<String> problem =
-        error
-            .map(e -> String.valueOf(e.getMessage()))
-            .or(queue::failure)
-            .or(() -> Optional.of("slots were lost").filter(_ -> degradedTicksLeft.get() > 0));
+    Optional<Problem> problem = problem();
     return List.of(
         new ComponentStatus(
             "nats",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
             problem
-                .map(reason -> config + ": " + reason)
+                .map(each -> config + ": " + each.reason())
                 .orElse("stream " + config.stream() + " on " + config),
             "%,d messages published, %,d duplicates, %,d queued, %,d slots lost"
                 .formatted(
                     writer.published.get(),
                     writer.duplicates.get(),
                     queue.size(),
-                    publisher.lostSlots.get()),
-            problem.isEmpty()
-                ? ""
-                : error.map(NatsSession::advice).orElse("the log gives the reason"),
+                    publisher.blocks.lostSlots.get()),
+            problem.map(Problem::action).orElse(""),
             metrics));
+  }
+
+  /// Why the feed is degraded, and what the operator should do about it.
+  private record Problem(String reason, String action) {}
+
+  private Optional<Problem> problem() {
+    String seeLog = "the log gives the reason";
+    return failure
+        .or(publisher.follower::denial)
+        .map(e -> new Problem(String.valueOf(e.getMessage()), NatsSession.advice(e)))
+        .or(() -> queue.failure().map(reason -> new Problem(reason, seeLog)))
+        .or(
+            () ->
+                Optional.of(
+                        new Problem(
+                            "publishing is " + lagSlots + " slots behind",
+                            "check the bandwidth and the round-trip time to the NATS server"))
+                    .filter(_ -> laggingTicks.get() >= LAG_TICKS))
+        .or(
+            () ->
+                Optional.of(new Problem("slots were lost", seeLog))
+                    .filter(_ -> degradedTicksLeft.get() > 0));
   }
 
   /// Stops publishing, after waiting up to [#DRAIN_TIMEOUT] for the queue to drain.

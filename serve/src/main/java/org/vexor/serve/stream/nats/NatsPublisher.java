@@ -1,34 +1,25 @@
 package org.vexor.serve.stream.nats;
 
+import com.google.common.collect.Range;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
-import org.vexor.solana.Hash;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Decides which NATS messages to publish for each event. The slot status `complete` is published
-/// only when the server has acknowledged all batches of the slot. The status `final` is published
-/// only when a consumer that applies all messages of the slot ends up with exactly the finalized
-/// block. If publishing an event throws, the caller may retry it. Only the counters are
-/// thread-safe.
+/// Continues the stream from where it ends: whatever lies between there and this node's next block
+/// is replayed from the ledger or published as a gap. If publishing an event throws, the caller may
+/// retry it after reconnecting. Only the counters and the getters are thread-safe.
 ///
-/// The checkpoint is the slot up to which the chain of finalized blocks has been published. If the
-/// node has a ledger, that chain is also replayed from it, to supply what the NATS stream lacks.
+/// The checkpoint is the slot up to which this node has processed its finalized chain. The stream's
+/// position can be higher, but only says that earlier slots are `final` or in a gap. So a node with
+/// a ledger replays from its checkpoint, and fills other publishers' gaps.
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
-
-  /// The number of slots whose missing parts were published at finalization.
-  final AtomicLong refilledSlots = new AtomicLong();
-
-  /// The number of slots that could not be published.
-  final AtomicLong lostSlots = new AtomicLong();
 
   /// The number of `gap` statuses published.
   final AtomicLong gaps = new AtomicLong();
@@ -36,333 +27,251 @@ final class NatsPublisher {
   /// The number of times that the server lost acknowledged messages.
   final AtomicLong rollbacks = new AtomicLong();
 
+  final StreamFollower follower;
   final NatsWriter writer;
+  final BlockPublisher blocks;
 
-  private final Broker broker;
-  private final String subjectPrefix;
-  private final Optional<LongConsumer> rewindReplay;
-  private final long finalizedAtStart;
-  private final StreamContents streamContents;
+  private final StreamContents stream;
+  private final History history;
+  private final NatsQueue queue;
+  private final boolean hasLedger;
+  private final boolean verifiesFinality;
 
-  /// The slots that the server lost and the ledger cannot restore. They are kept here until they
-  /// have been published as a gap.
-  private Optional<ChainEntry.Gap> unreportedGap = Optional.empty();
+  /// Negative until the first finalized block or gap.
+  private volatile long checkpoint;
 
-  /// Whether this process has published a finalized block or gap that moved the checkpoint.
-  private boolean hasAdvancedCheckpoint;
+  /// The slot of the stream's last status, or the saved one while the stream has none.
+  private volatile long lastStatusSlot;
 
-  /// Suppresses further warnings about lost slots until a slot is published.
-  private boolean hasLoggedLostSlot;
+  /// The checkpoint before this process published anything; negative if it is unknown.
+  private long initialCheckpoint;
+
+  /// Whether this process has processed a finalized block or gap.
+  private boolean hasAdvanced;
+
+  private boolean hasConnected;
+
+  /// The slot of this process's first live event; negative before it.
+  private long firstLiveSlot = -1;
+
+  /// Where the live blocks in the stream end, if no finalized chain in the ledger continues them;
+  /// otherwise negative.
+  private long firstMissingSlot = -1;
+
+  /// Whether the next block that starts determines the gap from [#firstMissingSlot].
+  private boolean awaitsFirstBlock;
 
   /// Creates a publisher.
   ///
-  /// @param rewindReplay restarts the ledger replay at a given slot; empty if there is no ledger
-  /// @param finalizedAtStart the ledger's last finalized slot at start-up; negative if there is
-  ///   none
-  /// @param checkpoint the initial checkpoint, normally the one saved before the last restart
+  /// @param savedSlot the value of [#savedSlot()] before the last restart
   NatsPublisher(
       Broker broker,
       String subjectPrefix,
-      Optional<LongConsumer> rewindReplay,
-      long finalizedAtStart,
-      long checkpoint) {
-    this.broker = broker;
-    this.subjectPrefix = subjectPrefix;
-    this.rewindReplay = rewindReplay;
-    this.finalizedAtStart = finalizedAtStart;
-    writer = new NatsWriter(broker, subjectPrefix, checkpoint);
-    streamContents = writer.contents;
+      History history,
+      boolean verifiesFinality,
+      NatsQueue queue,
+      OptionalLong savedSlot) {
+    this.history = history;
+    this.verifiesFinality = verifiesFinality;
+    this.queue = queue;
+    hasLedger = history.stored().isPresent();
+    long finalizedSlot = history.finalizedSlot();
+    checkpoint = Math.min(savedSlot.orElse(finalizedSlot), finalizedSlot);
+    initialCheckpoint = checkpoint;
+    lastStatusSlot = savedSlot.orElse(-1);
+    follower = new StreamFollower(broker, subjectPrefix);
+    stream = follower.contents;
+    writer = new NatsWriter(broker, subjectPrefix, follower, this::position);
+    blocks = new BlockPublisher(writer, follower, hasLedger, () -> hasLedger && hasAdvanced);
   }
 
-  /// Detects lost messages and recovers the checkpoint from the stream. Call after each connect.
+  long checkpoint() {
+    return checkpoint;
+  }
+
+  /// The slot to save for a restart, in case the stream's statuses have expired by then.
+  long savedSlot() {
+    return history.finalizedSlot() < 0 ? lastStatusSlot : checkpoint;
+  }
+
+  /// The slot up to which everything is `final` or in a gap; negative if it is unknown.
+  private long position() {
+    return Math.max(checkpoint, streamPosition());
+  }
+
+  /// The position in the stream's headers. A position beyond this node's newest slot is ignored,
+  /// since it may be that of another cluster.
+  private long streamPosition() {
+    return stream.position(Math.max(checkpoint, history.newestSlot()));
+  }
+
+  /// Reads the end of the stream, and restarts the replays from there. Call after each connect.
   void onConnected() throws IOException, InterruptedException {
-    writer.acks.detectLoss(broker).ifPresent(this::onRollback);
-    if (rewindReplay.isPresent() && writer.acks.highestSequence() == 0) {
-      // The stream has no message from this process, so take the checkpoint from its last status.
-      long maxCheckpoint = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
-      broker
-          .lastHeader(subjectPrefix + ".slots", NatsWriter.CHECKPOINT_HEADER)
-          .filter(text -> text.matches("[0-9]{1,18}"))
-          .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), maxCheckpoint));
-      restartReplay();
+    boolean hasLostMessages = follower.open(checkpoint);
+    if (hasLostMessages) {
+      rollbacks.incrementAndGet();
+      LOG.log(
+          Level.WARNING,
+          "NATS: the server lost acknowledged messages; "
+              + (hasLedger ? "publishing them again from the ledger" : "publishing a gap"));
+      blocks.clear();
     }
-    if (unreportedGap.isPresent()) {
-      publishGap(unreportedGap.get(), false);
-      unreportedGap = Optional.empty();
+    if (streamPosition() >= 0) {
+      checkpoint = Math.min(checkpoint, streamPosition());
+    } else if (hasLostMessages) {
+      checkpoint = initialCheckpoint;
     }
+    if (hasLedger) {
+      checkpoint = Math.min(checkpoint, stream.firstGapSlot() - 1);
+      queue.rewind(checkpoint < 0 ? -1 : checkpoint + 1);
+    }
+    if (hasLostMessages || !hasConnected) {
+      resumeLiveBlocks(hasLostMessages);
+    }
+    hasConnected = true;
   }
 
-  private void restartReplay() {
-    rewindReplay.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
-  }
-
-  /// Handles the server's loss of acknowledged messages, by replaying them or by reporting a gap.
-  private void onRollback(AckHistory.Loss loss) {
-    rollbacks.incrementAndGet();
-    streamContents.clear();
-    // The ledger can restore the messages if it has finalized blocks, even from before a restart.
-    boolean canRefill =
-        rewindReplay.isPresent() && (hasAdvancedCheckpoint || finalizedAtStart >= 0);
-    LOG.log(
-        Level.WARNING,
-        "NATS: the server lost acknowledged messages of slots %d to %d; %s"
-            .formatted(
-                loss.firstSlot(),
-                loss.lastSlot(),
-                canRefill ? "publishing them again from the ledger" : "publishing a gap"));
-    if (canRefill) {
-      writer.checkpoint = loss.checkpoint();
-      restartReplay();
-    } else {
-      lostSlots.addAndGet(loss.lastSlot() - loss.firstSlot() + 1);
-      long firstSlot =
-          Math.min(
-              loss.firstSlot(),
-              unreportedGap.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
-      long lastSlot =
-          Math.max(loss.lastSlot(), unreportedGap.map(ChainEntry.Gap::lastSlot).orElse(-1L));
-      unreportedGap =
-          Optional.of(new ChainEntry.Gap(firstSlot, lastSlot, ChainEntry.Reason.NOT_STORED));
+  /// Arranges that the slots after the stream's last block are replayed or reported, unless the
+  /// replay of the finalized chain does that.
+  private void resumeLiveBlocks(boolean hasLostMessages) {
+    long lastSlot = follower.lastStatusSlot();
+    if (lastSlot < 0) {
+      lastSlot = hasLostMessages ? firstLiveSlot - 1 : lastStatusSlot;
+    }
+    long firstSlot =
+        Math.min(
+            lastSlot < 0 ? Long.MAX_VALUE : lastSlot + 1,
+            stream.firstOpenSlotAfter(stream.position(Long.MAX_VALUE)));
+    boolean hasChain = hasLedger && verifiesFinality && history.finalizedSlot() >= 0;
+    firstMissingSlot = hasChain || firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
+    awaitsFirstBlock = firstMissingSlot >= 0;
+    if (awaitsFirstBlock && hasLedger && history.newestSlot() > 0) {
+      awaitsFirstBlock = false;
+      queue.rewindLive(Math.min(firstMissingSlot, history.newestSlot() + 1));
     }
   }
 
   void publish(NatsEvent event) throws IOException, InterruptedException {
+    follower.poll();
     switch (event) {
-      case NatsEvent.Live(StreamEvent live) -> {
-        if (!hasAdvancedCheckpoint || live.slot() > writer.checkpoint) {
-          publishLive(live);
-        }
-      }
+      case NatsEvent.Live(StreamEvent live) -> publishLive(live);
       case NatsEvent.FinalizedBlock entry -> {
-        if (continuesChain(
-            entry.block().parent() + 1, entry.block().slot(), entry.isFromLedger())) {
+        long parent = entry.block().parent();
+        if ((entry.isFromLedger() || !hasLedger || (checkpoint >= 0 && parent >= 0))
+            && continuesChain(parent + 1, entry.block().slot())) {
           publishFinalized(entry);
         }
       }
-      case NatsEvent.ChainGap(ChainEntry.Gap gap, boolean isFromLedger) -> {
-        if (continuesChain(gap.firstSlot(), gap.lastSlot(), isFromLedger)) {
-          publishGap(gap, true);
+      case NatsEvent.ChainGap(ChainEntry.Gap gap) -> {
+        if (continuesChain(gap.firstSlot(), gap.lastSlot())) {
+          publishChainGap(gap);
+        }
+      }
+      case NatsEvent.ReplayGap(ChainEntry.Gap gap) -> {
+        if (firstMissingSlot >= 0) {
+          publishMissing(Math.max(firstMissingSlot, gap.firstSlot()), gap.lastSlot());
         }
       }
       case NatsEvent.Reset _ -> {
-        writer.checkpoint = -1;
-        writer.acks.clear();
-        streamContents.clear();
+        checkpoint = -1;
+        initialCheckpoint = -1;
+        firstMissingSlot = -1;
+        stream.clear();
+        blocks.clear();
       }
     }
   }
 
-  /// Whether a finalized block or gap that covers these slots continues the published chain. With a
-  /// ledger, each block or gap arrives both live and from the replay, and only the first copy that
-  /// covers the slot after the checkpoint is accepted. If there is no checkpoint yet, a replayed
-  /// event initializes it. Without a ledger, every event is accepted.
-  private boolean continuesChain(long firstSlot, long lastSlot, boolean isFromLedger) {
-    if (rewindReplay.isEmpty()) {
-      return true;
-    }
-    if (writer.checkpoint < 0 && isFromLedger) {
-      writer.checkpoint = Math.max(-1, firstSlot - 1);
-      return true;
-    }
-    return lastSlot > writer.checkpoint
-        && firstSlot <= writer.checkpoint + 1
-        && (firstSlot > 0 || isFromLedger);
+  /// Publishes the queued messages. Call when no event is waiting.
+  void flush() throws IOException, InterruptedException {
+    blocks.flush();
+    follower.poll();
+    lastStatusSlot = follower.lastStatusSlot() < 0 ? lastStatusSlot : follower.lastStatusSlot();
+  }
+
+  /// Whether a finalized block or gap with these slots comes next. With a ledger, a block arrives
+  /// both live and from the replay, and only the copy that follows the checkpoint is accepted.
+  private boolean continuesChain(long firstSlot, long lastSlot) {
+    return !hasLedger || checkpoint < 0 || (firstSlot <= checkpoint + 1 && lastSlot > checkpoint);
   }
 
   private void publishLive(StreamEvent event) throws IOException, InterruptedException {
-    long slotNumber = event.slot();
-    StreamContents.Slot slot = streamContents.slot(slotNumber);
-    switch (event) {
-      case StreamEvent.Batch batch -> writer.queueBatch(batch, slot.replacement);
-      case StreamEvent.ParentUpdated update ->
-          publishVoided(slotNumber, update.firstShred(), slot.replacement);
-      case StreamEvent.Completed completed -> {
-        writer.flush();
-        if (ownBatchIds(slot, completed).size() == completed.batches()) {
-          writer.publishStatus(
-              slotNumber,
-              "complete",
-              completed.id().map(NatsPublisher::blockIdField).orElse(""),
-              slot.replacement);
-          slot.completion = Optional.of(completed);
-          hasLoggedLostSlot = false;
-        } else {
-          writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
-          // The slot is lost, unless the ledger replay will publish it once it is finalized.
-          if (rewindReplay.isEmpty() || !hasAdvancedCheckpoint) {
-            recordLostSlot(slotNumber, slot);
-          }
-        }
+    long slot = event.slot();
+    firstLiveSlot = firstLiveSlot < 0 ? slot : firstLiveSlot;
+    if (event instanceof StreamEvent.Started started) {
+      if (awaitsFirstBlock) {
+        publishMissing(firstMissingSlot, started.parent());
+        awaitsFirstBlock = false;
       }
-      case StreamEvent.Dead dead -> {
-        if (dead.replacement().isPresent()) {
-          writer.publishStatus(
-              slotNumber, "replaced", blockIdField(dead.replacement().get()), Optional.empty());
-          slot.replacement = dead.replacement();
-        } else {
-          writer.publishStatus(slotNumber, "abandoned", "", slot.replacement);
-        }
-        slot.ownBatches.clear();
-        slot.completion = Optional.empty();
-      }
-      case StreamEvent.Gap(var gap, boolean _) -> {
-        publishGap(gap, false);
-        lostSlots.addAndGet(gap.lastSlot() - gap.firstSlot() + 1);
-      }
-      case StreamEvent.Started _, StreamEvent.Finalized _, StreamEvent.Evicted _ -> {}
+    } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
+      long firstSlot = Math.max(gap.firstSlot(), position() + 1);
+      blocks.lostSlots.addAndGet(
+          publishGaps(stream.outsideGaps(firstSlot, slot), gap.reason(), false));
+    } else if (!stream.isDecided(slot) && (!hasAdvanced || slot > checkpoint)) {
+      blocks.publishLive(event);
     }
-  }
-
-  /// The message IDs of the batches that this node has published for the completed block, without
-  /// those that a parent update has voided.
-  private static Set<String> ownBatchIds(
-      StreamContents.Slot slot, StreamEvent.Completed completed) {
-    return slot.ownBatches.entrySet().stream()
-        .filter(batch -> batch.getValue() >= completed.voidBefore())
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
   }
 
   private void publishFinalized(NatsEvent.FinalizedBlock event)
       throws IOException, InterruptedException {
-    long slotNumber = event.block().slot();
-    Hash id = event.block().id();
-    writer.flush();
-    long lastSequence = broker.lastSequence();
-    if (lastSequence < writer.acks.highestSequence()) {
-      throw new IOException("the stream's sequence numbers decreased");
+    long slot = event.block().slot();
+    long parent = event.block().parent() < 0 ? blocks.parent(slot) : event.block().parent();
+    if (position() >= 0) {
+      publishUnlessFilled(() -> stream.outsideGaps(position() + 1, parent), true);
     }
-    streamContents.scan(broker, lastSequence);
-    StreamContents.Slot slot = streamContents.slot(slotNumber);
-    boolean hasContents = !event.contents().isEmpty();
-    boolean isPublished =
-        hasContents ? publishMissingParts(slot, id, event.contents()) : isIntact(slot, id);
-    // Skip a block that is no longer in memory. The ledger replay will deliver it with its batches.
-    if (!isPublished && !hasContents && rewindReplay.isPresent()) {
-      return;
+    if (blocks.publishFinal(event)) {
+      advance(parent + 1, slot);
+    } else if (!hasLedger || !event.contents().isEmpty()) {
+      blocks.recordLostSlot(slot);
+      publishChainGap(new ChainEntry.Gap(slot, slot, ChainEntry.Reason.OVERLOADED));
+    } // Otherwise the block is no longer in memory, and the replay will deliver it.
+  }
+
+  private void publishChainGap(ChainEntry.Gap gap) throws IOException, InterruptedException {
+    long firstSlot = position() < 0 ? gap.firstSlot() : position() + 1;
+    long _ = publishGaps(stream.outsideGaps(firstSlot, gap.lastSlot()), gap.reason(), true);
+    advance(gap.firstSlot(), gap.lastSlot());
+  }
+
+  private void advance(long firstSlot, long lastSlot) {
+    initialCheckpoint = initialCheckpoint < 0 ? firstSlot - 1 : initialCheckpoint;
+    checkpoint = lastSlot;
+    hasAdvanced = true;
+  }
+
+  /// Publishes gaps for those of these slots that have no status.
+  private void publishMissing(long firstSlot, long lastSlot)
+      throws IOException, InterruptedException {
+    while (writer.hasQueued()) {
+      blocks.flush();
     }
-    for (var skipped : List.copyOf(streamContents.upTo(slotNumber - 1).entrySet())) {
-      if (skipped.getKey() > event.block().parent()
-          && event.block().parent() >= 0
-          && !skipped.getValue().ownBatches.isEmpty()) {
-        writer.publishStatus(skipped.getKey(), "abandoned", "", skipped.getValue().replacement);
+    publishUnlessFilled(
+        () -> stream.unreported(Math.max(firstSlot, position() + 1), lastSlot), false);
+  }
+
+  /// Publishes gaps for slots that this node has missed. Another publisher may be about to supply
+  /// them, so it gets some time first.
+  private void publishUnlessFilled(Supplier<List<Range<Long>>> missing, boolean advancesPosition)
+      throws IOException, InterruptedException {
+    follower.awaitOtherPublishers(() -> missing.get().isEmpty());
+    blocks.lostSlots.addAndGet(
+        publishGaps(missing.get(), ChainEntry.Reason.NOT_STORED, advancesPosition));
+  }
+
+  /// Publishes a `gap` for each half-open range, and returns the number of their slots.
+  private long publishGaps(
+      List<Range<Long>> ranges, ChainEntry.Reason reason, boolean advancesPosition)
+      throws IOException, InterruptedException {
+    long slotCount = 0;
+    for (Range<Long> range : ranges) {
+      var gap = new ChainEntry.Gap(range.lowerEndpoint(), range.upperEndpoint() - 1, reason);
+      writer.publishGap(gap, advancesPosition);
+      if (reason == ChainEntry.Reason.NOT_STORED) {
+        LOG.log(Level.WARNING, "NATS: published a " + gap.describe());
       }
+      gaps.incrementAndGet();
+      slotCount += gap.lastSlot() - gap.firstSlot() + 1;
     }
-    if (isPublished) {
-      writer.publishCheckpoint(slotNumber, "final", blockIdField(id));
-      hasAdvancedCheckpoint = true;
-      hasLoggedLostSlot = false;
-      streamContents.upTo(slotNumber).clear();
-    } else {
-      recordLostSlot(slotNumber, slot);
-      publishGap(new ChainEntry.Gap(slotNumber, slotNumber, ChainEntry.Reason.OVERLOADED), true);
-    }
-  }
-
-  /// Whether the messages published from live events already give a consumer exactly the block with
-  /// this ID.
-  private static boolean isIntact(StreamContents.Slot slot, Hash id) {
-    StreamEvent.Completed completed =
-        slot.completion.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
-    return completed != null
-        && (slot.replacement.isPresent()
-            || !hasConflictingBlock(slot, ownBatchIds(slot, completed), completed));
-  }
-
-  /// Whether the stream holds a batch of a different block of the same slot, or a `replaced` status
-  /// for the slot.
-  ///
-  /// @param ids the message IDs of the expected block's batches
-  private static boolean hasConflictingBlock(
-      StreamContents.Slot slot, Set<String> ids, StreamEvent.Completed completed) {
-    return slot.isReplaced
-        || slot.batches.entrySet().stream()
-            .anyMatch(
-                batch ->
-                    batch.getValue() >= completed.voidBefore() && !ids.contains(batch.getKey()));
-  }
-
-  /// Publishes the parts of a block that the stream lacks, and returns whether the stream then has
-  /// the whole block.
-  private boolean publishMissingParts(StreamContents.Slot slot, Hash id, List<StreamEvent> events)
-      throws IOException, InterruptedException {
-    var completed = (StreamEvent.Completed) events.getLast();
-    List<StreamEvent.Batch> batches =
-        events.stream()
-            .filter(StreamEvent.Batch.class::isInstance)
-            .map(StreamEvent.Batch.class::cast)
-            .toList();
-    Optional<Hash> replacement =
-        Optional.of(id)
-            .filter(_ -> hasConflictingBlock(slot, ids(batches, Optional.empty()), completed));
-    Set<String> ids = ids(batches, replacement);
-    if (slot.completion.isPresent()
-        && slot.completion.get().id().equals(Optional.of(id))
-        && slot.replacement.equals(replacement)) {
-      return true;
-    }
-    if (replacement.isPresent()) {
-      writer.publishStatus(completed.slot(), "replaced", blockIdField(id), Optional.empty());
-    }
-    if (completed.voidBefore() > 0) {
-      publishVoided(completed.slot(), completed.voidBefore(), replacement);
-    }
-    for (StreamEvent.Batch batch : batches) {
-      if (!slot.batches.containsKey(NatsWriter.batchId(batch, replacement))) {
-        writer.queueBatch(batch, replacement);
-      }
-    }
-    writer.flush();
-    if (!slot.batches.keySet().containsAll(ids)) {
-      return false;
-    }
-    writer.publishStatus(completed.slot(), "complete", blockIdField(id), replacement);
-    refilledSlots.incrementAndGet();
-    return true;
-  }
-
-  private static Set<String> ids(List<StreamEvent.Batch> batches, Optional<Hash> replacement) {
-    return batches.stream()
-        .map(batch -> NatsWriter.batchId(batch, replacement))
-        .collect(Collectors.toSet());
-  }
-
-  private void publishVoided(long slot, int beforeShred, Optional<Hash> replacement)
-      throws IOException, InterruptedException {
-    writer.publishStatus(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
-  }
-
-  private void recordLostSlot(long slotNumber, StreamContents.Slot slot) {
-    if (!hasLoggedLostSlot) {
-      String hint = rewindReplay.isEmpty() ? "; use --ledger to republish them" : "";
-      String reason =
-          writer.lastRefusal.isEmpty() ? "batches are missing" + hint : writer.lastRefusal;
-      LOG.log(Level.WARNING, "NATS: cannot publish slot " + slotNumber + ": " + reason);
-      hasLoggedLostSlot = true;
-    }
-    lostSlots.addAndGet(slot.isLost ? 0 : 1);
-    slot.isLost = true;
-  }
-
-  /// Publishes a `gap` status.
-  ///
-  /// @param advancesCheckpoint true if the gap is the next entry of the finalized chain
-  private void publishGap(ChainEntry.Gap gap, boolean advancesCheckpoint)
-      throws IOException, InterruptedException {
-    String fields =
-        ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
-            .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
-    if (advancesCheckpoint) {
-      writer.publishCheckpoint(gap.lastSlot(), "gap", fields);
-      hasAdvancedCheckpoint = true;
-      streamContents.upTo(gap.lastSlot()).clear();
-    } else {
-      writer.publishStatus(gap.lastSlot(), "gap", fields, Optional.empty());
-    }
-    gaps.incrementAndGet();
-  }
-
-  private static String blockIdField(Hash id) {
-    return ",\"block_id\":\"" + id + '"';
+    return slotCount;
   }
 }

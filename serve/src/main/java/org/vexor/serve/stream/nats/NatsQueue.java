@@ -30,6 +30,9 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     CHAIN
   }
 
+  /// An event, and the node's newest slot when the event was queued.
+  private record Queued(NatsEvent event, long newestSlot) {}
+
   private static final System.Logger LOG = System.getLogger(NatsQueue.class.getName());
   private static final long MAX_BYTES = 4 << 20;
   private static final int MAX_EVENTS = 4_096;
@@ -38,7 +41,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private final History history;
   private final Executor streamThread;
   private final Feed<Lane> feed;
-  private final LinkedBlockingQueue<NatsEvent> events = new LinkedBlockingQueue<>();
+  private final LinkedBlockingQueue<Queued> events = new LinkedBlockingQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean isFeedPaused = new AtomicBoolean();
 
@@ -63,6 +66,12 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   /// negative. Thread-safe.
   void rewind(long slot) {
     streamThread.execute(() -> startReplay(slot));
+  }
+
+  /// Moves the `LIVE` lane back to `slot`, to replay blocks that are stored without finality.
+  /// Thread-safe.
+  void rewindLive(long slot) {
+    streamThread.execute(() -> feed.start(Lane.LIVE, OptionalLong.of(slot), false));
   }
 
   private void startReplay(long slot) {
@@ -109,13 +118,15 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   private void deliverLive(StreamEvent event) {
     switch (event) {
-      case StreamEvent.Started _ -> {}
       case StreamEvent.Finalized block ->
           add(
               new NatsEvent.FinalizedBlock(
                   block, history.live().events(block.slot(), block.id()), false));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
-          add(new NatsEvent.ChainGap(gap, false));
+          add(
+              history.stored().isPresent()
+                  ? new NatsEvent.ReplayGap(gap)
+                  : new NatsEvent.ChainGap(gap));
       default -> add(new NatsEvent.Live(event));
     }
   }
@@ -126,7 +137,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
           addReplayedEvent(
               block, new NatsEvent.FinalizedBlock(block, List.copyOf(blockEvents), true));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
-          addReplayedEvent(event, new NatsEvent.ChainGap(gap, true));
+          addReplayedEvent(event, new NatsEvent.ChainGap(gap));
       case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
       default -> blockEvents.add(event);
     }
@@ -141,7 +152,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   private void add(NatsEvent event) {
     queuedBytes.addAndGet(event.sizeInBytes());
-    events.add(event);
+    events.add(new Queued(event, history.live().newestSlot()));
   }
 
   @Override
@@ -171,22 +182,29 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     startReplay(-1);
   }
 
-  /// How many slots the `LIVE` lane is behind the newest slot.
+  /// By how many slots the live events lag: the time that the oldest has spent in this queue or, if
+  /// that is more, the distance of the `LIVE` lane from the newest slot.
   long lagSlots() {
-    return feed.lagSlots(Lane.LIVE);
+    Queued oldest = events.peek();
+    long queuedSlots =
+        oldest == null || oldest.newestSlot() < 0
+            ? 0
+            : history.live().newestSlot() - oldest.newestSlot();
+    return Math.max(queuedSlots, feed.lagSlots(Lane.LIVE));
   }
 
   /// Removes and returns the next event, or returns null if none arrives within the timeout.
   /// Thread-safe.
   @Nullable NatsEvent poll(long timeoutMs) throws InterruptedException {
-    NatsEvent event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
-    if (event != null) {
-      queuedBytes.addAndGet(-event.sizeInBytes());
-      if (!isFull() && isFeedPaused.getAndSet(false)) {
-        feed.wake();
-      }
+    Queued oldest = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
+    if (oldest == null) {
+      return null;
     }
-    return event;
+    queuedBytes.addAndGet(-oldest.event().sizeInBytes());
+    if (!isFull() && isFeedPaused.getAndSet(false)) {
+      feed.wake();
+    }
+    return oldest.event();
   }
 
   /// The number of queued events. Thread-safe.

@@ -8,10 +8,10 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Options;
-import io.nats.client.api.MessageInfo;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamState;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
 import java.io.IOException;
@@ -19,6 +19,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.vexor.solana.transaction.Message;
 
 /// A [Broker] that is backed by a connection to a NATS JetStream server. Not thread-safe.
 public final class NatsSession implements Broker {
@@ -37,12 +37,11 @@ public final class NatsSession implements Broker {
 
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DUPLICATE_RETRY_DELAY = Duration.ofMillis(10);
-  private static final String MESSAGE_ID = "Nats-Msg-Id";
 
   /// The part of the server's maximum payload that is reserved for a message's headers.
   private static final int HEADER_BYTES = 512;
 
-  /// The HTTP-style status code of a JetStream error for a missing stream or message.
+  /// The HTTP-style status code of a JetStream error for a missing stream.
   private static final int NOT_FOUND = 404;
 
   // JetStream API error codes, from nats-server's errors.json.
@@ -64,9 +63,7 @@ public final class NatsSession implements Broker {
   /// is kept for error messages, because the request that caused it merely times out.
   private volatile String serverError = "";
 
-  /// False once the server has denied this connection the permission to read messages.
-  private boolean canReadMessages;
-
+  private @Nullable HeaderReader headerReader;
   private boolean hasCheckedDuplicateWindow;
 
   /// Validates the configuration, without connecting.
@@ -101,9 +98,15 @@ public final class NatsSession implements Broker {
   @Override
   public void connect() throws IOException, InterruptedException {
     serverError = "";
-    canReadMessages = true;
     try {
       connection = connector.connect(this::options);
+      headerReader =
+          new HeaderReader(
+              connection,
+              jetStreamOptions.getPrefix(),
+              config.stream(),
+              () ->
+                  Optional.of(serverError).filter(error -> error.contains(PERMISSIONS_VIOLATION)));
       openStream();
     } catch (IOException | JetStreamApiException | RuntimeException e) {
       throw toIoException(e);
@@ -166,7 +169,7 @@ public final class NatsSession implements Broker {
         acks.add(
             pendingAcks.get(i).isPresent()
                 ? awaitAck(stream, messages.get(i), pendingAcks.get(i).get())
-                : new Ack.Refused("a batch exceeds the server's max_payload"));
+                : new Ack.Refused("a message exceeds the server's max_payload"));
       }
       return acks;
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
@@ -199,7 +202,7 @@ public final class NatsSession implements Broker {
         return new Ack.Stored(ack.getSeqno(), ack.isDuplicate());
       } catch (ExecutionException e) {
         if (apiCode(e) == MESSAGE_TOO_LARGE) {
-          return new Ack.Refused("a batch exceeds the stream's max_msg_size");
+          return new Ack.Refused("a message exceeds the stream's max_msg_size");
         }
         if (apiCode(e) != DUPLICATE_IN_PROCESS || System.nanoTime() - deadlineNs > 0) {
           throw e;
@@ -210,51 +213,49 @@ public final class NatsSession implements Broker {
   }
 
   @Override
-  public long lastSequence() throws IOException {
+  public Sequences sequences() throws IOException {
     try {
-      return management().getStreamInfo(config.stream()).getStreamState().getLastSequence();
+      StreamState state = management().getStreamInfo(config.stream()).getStreamState();
+      return new Sequences(state.getFirstSequence(), state.getLastSequence());
     } catch (IOException | JetStreamApiException | RuntimeException e) {
       throw toIoException(e);
     }
   }
 
   @Override
-  public Optional<String> idAt(long sequence) throws IOException {
-    return readHeader(() -> management().getMessage(config.stream(), sequence), MESSAGE_ID);
+  public Optional<Envelope> first(String subject, long sequence)
+      throws IOException, InterruptedException {
+    return read(reader -> reader.get(Map.of("next_by_subj", subject, "seq", sequence)));
   }
 
   @Override
-  public Optional<String> lastHeader(String subject, String name) throws IOException {
-    return readHeader(() -> management().getLastMessage(config.stream(), subject), name);
+  public Optional<Envelope> last(String subject) throws IOException, InterruptedException {
+    return read(reader -> reader.get(Map.of("last_by_subj", subject)));
   }
 
-  private interface MessageRequest {
-    MessageInfo get() throws IOException, JetStreamApiException;
+  @Override
+  public long follow(long sequence) throws IOException, InterruptedException {
+    return read(reader -> reader.follow(sequence));
   }
 
-  /// Fetches a message and returns its header `name`; empty if the message or header does not
-  /// exist, or if reading messages is not permitted.
-  private Optional<String> readHeader(MessageRequest request, String name) throws IOException {
+  @Override
+  public Optional<Envelope> next(Duration timeout) throws IOException, InterruptedException {
+    return read(reader -> reader.next(timeout));
+  }
+
+  private interface Read<T> {
+    T from(HeaderReader reader) throws IOException, InterruptedException;
+  }
+
+  private <T> T read(Read<T> read) throws IOException, InterruptedException {
     try {
-      return canReadMessages
-          ? Optional.ofNullable(request.get().getHeaders()).map(headers -> headers.getFirst(name))
-          : Optional.empty();
-    } catch (JetStreamApiException e) {
-      if (e.getErrorCode() != NOT_FOUND) {
-        throw toIoException(e);
-      }
-    } catch (IOException | RuntimeException e) {
-      if (!serverError.contains(PERMISSIONS_VIOLATION)) {
-        throw toIoException(e);
-      }
-      LOG.log(
-          Level.WARNING,
-          "NATS: cannot read the stream, so another node's losing blocks go unnoticed: "
-              + serverError);
+      return read.from(Objects.requireNonNull(headerReader));
+    } catch (ReadDeniedException e) {
       serverError = "";
-      canReadMessages = false;
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw toIoException(e);
     }
-    return Optional.empty();
   }
 
   /// Converts a failure to an exception whose message includes the server's last error, and omits
@@ -286,6 +287,9 @@ public final class NatsSession implements Broker {
   static String advice(IOException e) {
     if (String.valueOf(e.getMessage()).contains(PERMISSIONS_VIOLATION)) {
       return "grant the NATS user the permissions listed in docs/streams.md";
+    }
+    if (e instanceof ReadDeniedException) {
+      return "let the NATS user create a consumer on the stream; see docs/streams.md";
     }
     return switch (apiCode(e)) {
       case INSUFFICIENT_RESOURCES, STORAGE_EXCEEDED, STORE_FAILED ->

@@ -1,124 +1,212 @@
 package org.vexor.serve.stream.nats;
 
-import java.io.IOException;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.vexor.serve.stream.history.StreamEvent;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 
-/// Tracks which messages of unfinalized slots the JetStream stream holds, from any publisher. It
-/// learns this node's messages from their acknowledgements, and those of other publishers by
-/// reading their IDs from the stream. Not thread-safe.
-///
-/// The message ID of an entry batch is `SLOT:FIRST_SHRED:CRC`, and that of a slot status is the
-/// status JSON itself. If the message belongs to a block that replaces another block of the same
-/// slot, its ID ends in `:BLOCK_ID`.
+/// What the stream holds, from any publisher, as far as message IDs and headers show it; see
+/// [NatsWriter] for their format. A message may be recorded more than once. Not thread-safe.
 final class StreamContents {
-  /// The messages of one slot. A slot can have several competing blocks; "this node's block" is the
-  /// one that this node is currently publishing.
-  static final class Slot {
-    /// The first shred index of each batch in the stream, by message ID.
-    final Map<String, Integer> batches = new HashMap<>();
+  /// A batch in the stream.
+  ///
+  /// @param sha256 empty if it is unknown, as for the batches of earlier releases
+  record Batch(long sequence, int firstShred, Optional<String> sha256) {}
 
-    /// Whether the stream has a `replaced` status for this slot.
+  /// The messages of a slot that is not finalized in the stream.
+  static final class Slot {
+    /// The batches of all blocks of the slot, by message ID.
+    final Map<String, Batch> batches = new HashMap<>();
+
     boolean isReplaced;
 
-    /// The entries of [#batches] that belong to this node's block.
-    final Map<String, Integer> ownBatches = new HashMap<>();
-
-    /// The ID of this node's block, if that block replaces another one.
-    Optional<Hash> replacement = Optional.empty();
-
-    /// The completion event of this node's block; present once all its batches are in the stream.
-    Optional<StreamEvent.Completed> completion = Optional.empty();
-
-    /// Whether this slot has already been counted as lost.
-    boolean isLost;
+    /// The highest `before_shred` of a `voided` status.
+    long voidBefore;
   }
+
+  /// A `final` status.
+  private record Final(long parent, String blockId) {}
 
   private static final int MAX_SLOTS = 4_096;
 
-  /// The maximum number of other publishers' messages that one scan reads: about 13 s of mainnet
-  /// traffic.
-  private static final int MAX_SCANNED_MESSAGES = 1_024;
+  /// The limit for each collection with an element per status: some hours of statuses.
+  private static final int MAX_STATUSES = 1 << 16;
 
-  private static final int MAX_ACKNOWLEDGED = 1 << 16;
   private static final Pattern BATCH_ID = Pattern.compile("([0-9]{1,18}):([0-9]{1,9}):.*");
-  private static final Pattern REPLACED_STATUS_ID =
-      Pattern.compile("\\{\"slot\":([0-9]{1,18}),\"status\":\"replaced\".*");
+  private static final Pattern STATUS_ID =
+      Pattern.compile(
+          "\\{\"slot\":(?<slot>[0-9]{1,18}),\"status\":\"(?<status>\\w+)\""
+              + "(,\"block_id\":\"(?<block>\\w+)\"|,\"\\w+\":(?<number>[0-9]{1,18}))?.*");
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-  private final NavigableMap<Long, Slot> slots = new TreeMap<>();
+  private final Map<Long, Slot> slots = BoundedMaps.lru(MAX_SLOTS);
+  private final NavigableMap<Long, Final> finals = new TreeMap<>();
+  private final NavigableSet<Long> positions = new TreeSet<>();
+  private final RangeSet<Long> gaps = TreeRangeSet.create();
 
-  /// The sequence numbers above [#scannedSequence] that were acknowledged to this node, and so need
-  /// not be read.
-  private final NavigableSet<Long> acknowledgedSequences = new TreeSet<>();
+  /// The slots that a `complete`, `final`, `abandoned` or `gap` status accounts for.
+  private final RangeSet<Long> reported = TreeRangeSet.create();
 
-  /// The sequence number up to which the stream has been scanned.
-  private long scannedSequence;
-
-  /// Returns the state of a slot, and creates it if necessary. The lowest slot is dropped when
-  /// there are more than [#MAX_SLOTS].
-  Slot slot(long slotNumber) {
-    Slot slot = slots.computeIfAbsent(slotNumber, _ -> new Slot());
-    if (slots.size() > MAX_SLOTS) {
-      slots.pollFirstEntry();
-    }
-    return slot;
+  /// The slot of a status message; empty for any other message.
+  static OptionalLong statusSlot(Broker.Envelope message) {
+    Matcher status = STATUS_ID.matcher(message.id());
+    return status.matches()
+        ? OptionalLong.of(Long.parseLong(status.group("slot")))
+        : OptionalLong.empty();
   }
 
-  /// A modifiable view of the slots up to and including `slotNumber`.
-  NavigableMap<Long, Slot> upTo(long slotNumber) {
-    return slots.headMap(slotNumber, true);
-  }
-
-  /// Records a message of this node that the server has acknowledged.
-  void onAcknowledged(long sequence, String id) {
-    recordMessage(id);
-    if (sequence > scannedSequence
-        && acknowledgedSequences.add(sequence)
-        && acknowledgedSequences.size() > MAX_ACKNOWLEDGED) {
-      acknowledgedSequences.pollFirst();
-    }
-  }
-
-  private void recordMessage(String id) {
-    Matcher batch = BATCH_ID.matcher(id);
+  /// Records a message in the stream.
+  void add(Broker.Envelope message) {
+    Matcher batch = BATCH_ID.matcher(message.id());
+    Matcher status = STATUS_ID.matcher(message.id());
     if (batch.matches()) {
-      slot(Long.parseLong(batch.group(1))).batches.put(id, Integer.valueOf(batch.group(2)));
-      return;
-    }
-    Matcher replaced = REPLACED_STATUS_ID.matcher(id);
-    if (replaced.matches()) {
-      slot(Long.parseLong(replaced.group(1))).isReplaced = true;
+      var added =
+          new Batch(
+              message.sequence(),
+              Integer.parseInt(batch.group(2)),
+              Optional.ofNullable(message.headers().get(NatsWriter.SHA256_HEADER)));
+      slot(Long.parseLong(batch.group(1)))
+          .batches
+          .merge(
+              message.id(),
+              added,
+              (known, _) ->
+                  known.sequence() == added.sequence() && added.sha256().isEmpty() ? known : added);
+    } else if (status.matches()) {
+      addStatus(status, message.headers());
     }
   }
 
-  /// Reads the IDs of the messages that other publishers have added since the last scan, up to
-  /// `lastSequence` and limited to about the newest [#MAX_SCANNED_MESSAGES]. With one publisher, or
-  /// with several that receive the same blocks, there are few such messages or none.
-  void scan(Broker broker, long lastSequence) throws IOException {
-    scannedSequence =
-        Math.max(
-            scannedSequence, lastSequence - acknowledgedSequences.size() - MAX_SCANNED_MESSAGES);
-    for (; scannedSequence < lastSequence; scannedSequence++) {
-      if (!acknowledgedSequences.contains(scannedSequence + 1)) {
-        broker.idAt(scannedSequence + 1).ifPresent(this::recordMessage);
+  private void addStatus(Matcher status, Map<String, String> headers) {
+    long slot = Long.parseLong(status.group("slot"));
+    long parent = Math.min(slot - 1, number(headers.get(NatsWriter.PARENT_HEADER), slot));
+    long firstNumber = number(status.group("number"), slot);
+    switch (status.group("status")) {
+      case "final" -> {
+        finals.putIfAbsent(slot, new Final(parent, String.valueOf(status.group("block"))));
+        slots.keySet().removeIf(each -> each > parent && each <= slot);
+        add(reported, parent + 1, slot);
       }
+      case "complete" -> add(reported, parent + 1, slot);
+      case "abandoned" -> add(reported, slot, slot);
+      case "gap" -> {
+        add(gaps, Math.min(firstNumber, slot), slot);
+        add(reported, Math.min(firstNumber, slot), slot);
+      }
+      case "replaced" -> slot(slot).isReplaced = true;
+      case "voided" -> slot(slot).voidBefore = Math.max(slot(slot).voidBefore, firstNumber);
+      default -> {}
     }
-    acknowledgedSequences.headSet(scannedSequence, true).clear();
+    positions.add(number(headers.get(NatsWriter.POSITION_HEADER), -1));
+    if (positions.size() > MAX_STATUSES) {
+      positions.pollFirst();
+    }
+    if (finals.size() > MAX_STATUSES) {
+      finals.pollFirstEntry();
+    }
   }
 
-  /// Clears all state. Called when the server has lost messages or the cluster has restarted.
+  private static long number(@Nullable String text, long fallback) {
+    return text != null && NUMBER.matcher(text).matches() ? Long.parseLong(text) : fallback;
+  }
+
+  private static void add(RangeSet<Long> set, long firstSlot, long lastSlot) {
+    set.add(Range.closedOpen(firstSlot, lastSlot + 1));
+    if (set.asRanges().size() > MAX_STATUSES) {
+      set.remove(set.asRanges().iterator().next());
+    }
+  }
+
+  /// Returns the messages of a slot, in an object that later messages update.
+  Slot slot(long slot) {
+    return slots.computeIfAbsent(slot, _ -> new Slot());
+  }
+
+  /// The slots from `firstSlot` to `lastSlot` that have batches, in ascending order.
+  List<Long> slotsWithBatches(long firstSlot, long lastSlot) {
+    return slots.entrySet().stream()
+        .filter(slot -> slot.getKey() >= firstSlot && slot.getKey() <= lastSlot)
+        .filter(slot -> !slot.getValue().batches.isEmpty())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  /// Whether the stream has the `final` status of this block.
+  boolean isFinal(long slot, Hash blockId) {
+    Final status = finals.get(slot);
+    return status != null && status.blockId().equals(blockId.toString());
+  }
+
+  /// Whether a `final` status has finalized or skipped the slot.
+  boolean isDecided(long slot) {
+    Map.Entry<Long, Final> next = finals.ceilingEntry(slot);
+    return next != null && next.getValue().parent() < slot;
+  }
+
+  /// The highest position header up to `maxSlot`; negative if there is none.
+  long position(long maxSlot) {
+    return Objects.requireNonNullElse(positions.floor(maxSlot), -1L);
+  }
+
+  /// The first slot of the lowest gap; `Long.MAX_VALUE` if there is none.
+  long firstGapSlot() {
+    return gaps.isEmpty() ? Long.MAX_VALUE : gaps.span().lowerEndpoint();
+  }
+
+  /// The lowest slot above `slot` that has batches and no status yet; `Long.MAX_VALUE` if none has.
+  long firstOpenSlotAfter(long slot) {
+    return slotsWithBatches(slot + 1, Long.MAX_VALUE).stream()
+        .filter(each -> !reported.contains(each))
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /// The half-open ranges from `firstSlot` to `lastSlot` that no `gap` status covers.
+  List<Range<Long>> outsideGaps(long firstSlot, long lastSlot) {
+    return outside(gaps, firstSlot, lastSlot);
+  }
+
+  /// The half-open ranges from `firstSlot` to `lastSlot` that no status accounts for.
+  List<Range<Long>> unreported(long firstSlot, long lastSlot) {
+    return outside(reported, firstSlot, lastSlot);
+  }
+
+  private static List<Range<Long>> outside(RangeSet<Long> set, long firstSlot, long lastSlot) {
+    return firstSlot > lastSlot
+        ? List.of()
+        : List.copyOf(
+            set.complement().subRangeSet(Range.closedOpen(firstSlot, lastSlot + 1)).asRanges());
+  }
+
+  /// Forgets the batches that the stream has removed, and the gaps, of which only the recent ones
+  /// are read again.
+  void onReconnect(long firstSequence) {
+    for (Slot slot : slots.values()) {
+      slot.batches.values().removeIf(batch -> batch.sequence() < firstSequence);
+    }
+    gaps.clear();
+  }
+
   void clear() {
     slots.clear();
-    acknowledgedSequences.clear();
-    scannedSequence = 0;
+    finals.clear();
+    positions.clear();
+    gaps.clear();
+    reported.clear();
   }
 }

@@ -1,0 +1,197 @@
+package org.vexor.serve.stream.nats;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// Keeps [StreamContents] up to date, from this node's acknowledgements and from a consumer of the
+/// stream's headers. If the server denies reads, only the acknowledgements remain, and [#denial]
+/// says so. Not thread-safe, except for that method.
+final class StreamFollower {
+  private static final System.Logger LOG = System.getLogger(StreamFollower.class.getName());
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// How many slots early the consumer starts, since a block's batches precede its statuses.
+  private static final int MARGIN_SLOTS = 64;
+
+  /// The search for the consumer's start ends at this precision, in messages.
+  private static final int SEARCH_PRECISION = 1_024;
+
+  /// No other publisher is active if the stream is silent for this long.
+  private static final Duration SILENCE = Duration.ofMillis(500);
+
+  private static final Duration MAX_WAIT_FOR_OTHERS = Duration.ofSeconds(3);
+
+  final StreamContents contents = new StreamContents();
+
+  private final Broker broker;
+  private final String subjectPrefix;
+  private volatile Optional<IOException> denial = Optional.empty();
+  private boolean isFollowing;
+
+  /// The known message with the highest sequence number.
+  private Broker.Envelope newest = new Broker.Envelope(0, Map.of());
+
+  private long followedSequence;
+  private long firstSequence;
+  private long lastStatusSlot = -1;
+
+  StreamFollower(Broker broker, String subjectPrefix) {
+    this.broker = broker;
+    this.subjectPrefix = subjectPrefix;
+  }
+
+  /// Reads the stream from shortly before the status of `slot`, or before the last status if that
+  /// is earlier or `slot` is negative. Call after each connect.
+  ///
+  /// @return whether the server has lost messages. JetStream acknowledges a message before it is on
+  ///   disk, so a power failure can do that.
+  boolean open(long slot) throws IOException, InterruptedException {
+    Broker.Sequences sequences = broker.sequences();
+    Broker.Envelope newestBefore = newest;
+    boolean hasLostMessages = sequences.last() < newestBefore.sequence();
+    firstSequence = sequences.first();
+    contents.onReconnect(firstSequence);
+    isFollowing = false;
+    try {
+      hasLostMessages = hasLostMessages || isOverwritten(newestBefore);
+      if (hasLostMessages) {
+        contents.clear();
+        newest = new Broker.Envelope(0, Map.of());
+        lastStatusSlot = -1;
+      }
+      read(sequences, slot);
+      denial = Optional.empty();
+    } catch (Broker.ReadDeniedException e) {
+      onDenied(e);
+    } catch (IOException e) {
+      newest = newestBefore; // so that the next attempt detects the same loss
+      throw e;
+    }
+    return hasLostMessages;
+  }
+
+  private boolean isOverwritten(Broker.Envelope message) throws IOException, InterruptedException {
+    return message.sequence() > 0
+        && broker
+            .first(subjectPrefix + ".>", message.sequence())
+            .filter(stored -> stored.sequence() == message.sequence())
+            .filter(stored -> !stored.id().equals(message.id()))
+            .isPresent();
+  }
+
+  private void read(Broker.Sequences sequences, long slot)
+      throws IOException, InterruptedException {
+    broker.last(subjectPrefix + ".slots").ifPresent(this::add);
+    long startSlot = (slot < 0 ? lastStatusSlot : Math.min(slot, lastStatusSlot)) - MARGIN_SLOTS;
+    long pendingCount = broker.follow(search(sequences, startSlot));
+    for (; pendingCount > 0; pendingCount--) {
+      addFollowed(broker.next(TIMEOUT).orElseThrow(StreamFollower::timeout));
+    }
+    followedSequence = Math.max(sequences.last(), newest.sequence());
+    isFollowing = true;
+  }
+
+  /// Returns a sequence number before the statuses of `slot`, by binary search. Statuses are only
+  /// roughly ordered by slot, but the server discards what is published again after a late start.
+  private long search(Broker.Sequences sequences, long slot)
+      throws IOException, InterruptedException {
+    long low = Math.max(1, sequences.first());
+    long high = sequences.last();
+    while (high - low > SEARCH_PRECISION) {
+      long middle = (low + high) >>> 1;
+      Optional<Broker.Envelope> status = broker.first(subjectPrefix + ".slots", middle);
+      if (status.isPresent() && StreamContents.statusSlot(status.get()).orElse(-1) < slot) {
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private static IOException timeout() {
+    return new IOException("timeout waiting for the consumer that follows the stream");
+  }
+
+  private void onDenied(Broker.ReadDeniedException e) {
+    String reason =
+        "cannot read the stream, so other publishers' messages go unnoticed: " + e.getMessage();
+    if (denial.isEmpty()) {
+      LOG.log(Level.WARNING, "NATS: " + reason + "; " + NatsSession.advice(e));
+    }
+    denial = Optional.of(new Broker.ReadDeniedException(reason));
+    isFollowing = false;
+  }
+
+  /// Records a message that is known to be in the stream.
+  void add(Broker.Envelope message) {
+    contents.add(message);
+    if (message.sequence() > newest.sequence()) {
+      newest = message;
+    }
+    lastStatusSlot = StreamContents.statusSlot(message).orElse(lastStatusSlot);
+  }
+
+  private void addFollowed(Broker.Envelope message) {
+    followedSequence = message.sequence();
+    add(message);
+  }
+
+  /// Records the next message of the stream, and returns whether one arrived in time.
+  private boolean next(Duration timeout) throws IOException, InterruptedException {
+    try {
+      Optional<Broker.Envelope> message = isFollowing ? broker.next(timeout) : Optional.empty();
+      message.ifPresent(this::addFollowed);
+      return message.isPresent();
+    } catch (Broker.ReadDeniedException e) {
+      onDenied(e);
+      return false;
+    }
+  }
+
+  /// Records the messages that have arrived, without waiting.
+  void poll() throws IOException, InterruptedException {
+    while (next(Duration.ZERO)) {}
+  }
+
+  /// Waits for all messages up to the last one that was acknowledged to this node. They arrive
+  /// together with the acknowledgement, so this costs no round trip.
+  void catchUp() throws IOException, InterruptedException {
+    while (isFollowing && followedSequence < newest.sequence()) {
+      if (!next(TIMEOUT) && isFollowing) {
+        throw timeout();
+      }
+    }
+  }
+
+  /// Follows the stream for a short time, until `isDone` or until no other publisher is active.
+  void awaitOtherPublishers(BooleanSupplier isDone) throws IOException, InterruptedException {
+    long deadlineNs = System.nanoTime() + MAX_WAIT_FOR_OTHERS.toNanos();
+    while (!isDone.getAsBoolean() && System.nanoTime() - deadlineNs < 0 && next(SILENCE)) {}
+  }
+
+  /// The highest sequence number that is known to be in use.
+  long newestSequence() {
+    return newest.sequence();
+  }
+
+  /// Whether the stream had already removed this message at the last connect. The server may still
+  /// discard a copy as a duplicate.
+  boolean isRemoved(long sequence) {
+    return sequence < firstSequence;
+  }
+
+  /// The slot of the status that was recorded last; negative if there is none.
+  long lastStatusSlot() {
+    return lastStatusSlot;
+  }
+
+  /// Why the stream cannot be read; empty if it can. Thread-safe.
+  Optional<IOException> denial() {
+    return denial;
+  }
+}
