@@ -1,6 +1,8 @@
 package org.vexor.runtime;
 
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.finality.FinalityRow;
 import org.vexor.runtime.finality.FinalityTracker;
@@ -23,8 +25,20 @@ final class FinalityService extends ReportingService {
             node.ledger.map(Ledger::resumeAfter).orElse(-1L),
             node.environment()::nanoTime,
             node.subscribe().chain);
+    node.ledger.ifPresent(
+        ledger ->
+            tracker.resumeFrom(
+                ledger.content().finality(), () -> rpcSlot(node), ledger::moveAside));
     node.finality = tracker;
     node.supervisor().add(Worker.parking(tracker, tracker::await).with(Worker.Policy.CRITICAL));
+  }
+
+  private static OptionalLong rpcSlot(NodeContext node) {
+    return node.epochs()
+        .map(EpochFollower::known)
+        .filter(known -> known.failing().isEmpty())
+        .map(known -> OptionalLong.of(known.slot()))
+        .orElse(OptionalLong.empty());
   }
 
   @Override

@@ -22,7 +22,7 @@ final class ClaimedChain {
 
   ClaimedChain(
       ChainLimits limits,
-      long resumeAfter,
+      ResumePolicy resumption,
       LongSupplier head,
       Consumer<ChainEntry> output,
       long nowNs) {
@@ -31,7 +31,7 @@ final class ClaimedChain {
         new FinalizedChain(
             new CompletedBlocks(limits.maxLagSlots()),
             limits,
-            resumeAfter,
+            resumption,
             List.of(ChainListener.of(output)),
             nowNs);
   }

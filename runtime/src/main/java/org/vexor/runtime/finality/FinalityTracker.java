@@ -10,9 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.finality.ResumePolicy.Evidence;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.RankMap;
@@ -21,6 +23,7 @@ import org.vexor.solana.entry.FinalCertificate;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.FinalityLog;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// The agent that verifies certificates and drives the [FinalizedChain]. Its inputs, complete
@@ -61,8 +64,9 @@ public final class FinalityTracker implements Agent, BlockListener {
   private long nextRetryNs;
   private long lastClaimed = -1;
   private final ChainLimits limits;
+  private Evidence evidence = Evidence.NONE;
 
-  /// Present until the first certificate is verified.
+  /// Present until a verified certificate starts the chain.
   private Optional<ClaimedChain> claims = Optional.empty();
 
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
@@ -83,7 +87,25 @@ public final class FinalityTracker implements Agent, BlockListener {
     completed = new CompletedBlocks(limits.maxLagSlots() + MAX_DEFERRED);
     nextEmitNs = clockNs.getAsLong();
     nextRetryNs = nextEmitNs;
-    chain = new FinalizedChain(completed, limits, resumeAfter, listeners, nextEmitNs);
+    chain =
+        new FinalizedChain(
+            completed,
+            limits,
+            new ResumePolicy(resumeAfter, () -> evidence),
+            listeners,
+            nextEmitNs);
+  }
+
+  /// Sets the ledger that the chain continues. Certificates for slots up to `resumeAfter` are then
+  /// ignored, unless they prove that the ledger belongs to another cluster. Without this call, a
+  /// first certificate far before that slot starts a new chain. Call it before the agent runs.
+  ///
+  /// @param rpcSlot the RPC node's current slot; empty if there is none, or it does not respond
+  /// @param onOtherCluster receives the proof, as a phrase that follows "the ledger", before any
+  ///   block of the new cluster is emitted
+  public void resumeFrom(
+      FinalityLog recorded, Supplier<OptionalLong> rpcSlot, Consumer<String> onOtherCluster) {
+    evidence = new Evidence(Optional.of(recorded), rpcSlot, onOtherCluster);
   }
 
   /// Sets the consumer of the chain's position and missing blocks.
@@ -98,7 +120,11 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// @param head the cluster's current slot according to turbine
   /// @param output receives the claimed chain, which must not be taken as finalized
   public void followClaims(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
-    claims = Optional.of(new ClaimedChain(limits, resumeAfter, head, output, clockNs.getAsLong()));
+    // An unverified claim never causes the ledger to be moved aside.
+    var resumption =
+        new ResumePolicy(
+            resumeAfter, () -> new Evidence(evidence.log(), evidence.rpcSlot(), _ -> {}));
+    claims = Optional.of(new ClaimedChain(limits, resumption, head, output, clockNs.getAsLong()));
   }
 
   /// Sets the consumer of verified footer certificates.
@@ -222,7 +248,6 @@ public final class FinalityTracker implements Agent, BlockListener {
   }
 
   private void prove(Finality finality, OptionalLong carrier) {
-    claims = Optional.empty();
     chain.prove(
         finality.block(),
         new FinalizedChain.Proof(
@@ -231,6 +256,9 @@ public final class FinalityTracker implements Agent, BlockListener {
             finality.totalStake(),
             carrier),
         clockNs.getAsLong());
+    if (chain.hasStarted()) {
+      claims = Optional.empty();
+    }
   }
 
   private void reportUnverified(Claim claim) {

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.vexor.runtime.finality.ResumePolicy.Decision;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
@@ -18,9 +19,6 @@ import org.vexor.turbine.tvu.ChainProgress;
 final class FinalizedChain {
   /// How far before the first certificate a new chain may begin.
   private static final long MAX_START_LOOKBACK_SLOTS = 512;
-
-  /// A ledger that ends further ahead of the cluster than this holds another chain.
-  private static final long RESUME_TOLERANCE_SLOTS = 32;
 
   /// Completion times are kept this long, for the latency of late votes.
   private static final long RETAINED_SLOTS = 64;
@@ -41,7 +39,7 @@ final class FinalizedChain {
 
   private final CompletedBlocks completed;
   private final ChainLimits limits;
-  private final long resumeAfter;
+  private final ResumePolicy resumption;
   private final List<ChainListener> listeners;
 
   /// Finalized blocks that have not been emitted.
@@ -59,16 +57,18 @@ final class FinalizedChain {
   private long lastNs;
   private long onlineNs;
 
-  /// @param resumeAfter the last slot of an earlier run; negative if there was none
+  /// Whether the chain has resumed, and has not emitted a block yet.
+  private boolean isParentUnchecked;
+
   FinalizedChain(
       CompletedBlocks completed,
       ChainLimits limits,
-      long resumeAfter,
+      ResumePolicy resumption,
       List<ChainListener> listeners,
       long nowNs) {
     this.completed = completed;
     this.limits = limits;
-    this.resumeAfter = resumeAfter;
+    this.resumption = resumption;
     this.listeners = listeners;
     lastNs = nowNs;
     finalizedNs = nowNs;
@@ -102,15 +102,23 @@ final class FinalizedChain {
     if (!needsCertificate(block.slot())) {
       return;
     }
+    Decision decision = hasStarted() ? Decision.RESUME : resumption.decide(block);
+    if (decision == Decision.IGNORE) {
+      return;
+    }
     links.put(block.slot(), new Link(block, proof, nowNs));
     linkAncestors(block, nowNs);
     if (block.slot() > finalizedSlot) {
       finalizedSlot = block.slot();
       finalizedNs = nowNs;
     }
-    if (nextSlot < 0) {
-      start();
+    if (!hasStarted()) {
+      start(decision == Decision.RESUME);
     }
+  }
+
+  boolean hasStarted() {
+    return nextSlot >= 0;
   }
 
   private void linkAncestors(BlockRef from, long nowNs) {
@@ -128,14 +136,14 @@ final class FinalizedChain {
     missing.putIfAbsent(block.slot(), onlineNs);
   }
 
-  private void start() {
-    boolean resumes = resumeAfter >= 0 && resumeAfter - finalizedSlot < RESUME_TOLERANCE_SLOTS;
+  private void start(boolean resumes) {
     firstSlot =
         resumes
-            ? resumeAfter + 1
+            ? resumption.resumeAfter() + 1
             : Math.min(
                 finalizedSlot + 1,
                 completed.lowestFrom(links.firstKey() - MAX_START_LOOKBACK_SLOTS));
+    isParentUnchecked = resumes;
     advanceTo(firstSlot);
   }
 
@@ -156,6 +164,10 @@ final class FinalizedChain {
     long slot = link.block().slot();
     CompletedBlocks.Completed completedBlock = completed.find(link.block());
     if (completedBlock != null) {
+      if (isParentUnchecked) {
+        isParentUnchecked = false;
+        resumption.checkParent(completedBlock.parent());
+      }
       long afterNs = link.provedNs() - completedBlock.timeNs();
       Proof proof = link.proof();
       var block =
@@ -200,7 +212,7 @@ final class FinalizedChain {
 
   /// The chain's position and its missing blocks.
   ChainProgress progress() {
-    if (nextSlot < 0) {
+    if (!hasStarted()) {
       return ChainProgress.UNKNOWN;
     }
     List<ChainProgress.Hole> holes = new ArrayList<>();

@@ -1,0 +1,126 @@
+package org.vexor.runtime.finality;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.FinalityLog;
+
+/// Decides whether a chain continues that of an earlier run. Old blocks may arrive first, as from a
+/// delayed feed, so a recorded chain is given up only on proof that the cluster is another one:
+///
+/// - A finalized block contradicts a recorded one.
+/// - It precedes all records, and the RPC node confirms that the cluster is at that slot.
+///
+/// Not thread-safe.
+final class ResumePolicy {
+  private static final System.Logger LOG = System.getLogger(ResumePolicy.class.getName());
+
+  /// A certificate or an RPC node may trail the ledger by less than this after a quick restart.
+  private static final long TOLERANCE_SLOTS = 32;
+
+  /// The RPC node's slot confirms a certificate within this distance; it is polled only every 5 s.
+  private static final long MAX_RPC_DISTANCE_SLOTS = 256;
+
+  enum Decision {
+    /// The chain continues after the earlier run.
+    RESUME,
+    /// The chain starts at the blocks of this run.
+    START_ANEW,
+    /// The earlier run has passed the block, so the chain does not start yet.
+    IGNORE
+  }
+
+  /// The evidence about a node's ledger.
+  ///
+  /// @param rpcSlot the RPC node's current slot; empty if there is none, or it does not respond
+  /// @param onOtherCluster receives the proof, as a phrase that follows "the ledger"
+  record Evidence(
+      Optional<FinalityLog> log, Supplier<OptionalLong> rpcSlot, Consumer<String> onOtherCluster) {
+    static final Evidence NONE = new Evidence(Optional.empty(), OptionalLong::empty, _ -> {});
+  }
+
+  private final long resumeAfter;
+  private final Supplier<Evidence> evidence;
+  private boolean hasMatched;
+  private boolean hasWarned;
+
+  /// @param resumeAfter the last slot of an earlier run; negative if there was none
+  ResumePolicy(long resumeAfter, Supplier<Evidence> evidence) {
+    this.resumeAfter = resumeAfter;
+    this.evidence = evidence;
+  }
+
+  long resumeAfter() {
+    return resumeAfter;
+  }
+
+  /// Decides what a finalized block means for a chain that has not started.
+  Decision decide(BlockRef block) {
+    if (block.slot() > resumeAfter) {
+      return resumeAfter < 0 ? Decision.START_ANEW : Decision.RESUME;
+    }
+    OptionalLong rpcSlot = evidence.get().rpcSlot().get();
+    if (evidence.get().log().flatMap(FinalityLog::last).isEmpty()) {
+      // Nothing is discarded, and resumeAfter may come from one shred for a distant slot.
+      if (isFarBehind(block.slot()) && isFarBehind(rpcSlot.orElse(block.slot()))) {
+        return Decision.START_ANEW;
+      }
+    } else if (reportIfOtherCluster(block, rpcSlot)) {
+      return Decision.START_ANEW;
+    }
+    if (isFarBehind(block.slot()) && !hasWarned) {
+      hasWarned = true;
+      LOG.log(
+          Level.WARNING,
+          ("ignoring the certificate of slot %d and others up to slot %d, where the ledger ends;"
+                  + " if the cluster was reset, restart with an empty --ledger directory")
+              .formatted(block.slot(), resumeAfter));
+    }
+    return Decision.IGNORE;
+  }
+
+  /// Checks the parent of the first block of a resumed chain against the ledger.
+  void checkParent(BlockRef parent) {
+    boolean _ = reportIfOtherCluster(parent, OptionalLong.empty());
+  }
+
+  private boolean reportIfOtherCluster(BlockRef block, OptionalLong rpcSlot) {
+    Optional<String> proof = evidence.get().log().flatMap(log -> findProof(log, block, rpcSlot));
+    proof.ifPresent(evidence.get().onOtherCluster());
+    return proof.isPresent();
+  }
+
+  private Optional<String> findProof(FinalityLog log, BlockRef block, OptionalLong rpcSlot) {
+    long slot = block.slot();
+    try {
+      if (log.contradicts(new ChainEntry.Block(block, slot - 1))) {
+        return Optional.of("diverges from the cluster's finalized chain at slot " + slot);
+      }
+      hasMatched |=
+          log.read(slot).orElse(null) instanceof ChainEntry.Block recorded
+              && recorded.block().equals(block);
+      if (!hasMatched
+          && rpcSlot.isPresent()
+          && isFarBehind(slot)
+          && isFarBehind(rpcSlot.getAsLong())
+          && Math.abs(rpcSlot.getAsLong() - slot) <= MAX_RPC_DISTANCE_SLOTS
+          && log.read(slot).filter(first -> first.firstSlot() > slot).isPresent()) {
+        return Optional.of(
+            "ends at slot %d, but the certificates and the RPC node are at slot %d"
+                .formatted(resumeAfter, slot));
+      }
+    } catch (IOException _) {
+      // An unreadable record proves nothing. The ledger's status reports the failure.
+    }
+    return Optional.empty();
+  }
+
+  private boolean isFarBehind(long slot) {
+    return resumeAfter - slot >= TOLERANCE_SLOTS;
+  }
+}
