@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.proto.SubscribeUpdateEntryUpdateParent;
 import org.vexor.proto.SubscribeUpdateSlot;
@@ -52,8 +53,10 @@ final class BlockUpdates {
       case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
       case StreamEvent.Completed block -> sendCompleted(subscribers, block);
       case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
-      case StreamEvent.Dead dead ->
-          sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
+      case StreamEvent.Dead dead -> {
+        retract(subscribers, dead.slot());
+        sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
+      }
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
@@ -61,7 +64,15 @@ final class BlockUpdates {
   private static void sendCreatedBank(
       List<Subscriber> subscribers, long slot, long bankId, long parent) {
     var status = SlotStatus.SLOT_CREATED_BANK;
-    send(subscribers, status, () -> update().setSlot(slotUpdate(slot, bankId, parent, status)));
+    Supplier<SubscribeUpdate.Builder> update =
+        () -> update().setSlot(slotUpdate(slot, bankId, parent, status));
+    send(subscribers, status, update);
+    for (Subscriber subscriber : subscribers) {
+      if (subscriber.autoReconnect.onBankCreated(slot)
+          && subscriber.filters.names(status) == null) {
+        subscriber.outbox.add(Encoded.of(update.get().build()));
+      }
+    }
   }
 
   private void sendBatch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
@@ -87,8 +98,12 @@ final class BlockUpdates {
 
   private void sendParentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
     long slot = event.slot();
+    retract(subscribers, slot);
     sendDead(
-        subscribers, slot, event.clearedBankId(), Updates.parentUpdatedReason(event.firstShred()));
+        subscribers.stream().filter(subscriber -> !subscriber.wantsUpdateParent()).toList(),
+        slot,
+        event.clearedBankId(),
+        Updates.parentUpdatedReason(event.firstShred()));
     var message =
         SubscribeUpdateEntryUpdateParent.newBuilder()
             .setSlot(slot)
@@ -119,16 +134,7 @@ final class BlockUpdates {
                         Updates.footer(slot, bankId, footer, topic != Filters.Topic.FOOTER)));
       }
     }
-    sendAfterTransactions(
-        subscribers,
-        slot,
-        Filters.Topic.BLOCK_META,
-        () ->
-            update()
-                .setBlockMeta(
-                    Updates.meta(block)
-                        .setParentBlockhash(
-                            Objects.toString(blockhashBySlot.get(block.parent()), ""))));
+    sendBlockMeta(subscribersOf(subscribers, Filters.Topic.BLOCK_META), block);
     sendAfterTransactions(
         subscribers, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
     if (block.isValid()) {
@@ -137,17 +143,47 @@ final class BlockUpdates {
     }
   }
 
+  private void sendBlockMeta(List<Subscriber> recipients, StreamEvent.Completed block) {
+    if (recipients.isEmpty()) {
+      return;
+    }
+    Encoded.Body body = Updates.body(update().setBlockMeta(meta(block)));
+    for (Subscriber recipient : recipients) {
+      recipient.afterTransactions(
+          block.slot(),
+          /* isRetractable= */ true,
+          () ->
+              recipient.autoReconnect.sendBlockMeta(
+                  block.slot(),
+                  block.parent(),
+                  () -> recipient.send(Filters.Topic.BLOCK_META, body)));
+    }
+  }
+
+  private SubscribeUpdateBlockMeta meta(StreamEvent.Completed block) {
+    return Updates.meta(block)
+        .setParentBlockhash(Objects.toString(blockhashBySlot.get(block.parent()), ""))
+        .build();
+  }
+
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
   private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
+    subscribers.forEach(subscriber -> subscriber.autoReconnect.onFinalized(block.slot()));
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(
           subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));
     }
   }
 
-  private void sendDead(List<Subscriber> subscribers, long slot, long bankId, String reason) {
+  /// Cancels the updates of the slot's block that have not been sent yet.
+  private void retract(List<Subscriber> subscribers, long slot) {
     router.retract(subscribers, slot, Integer.MAX_VALUE);
+    subscribers.forEach(subscriber -> subscriber.autoReconnect.onDead(slot));
+  }
+
+  private static void sendDead(
+      List<Subscriber> subscribers, long slot, long bankId, String reason) {
     var status = SlotStatus.SLOT_DEAD;
     send(
         subscribers,

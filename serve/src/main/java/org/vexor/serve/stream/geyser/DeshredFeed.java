@@ -112,7 +112,10 @@ final class DeshredFeed extends SubscriberFeed {
           sendAfterTransactions(recipients, slot, SlotStatus.SLOT_COMPLETED);
       case StreamEvent.Finalized _ ->
           sendAfterTransactions(recipients, slot, SlotStatus.SLOT_FINALIZED);
-      case StreamEvent.Dead dead -> sendDead(recipients, slot, Integer.MAX_VALUE, dead.reason());
+      case StreamEvent.Dead dead -> {
+        router.retract(recipients, slot, Integer.MAX_VALUE);
+        sendDead(recipients, slot, dead.reason());
+      }
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
@@ -126,17 +129,14 @@ final class DeshredFeed extends SubscriberFeed {
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
     Encoded.Body body = Updates.body(newUpdate().setDeshredUpdateParent(message));
     recipients.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
+    router.retract(recipients, event.slot(), event.firstShred());
     sendDead(
-        recipients,
+        recipients.stream().filter(subscriber -> !subscriber.wantsUpdateParent()).toList(),
         event.slot(),
-        event.firstShred(),
         Updates.parentUpdatedReason(event.firstShred()));
   }
 
-  /// Cancels the slot's transactions before shred index `beforeShred` that are still waiting for
-  /// lookup tables, and sends `SLOT_DEAD`.
-  private void sendDead(List<Subscriber> recipients, long slot, int beforeShred, String reason) {
-    router.retract(recipients, slot, beforeShred);
+  private void sendDead(List<Subscriber> recipients, long slot, String reason) {
     send(recipients, Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
   }
 

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +38,6 @@ final class Filters {
   /// account or a signature. Each such filter costs CPU time or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
 
-  /// The name of a filter that the Yellowstone TypeScript client (version 7) and Rust client
-  /// (version 13) add to a request in order to reconnect. These clients hold back a replayed block
-  /// until its block meta update arrives. However, they first discard any update that names only
-  /// this filter, so they would miss the block meta and lose the block. If this is the only block
-  /// meta filter, block meta updates are therefore sent without filter names, which the clients
-  /// accept.
-  private static final String RECONNECT_FILTER = "__autoreconnect";
-
   private static final int MAX_NAME_LENGTH = 128;
 
   /// The maximum number of characters of an account or signature in a filter. No valid one is this
@@ -61,6 +52,7 @@ final class Filters {
 
   private int filterCount;
   private boolean reportsGaps;
+  private boolean mayHideSlots;
 
   private Filters() {}
 
@@ -89,9 +81,11 @@ final class Filters {
     filters.addTopic(
         Topic.UPDATE_PARENT, request.getEntryMap(), filter -> filter.getIncludeUpdateParent());
     filters.addTopic(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
-    if (request.getBlocksMetaMap().keySet().equals(Set.of(RECONNECT_FILTER))) {
-      filters.namesByTopic.put(Topic.BLOCK_META, new byte[0]);
+    if (AutoReconnect.needsUnnamedBlockMeta(request)) {
+      filters.namesByTopic.put(Topic.BLOCK_META, Updates.NO_NAMES);
     }
+    filters.mayHideSlots =
+        request.getBlocksMetaMap().keySet().containsAll(request.getSlotsMap().keySet());
     filters.addTopic(
         Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
     filters.addTopic(
@@ -167,7 +161,7 @@ final class Filters {
   private void addSlotFilters(
       Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
     validateAndCountUnindexed("slots", filters);
-    reportsGaps = filters.keySet().stream().anyMatch(name -> !name.equals(RECONNECT_FILTER));
+    reportsGaps = filters.keySet().stream().anyMatch(name -> !AutoReconnect.isInternal(name));
     for (SlotStatus status : SlotStatus.values()) {
       addTopic(status, filters, filter -> accepts(filter, status, commitment));
     }
@@ -258,8 +252,14 @@ final class Filters {
     return namesByTopic.get(topic);
   }
 
-  /// Whether the request has a slot filter other than [#RECONNECT_FILTER], so that the client's
-  /// application learns of a gap through a `SLOT_DEAD` update.
+  /// Whether every slot filter has the name of a block meta filter. Client libraries add their
+  /// hidden filters in such pairs, but some applications name theirs in the same way.
+  boolean mayHideSlots() {
+    return mayHideSlots;
+  }
+
+  /// Whether the application has a slot filter, so that it learns of a gap through a `SLOT_DEAD`
+  /// update.
   boolean reportsGaps() {
     return reportsGaps;
   }

@@ -12,6 +12,7 @@ import org.vexor.proto.SubscribeUpdatePong;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
+import org.vexor.serve.stream.grpc.CallSetup;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
@@ -55,6 +56,14 @@ final class GeyserFeed extends SubscriberFeed {
     return true;
   }
 
+  /// Ends the call. A client library must not retry it, since it would resume at a slot of the old
+  /// chain, and wait for that slot without notice.
+  @Override
+  public void onChainReset(Subscriber subscriber) {
+    subscriber.outbox.mapFinalStatus((_, status) -> subscriber.autoReconnect.withoutRetry(status));
+    super.onChainReset(subscriber);
+  }
+
   @Override
   void addUpdates(List<Subscriber> recipients, StreamEvent event) {
     updates.addUpdates(recipients, event);
@@ -91,6 +100,8 @@ final class GeyserFeed extends SubscriberFeed {
   }
 
   private final class Call extends Subscriber implements Subscription<SubscribeRequest> {
+    private final String userAgent = CallSetup.userAgent();
+
     Call(Outbox outbox, AccessControl.Permit permit) {
       super(outbox, permit, index);
     }
@@ -101,6 +112,7 @@ final class GeyserFeed extends SubscriberFeed {
       if (request.hasPing() && newFilters.filterCount() == 0) {
         return () -> pongIfPinged(request);
       }
+      autoReconnect.onRequest(request, userAgent);
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
       boolean hasLedger = history.stored().isPresent();
       Filters.failIfUnsupported(
@@ -136,6 +148,7 @@ final class GeyserFeed extends SubscriberFeed {
     /// if `finalizedOnly` is set, and at the next live event otherwise.
     private void seek(OptionalLong fromSlot, boolean finalizedOnly) {
       reset();
+      autoReconnect.reset();
       isFinalizedOnly = finalizedOnly;
       isGapless = finalizedOnly || fromSlot.isPresent();
       if (isGapless) {

@@ -61,6 +61,8 @@ class Subscriber {
   // All remaining fields are confined to the stream thread.
   Filters filters = Filters.NONE;
 
+  final AutoReconnect autoReconnect = new AutoReconnect();
+
   /// The current transaction filters that cannot be indexed, and so are tested against every
   /// transaction.
   List<Route> unindexed = List.of();
@@ -94,6 +96,7 @@ class Subscriber {
     this.outbox = outbox;
     this.permit = permit;
     this.index = index;
+    outbox.mapFinalStatus(autoReconnect::finalStatus);
   }
 
   /// Adds the filters of a new request to the index. The filters of the previous request stay in
@@ -132,6 +135,12 @@ class Subscriber {
     if (names != null) {
       outbox.add(new Encoded(names, body));
     }
+  }
+
+  /// Whether the call asked for the protocol's own notice of a parent change. Other calls get
+  /// `SLOT_DEAD` instead, which Agave does not send for a parent change.
+  final boolean wantsUpdateParent() {
+    return filters.names(Filters.Topic.UPDATE_PARENT) != null;
   }
 
   final void defer(long slot, Long sequence) {
@@ -179,7 +188,7 @@ class Subscriber {
     heldActions.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }
 
-  /// Ends the call with `UNAVAILABLE`, a status that clients retry.
+  /// Ends the call with `UNAVAILABLE`, because a retry may succeed.
   final void fail(String reason) {
     reset();
     outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));

@@ -21,7 +21,7 @@ import org.vexor.turbine.store.ChainEntry;
 abstract class SubscriberFeed implements Output<Subscriber> {
   final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
 
-  /// The number of calls that were ended with `OUT_OF_RANGE` because of a gap.
+  /// The number of calls that were ended with the slot to continue from after a gap.
   final AtomicLong outOfRangeCount = new AtomicLong();
 
   final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
@@ -69,16 +69,29 @@ abstract class SubscriberFeed implements Output<Subscriber> {
           /* isRetractable= */ false,
           () -> {
             subscriber.isPaused = false;
-            if (!subscriber.isGapless) {
-              subscriber.send(SlotStatus.SLOT_DEAD, body);
+            if (subscriber.isGapless || !sendGap(subscriber, gap, body)) {
+              endIfGapIsFatal(subscriber, event);
             }
-            endIfGapIsFatal(subscriber, event);
           });
     }
   }
 
-  /// Ends the call after a gap if its stream must be free of gaps, or if the gap affects it and it
-  /// has no slot filter through which `SLOT_DEAD` could report the gap.
+  /// Sends the `SLOT_DEAD` update of a gap, and returns whether it reaches the application.
+  private static boolean sendGap(Subscriber subscriber, ChainEntry.Gap gap, Encoded.Body body) {
+    if (!subscriber.filters.reportsGaps()) {
+      return false;
+    }
+    subscriber.send(SlotStatus.SLOT_DEAD, body);
+    if (subscriber.filters.mayHideSlots()) {
+      subscriber.outbox.add(new Encoded(Updates.NO_NAMES, body));
+    }
+    boolean mayBeHidden = subscriber.autoReconnect.mayHideDead(gap.lastSlot());
+    subscriber.autoReconnect.onDead(gap.lastSlot());
+    return !mayBeHidden;
+  }
+
+  /// Ends a call to which the gap was not reported, if its stream must be free of gaps or the gap
+  /// affects it.
   private void endIfGapIsFatal(Subscriber subscriber, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     if (subscriber.isGapless && event.isInOrder()) {
@@ -87,8 +100,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
           Disconnect.GAP,
           Status.OUT_OF_RANGE.withDescription(
               gap.describe() + "; continue with from_slot " + (gap.lastSlot() + 1)));
-    } else if (subscriber.isGapless
-        || (!subscriber.filters.reportsGaps() && feed.isAffected(subscriber, gap))) {
+    } else if (subscriber.isGapless || feed.isAffected(subscriber, gap)) {
       subscriber.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
     }
   }

@@ -23,6 +23,9 @@ import org.vexor.solana.entry.FinalCertificate;
 /// Static helpers that build and serialize parts of Yellowstone updates: slot statuses, block
 /// metadata, block footers, timestamps and filter names.
 final class Updates {
+  /// An empty `filters` field. No client library hides an update that names no filter.
+  static final byte[] NO_NAMES = {};
+
   private Updates() {}
 
   /// The `dead_error` text for a block whose leader has switched to another parent. Do not change

@@ -26,9 +26,17 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
   /// The context key of a task that resets the call's HTTP/2 stream.
   static final Context.Key<Runnable> RESET_STREAM = Context.keyWithDefault("reset", () -> {});
 
+  private static final Context.Key<String> CLIENT_AGENT = Context.keyWithDefault("agent", "");
+
+  private static final Metadata.Key<String> USER_AGENT = headerKey("user-agent");
   private static final Metadata.Key<String> TOKEN = headerKey("x-token");
   private static final Metadata.Key<String> ENCODING = headerKey("grpc-encoding");
   private static final Metadata.Key<String> ACCEPT_ENCODING = headerKey("grpc-accept-encoding");
+
+  /// The `user-agent` header of the call that the current thread handles; empty if it has none.
+  public static String userAgent() {
+    return CLIENT_AGENT.get();
+  }
 
   static Metadata.Key<String> headerKey(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
@@ -45,7 +53,9 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
     Optional<String> encoding = selectEncoding(headers).filter(_ -> compression);
     encoding.ifPresent(call::setCompression);
     return Contexts.interceptCall(
-        Context.current().withValues(CLIENT, client.get(), RESPONSE_ENCODING, encoding),
+        Context.current()
+            .withValues(CLIENT, client.get(), RESPONSE_ENCODING, encoding)
+            .withValue(CLIENT_AGENT, headers.get(USER_AGENT)),
         call,
         headers,
         next);

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -44,6 +45,7 @@ public final class Outbox {
   private volatile Runnable onRoom = () -> {};
   private volatile @Nullable Status finalStatus;
   private volatile boolean isClosed;
+  private volatile BiFunction<Disconnect, Status, Status> statusMapper = (_, status) -> status;
   private List<Encoded> unflushed = new ArrayList<>();
   private int unflushedBytes;
 
@@ -67,6 +69,12 @@ public final class Outbox {
   /// returned false.
   public void onRoom(Runnable callback) {
     onRoom = callback;
+  }
+
+  /// Sets the function that maps the reason and the status with which the call ends to the status
+  /// that the client receives. Thread-safe; the function runs on the stream thread.
+  public void mapFinalStatus(BiFunction<Disconnect, Status, Status> mapper) {
+    statusMapper = mapper;
   }
 
   /// Adds a message, which is sent at the next [#flush]. Flushes automatically once [#CHUNK_BYTES]
@@ -125,7 +133,7 @@ public final class Outbox {
     flush();
     if (!isEnded()) {
       permit.recordDisconnect(reason);
-      finalStatus = status;
+      finalStatus = statusMapper.apply(reason, status);
       drain();
     }
   }
@@ -136,7 +144,7 @@ public final class Outbox {
       permit.recordDisconnect(reason);
     }
     unflushed.clear();
-    finalStatus = status;
+    finalStatus = statusMapper.apply(reason, status);
     permit.release();
     discardQueue();
     drain();

@@ -1,0 +1,208 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.proto.SlotStatus.SLOT_CREATED_BANK;
+import static org.vexor.proto.SlotStatus.SLOT_DEAD;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.await;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.StreamRig.trace;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
+import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Replays the recorded requests of the published Yellowstone clients, and checks that nothing is
+/// reported in a form that they hide. [PublishedClients] runs the clients themselves.
+final class RecordedClientsTest {
+  private static final String TYPESCRIPT = "typescript,reconnect,processed,transactions";
+
+  @TempDir private Path directory;
+  private final Map<String, ManagedChannel> channelByUserAgent = new HashMap<>();
+  private StreamRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new StreamRig(directory);
+  }
+
+  @AfterEach
+  void stop() {
+    channelByUserAgent.values().forEach(ManagedChannel::shutdownNow);
+    rig.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(ChainEntry.Reason.class)
+  void everyApplicationLearnsOfAGap(ChainEntry.Reason reason) throws Exception {
+    Map<String, StreamRig.Call<SubscribeUpdate>> calls = replay(".*");
+    assertEquals(ClientApplications.NAMES, List.copyOf(calls.keySet()));
+    finalizeBlocks(10, 14);
+    var gap = new ChainEntry.Gap(15, 17, reason);
+    rig.finalized(gap);
+    for (var entry : calls.entrySet()) {
+      String name = entry.getKey();
+      StreamRig.Call<SubscribeUpdate> call = entry.getValue();
+      if (name.matches(".*processed.*slots")) {
+        assertTrue(call.until(status(17, SLOT_DEAD)).getLast().getFiltersList().contains("s"));
+      } else if (name.matches(".*(reconnect|meta).*")) {
+        call.assertEnds(Status.Code.FAILED_PRECONDITION, gap.describe());
+      } else {
+        call.assertEnds(
+            name.contains("finalized") ? Status.Code.OUT_OF_RANGE : Status.Code.UNAVAILABLE,
+            gap.describe());
+      }
+    }
+  }
+
+  @Test
+  void aGapThatWouldBeDroppedAsADuplicateEndsTheCall() throws Exception {
+    var call = replayOne(TYPESCRIPT + ",slots");
+    rig.receive(TestBlock.aborted(10, 9));
+    rig.finalized(new ChainEntry.Gap(10, 10, ChainEntry.Reason.UNAVAILABLE));
+    call.assertEnds(Status.Code.FAILED_PRECONDITION, "gap in slots 10 to 10");
+  }
+
+  @Test
+  void aGapAlsoComesWithoutNamesIfAnUnknownLibraryMayHaveAddedTheFilters() throws Exception {
+    var call =
+        rig.subscribe(
+            all()
+                .clearSlots()
+                .putSlots("resume", SubscribeRequestFilterSlots.getDefaultInstance())
+                .putBlocksMeta("resume", SubscribeRequestFilterBlocksMeta.getDefaultInstance()));
+    rig.finalized(new ChainEntry.Gap(10, 11, ChainEntry.Reason.UNAVAILABLE));
+    assertEquals(List.of("resume"), call.until(status(11, SLOT_DEAD)).getLast().getFiltersList());
+    assertEquals(List.of(), call.until(status(11, SLOT_DEAD)).getLast().getFiltersList());
+  }
+
+  @Test
+  void aShutdownIsRetriedOnlyIfTheClientWouldSkipNothing() throws Exception {
+    var rust = replayOne("rust,reconnect,processed,transactions");
+    var typescript = replayOne(TYPESCRIPT);
+    var pastAHole = replayOne(TYPESCRIPT + ",meta");
+    finalizeBlocks(10, 14);
+    rig.receive(TestBlock.of(20, 19).shreds());
+    rust.until(status(20, SLOT_PROCESSED));
+    var withoutPosition = replayOne(TYPESCRIPT);
+    rig.close();
+    rig = new StreamRig(directory);
+    rust.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
+    typescript.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
+    pastAHole.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
+    withoutPosition.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
+  }
+
+  @Test
+  void theTypeScriptClientGetsItsBlockMetasInChainOrder() throws Exception {
+    var call = replayOne(TYPESCRIPT);
+    for (long slot : List.of(10L, 12L, 13L, 11L)) {
+      rig.receive(TestBlock.of(slot, slot - 1).shreds());
+    }
+    assertEquals(
+        List.of(10L, 11L, 12L, 13L),
+        call.until(each -> each.getBlockMeta().getSlot() == 13).stream()
+            .filter(SubscribeUpdate::hasBlockMeta)
+            .map(each -> each.getBlockMeta().getSlot())
+            .toList());
+  }
+
+  @Test
+  void aParentChangeIsSentInTheFormThatEachClientNeeds() throws Exception {
+    var typescript = replayOne(TYPESCRIPT);
+    var plain = rig.subscribe(all());
+    var entries = SubscribeRequestFilterEntry.newBuilder().setIncludeUpdateParent(true);
+    var withNotice = rig.subscribe(all().putEntry("e", entries.build()));
+    var deshred = rig.deshred();
+    rig.receive(TestBlock.of(10, 8, TestBlock.transfers(1), TestBlock.transfers(2)).shreds());
+
+    var updates = typescript.until(status(10, SLOT_CREATED_BANK));
+    assertEquals("10/0 D10", trace(updates));
+    assertEquals(List.of(), updates.getLast().getFiltersList());
+    assertEquals("10/0 D10 10/0", trace(plain.until(status(10, SLOT_PROCESSED))));
+    assertEquals("10/0", trace(withNotice.until(SubscribeUpdate::hasEntryUpdateParent)));
+    assertEquals("10/0", trace(withNotice.until(status(10, SLOT_PROCESSED))));
+    deshred.until(each -> each.hasDeshredUpdateParent());
+    assertFalse(deshred.until(each -> each.hasSlot()).getLast().getSlot().hasDeadError());
+  }
+
+  private void finalizeBlocks(long firstSlot, long lastSlot) {
+    for (long slot = firstSlot; slot <= lastSlot; slot++) {
+      rig.receiveAndFinalize(TestBlock.of(slot, slot - 1));
+    }
+  }
+
+  private StreamRig.Call<SubscribeUpdate> replayOne(String name) throws IOException {
+    return replay(name).values().iterator().next();
+  }
+
+  /// Sends the recorded requests whose names match, and returns their calls by name.
+  private Map<String, StreamRig.Call<SubscribeUpdate>> replay(String regex) throws IOException {
+    Map<String, StreamRig.Call<SubscribeUpdate>> calls = new LinkedHashMap<>();
+    long subscribersBefore = rig.metric("subscribers");
+    for (RecordedRequest recorded : RecordedRequest.readAll()) {
+      if (recorded.name().matches(regex)) {
+        calls.put(recorded.name(), send(recorded));
+      }
+    }
+    await(() -> rig.metric("subscribers") == subscribersBefore + calls.size());
+    return calls;
+  }
+
+  private StreamRig.Call<SubscribeUpdate> send(RecordedRequest recorded) {
+    var call =
+        new StreamRig.Call<SubscribeUpdate>(new LinkedBlockingQueue<>(), new CompletableFuture<>());
+    ManagedChannel channel =
+        channelByUserAgent.computeIfAbsent(
+            recorded.userAgent(),
+            userAgent ->
+                NettyChannelBuilder.forAddress(rig.address())
+                    .usePlaintext()
+                    .userAgent(userAgent)
+                    .build());
+    GeyserGrpc.newStub(channel)
+        .subscribe(
+            new StreamObserver<>() {
+              @Override
+              public void onNext(SubscribeUpdate update) {
+                call.updates().add(update);
+              }
+
+              @Override
+              public void onError(Throwable error) {
+                call.finalStatus().complete(Status.fromThrowable(error));
+              }
+
+              @Override
+              public void onCompleted() {
+                call.finalStatus().complete(Status.OK);
+              }
+            })
+        .onNext(recorded.request());
+    return call;
+  }
+}
