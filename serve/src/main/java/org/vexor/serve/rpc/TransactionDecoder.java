@@ -110,7 +110,7 @@ public final class TransactionDecoder {
     if (refusal == TransactionRefusal.DUPLICATE_ACCOUNT) {
       throw new RpcParams.Invalid(message(JSON.textNode("AccountLoadedTwice")));
     }
-    if (refusal == TransactionRefusal.CONFIG_MASK) {
+    if (refusal == TransactionRefusal.CONFIG_MASK && !view.hasKnownConfigMask()) {
       // A later version of Agave may know more bits.
       throw new RpcParams.Unrecognized("failed to deserialize " + TYPE + ": " + refusal);
     }

@@ -65,10 +65,7 @@ final class TransactionSanitizer {
     if (view.accountCount() > TransactionView.V1_MAX_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
     }
-    int mask = view.configMask();
-    int fee = mask & 0b11; // the priority fee is a u64, so it needs both words or neither
-    boolean known = (mask & ~TransactionView.V1_KNOWN_CONFIG) == 0 && (fee == 0 || fee == 0b11);
-    return known ? TransactionRefusal.NONE : TransactionRefusal.CONFIG_MASK;
+    return view.hasKnownConfigMask() ? TransactionRefusal.NONE : TransactionRefusal.CONFIG_MASK;
   }
 
   private static TransactionRefusal checkIndexes(TransactionView view, int accounts) {

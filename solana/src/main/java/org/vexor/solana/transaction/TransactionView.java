@@ -198,6 +198,13 @@ public final class TransactionView {
     return TransactionSanitizer.check(this);
   }
 
+  /// Returns whether version 1's configuration mask has only known bits, and both or neither of
+  /// those of the 64-bit priority fee.
+  public boolean hasKnownConfigMask() {
+    int fee = configMask() & 0b11;
+    return (configMask() & ~V1_KNOWN_CONFIG) == 0 && (fee == 0 || fee == 0b11);
+  }
+
   /// Returns whether each signature is valid for the account with the same index. Returns false if
   /// there are no signatures, or if their number differs from the header's or exceeds the number of
   /// accounts.
