@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.serve.rpc.SignatureSubscriptions.Watch;
+import org.vexor.serve.rpc.SubscriptionSource.StaleResponseException;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.RpcException;
 
@@ -87,17 +88,27 @@ final class SignaturePoller {
     }
     Runnable cancelDeadline = scheduler.schedule(MAX_DELAY, this::onRoundLate);
     boolean isTimely = true;
+    Optional<IOException> stale = Optional.empty();
     try {
       for (int from = 0; from < due.size(); from += SignatureSubscriptions.MAX_PER_CALL) {
         int to = Math.min(due.size(), from + SignatureSubscriptions.MAX_PER_CALL);
         List<Watch> batch = due.subList(from, to);
-        List<Optional<TransactionStatus>> statuses = fetch(batch, false);
+        List<Optional<TransactionStatus>> statuses;
+        try {
+          statuses = fetch(batch, false);
+        } catch (StaleResponseException e) {
+          stale = Optional.of(e); // the later batches may have statuses too
+          continue;
+        }
         synchronized (lock) {
           isTimely &= !isLate;
           for (int i = 0; i < batch.size(); i++) {
             batch.get(i).onPolled(statuses.get(i), !isLate);
           }
         }
+      }
+      if (stale.isPresent()) {
+        throw stale.get();
       }
     } catch (IOException e) {
       synchronized (lock) {
@@ -169,6 +180,13 @@ final class SignaturePoller {
     Runnable cancelDeadline = scheduler.schedule(MAX_DELAY, this::onLate);
     try {
       return source.currentStatuses(signatures, searchesHistory);
+    } catch (StaleResponseException e) {
+      synchronized (lock) {
+        for (int i = 0; i < batch.size(); i++) {
+          batch.get(i).onStatus(e.statuses().get(i));
+        }
+      }
+      throw e;
     } finally {
       cancelDeadline.run();
     }

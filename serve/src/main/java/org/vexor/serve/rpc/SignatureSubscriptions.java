@@ -2,12 +2,14 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.vexor.serve.rpc.PubSubClient.Subscription;
 import org.vexor.serve.rpc.SubscriptionParams.SignatureParams;
 import org.vexor.solana.Signature;
@@ -34,8 +36,8 @@ final class SignatureSubscriptions {
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
 
-  /// Whether the latest poll did not cover all subscriptions within its deadline.
-  private boolean isPollIncomplete;
+  /// Whether the latest poll missed its deadline.
+  private boolean isPollLate;
 
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
     this.feed = feed;
@@ -77,16 +79,25 @@ final class SignatureSubscriptions {
     }
   }
 
+  /// Returns the subscriptions that depend on polls, and as many others as fit in the last call.
   List<Watch> nextToPoll() {
-    int limit = watches.stream().allMatch(watch -> watch.isForwarded) ? MAX_PER_CALL : MAX_PER_POLL;
-    List<Watch> next = watches.stream().limit(limit).toList();
-    next.forEach(watches::addLast);
+    boolean isResponsive = isResponsive();
+    Predicate<Watch> isCovered = watch -> isResponsive && watch.isForwarded;
+    List<Watch> next =
+        new ArrayList<>(watches.stream().filter(isCovered.negate()).limit(MAX_PER_POLL).toList());
+    int calls = Math.max(1, Math.ceilDiv(next.size(), MAX_PER_CALL));
+    watches.stream().filter(isCovered).limit(calls * MAX_PER_CALL - next.size()).forEach(next::add);
+    watches.forEach(watch -> watch.isSkipped = true);
+    for (Watch watch : next) {
+      watch.isSkipped = false;
+      watches.addLast(watch);
+    }
     return next;
   }
 
   /// Reports that the requests of a poll have ended, or have passed their common deadline.
   void onRoundEnded(boolean isTimely) {
-    isPollIncomplete = !isTimely || watches.size() > MAX_PER_POLL;
+    isPollLate = !isTimely;
   }
 
   void onPollFailed() {
@@ -110,13 +121,18 @@ final class SignatureSubscriptions {
 
   /// Whether a transaction may have been confirmed without its subscriber being notified.
   boolean isBehind() {
-    boolean isResponsive = feed.filter(UpstreamFeed::isResponsive).isPresent();
+    boolean isResponsive = isResponsive();
     return watches.stream()
         .anyMatch(
             watch ->
                 watch.hasGap
                     || watch.searchesLeft > 0
-                    || ((watch.hasMissedPoll || isPollIncomplete) && !isResponsive));
+                    || ((watch.hasMissedPoll || watch.isSkipped || isPollLate)
+                        && (!isResponsive || watch.isRefused)));
+  }
+
+  private boolean isResponsive() {
+    return feed.filter(UpstreamFeed::isResponsive).isPresent();
   }
 
   private static ObjectNode withContext(long slot) {
@@ -136,6 +152,9 @@ final class SignatureSubscriptions {
     private boolean isRefused;
     private boolean hasMissedPoll;
     private int searchesLeft;
+
+    /// Whether the latest poll had no room for the subscription.
+    private boolean isSkipped;
 
     /// Whether a poll was missed while the upstream node lacked the subscription. Only a poll
     /// closes the gap, because that node notifies a new subscription no earlier than its next
@@ -173,7 +192,7 @@ final class SignatureSubscriptions {
       onStatus(status);
     }
 
-    private void onStatus(Optional<TransactionStatus> status) {
+    void onStatus(Optional<TransactionStatus> status) {
       if (status.isPresent() && status.get().commitment().compareTo(params.commitment()) >= 0) {
         ObjectNode result = withContext(status.get().slot());
         ErrorJson.put(result.putObject("value"), status.get().error());

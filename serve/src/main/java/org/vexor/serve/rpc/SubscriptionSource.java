@@ -22,6 +22,21 @@ public interface SubscriptionSource {
     String redact(String text);
   }
 
+  /// The response of an RPC node that is far behind. Its statuses hold, but an absent one says
+  /// nothing.
+  final class StaleResponseException extends IOException {
+    private final transient List<Optional<TransactionStatus>> statuses;
+
+    public StaleResponseException(long lagSlots, List<Optional<TransactionStatus>> statuses) {
+      super("the RPC node that responded is " + lagSlots + " slots behind");
+      this.statuses = statuses;
+    }
+
+    public List<Optional<TransactionStatus>> statuses() {
+      return statuses;
+    }
+  }
+
   /// The WebSocket over which subscriptions are forwarded; the source reports its events to the
   /// [Subscribers]. A source without one calls [Subscribers#onSlot].
   default Optional<Upstream> upstream() {

@@ -15,7 +15,6 @@ import java.util.Queue;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.solana.Signature;
-import org.vexor.solana.rpc.RpcException;
 
 /// The subscription logic on one thread, with a manual clock, in-memory clients and a [StubPubSub]
 /// as the upstream node. Messages cross the upstream connection only in [#flush]. JSON is written
@@ -33,7 +32,7 @@ final class PubSubFixture implements SubscriptionSource, SubscriptionSource.Upst
   final List<String> polls = new ArrayList<>();
 
   /// The errors of the next polls.
-  final Queue<RpcException> pollFailures = new ArrayDeque<>();
+  final Queue<IOException> pollFailures = new ArrayDeque<>();
 
   final Queue<String> toUpstream = new ArrayDeque<>();
   final List<String> disconnects = new ArrayList<>();

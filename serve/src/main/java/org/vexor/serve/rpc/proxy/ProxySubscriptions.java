@@ -96,7 +96,7 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
 
   /// Returns the statuses of a response.
   ///
-  /// @throws IOException if it has none and comes from an RPC node that is far behind `clusterSlot`
+  /// @throws IOException if it comes from an RPC node that is far behind `clusterSlot`
   static List<Optional<TransactionStatus>> requireCurrent(
       ClusterRpc.Statuses response, Optional<SlotEstimate> clusterSlot) throws IOException {
     long lagSlots =
@@ -104,12 +104,14 @@ final class ProxySubscriptions implements SubscriptionSource, AutoCloseable {
             .filter(estimate -> estimate.basis() != SlotEstimate.Basis.COASTING)
             .map(estimate -> estimate.slot() - response.slot())
             .orElse(0L);
-    if (lagSlots > MAX_LAG_SLOTS && response.each().stream().allMatch(Optional::isEmpty)) {
-      throw new IOException("the RPC node that responded is " + lagSlots + " slots behind");
+    List<Optional<TransactionStatus>> statuses =
+        response.each().stream()
+            .map(status -> status.map(ProxySubscriptions::toTransactionStatus))
+            .toList();
+    if (lagSlots > MAX_LAG_SLOTS) {
+      throw new StaleResponseException(lagSlots, statuses);
     }
-    return response.each().stream()
-        .map(status -> status.map(ProxySubscriptions::toTransactionStatus))
-        .toList();
+    return statuses;
   }
 
   private static TransactionStatus toTransactionStatus(SignatureStatus status) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.vexor.serve.rpc.SubscriptionSource.StaleResponseException;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.leader.SlotEstimate;
@@ -44,10 +45,14 @@ final class ProxySubscriptionsTest {
   }
 
   @Test
-  void aStatusCountsDespiteTheLag() throws IOException {
+  void aStatusDoesNotMakeTheRestOfAStaleResponseCurrent() {
     var status = new SignatureStatus(990, Optional.empty(), "confirmed", 1);
-    var response = new ClusterRpc.Statuses(1_000, List.of(Optional.of(status)));
-    var statuses = ProxySubscriptions.requireCurrent(response, clusterAt(2_000, Basis.SHREDS));
+    var response = new ClusterRpc.Statuses(1_000, List.of(Optional.of(status), Optional.empty()));
+    var statuses =
+        assertThrows(
+                StaleResponseException.class,
+                () -> ProxySubscriptions.requireCurrent(response, clusterAt(2_000, Basis.SHREDS)))
+            .statuses();
     assertEquals(990, statuses.getFirst().orElseThrow().slot());
   }
 }

@@ -1,0 +1,76 @@
+package org.vexor.serve.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.serve.rpc.PubSubFixture.signature;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.serve.rpc.SubscriptionSource.StaleResponseException;
+
+/// Tests polls of more subscriptions than fit in one call.
+final class SignaturePollerTest {
+  private static final int COUNT = 2 * SignatureSubscriptions.MAX_PER_CALL;
+
+  private final PubSubFixture proxy = PubSubFixture.connected();
+  private final PubSubFixture.Client wallet = proxy.client();
+
+  private void subscribeAll(boolean isRefused) {
+    for (int i = 0; i < COUNT; i++) {
+      String params = "['%s']".formatted(signature(i));
+      if (isRefused) {
+        wallet.start("signatureSubscribe", params);
+        proxy.respond("'error':{'code':-32603,'message':'too many subscriptions'}");
+      } else {
+        wallet.subscribe("signatureSubscribe", params);
+      }
+    }
+    var _ = wallet.take();
+  }
+
+  @Test
+  void aSilentWebSocketLeavesNoSubscriptionUnpolled() {
+    subscribeAll(false);
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("256"), proxy.polls);
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+
+    proxy.isSilent = true;
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("256", "256", "256"), proxy.polls);
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void pongsDoNotExcuseASlowPollOfRefusedSubscriptions() {
+    subscribeAll(true);
+    List<Boolean> isGuarding = new ArrayList<>();
+    proxy.duringPoll =
+        () -> {
+          proxy.advance(Duration.ofMillis(1_500));
+          isGuarding.add(proxy.subscribers.mayOweConfirmation());
+        };
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of(false, true), isGuarding);
+  }
+
+  @Test
+  void aStaleResponseDeliversItsStatusesAndCountsAsMissed() {
+    subscribeAll(true);
+    List<Optional<TransactionStatus>> statuses =
+        new ArrayList<>(Collections.nCopies(SignatureSubscriptions.MAX_PER_CALL, Optional.empty()));
+    statuses.set(
+        0, Optional.of(new TransactionStatus(5, Commitment.FINALIZED, 0, Optional.empty())));
+    proxy.duringPoll = () -> proxy.pollFailures.add(new StaleResponseException(1_000, statuses));
+
+    proxy.subscribers.pollSignatures();
+    assertEquals(2, wallet.take().size());
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+  }
+}
