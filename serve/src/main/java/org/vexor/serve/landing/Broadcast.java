@@ -2,7 +2,7 @@ package org.vexor.serve.landing;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.packet.EngineOptions;
@@ -51,6 +52,9 @@ public final class Broadcast implements AutoCloseable {
   private static final int SLOTS_BACK = 1;
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
+
+  /// How far the cluster may be ahead of the newest known slot.
+  private static final int MARGIN_SLOTS = 2;
 
   /// How far the range is extended to reach a leader that the filter allows: about the lifetime of
   /// a blockhash, within the slots in which [#tracker] finds shared addresses.
@@ -238,7 +242,11 @@ public final class Broadcast implements AutoCloseable {
   /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
   public List<TpuTarget> targets() {
     var _ = tracker.plan(System.nanoTime()); // refreshes the shared addresses
-    List<TpuTarget> leaderTargets = resolveTargets(nextLeaders());
+    long newestSlot = newestSlot();
+    List<TpuTarget> leaderTargets =
+        leaders.isEmpty() || newestSlot < 0
+            ? List.of()
+            : resolveTargets(nextLeaders(newestSlot, this::scheduledLeader, filter));
     if (!leaderTargets.isEmpty()) {
       return leaderTargets;
     }
@@ -255,23 +263,21 @@ public final class Broadcast implements AutoCloseable {
     return link.tpuNodes().size();
   }
 
-  private List<Pubkey> nextLeaders() {
-    long newestKnownSlot = newestSlot();
-    List<Pubkey> leaderKeys = new ArrayList<>();
-    if (leaders.isEmpty() || newestKnownSlot < 0) {
-      return leaderKeys;
+  /// Returns the distinct leaders around `newestSlot`, up to one that is allowed and whose window
+  /// cannot be over yet.
+  static List<Pubkey> nextLeaders(
+      long newestSlot, LongFunction<Optional<Pubkey>> schedule, LeaderFilter filter) {
+    Set<Pubkey> leaderKeys = new LinkedHashSet<>();
+    boolean hasUpcomingLeader = false;
+    for (long slot = Math.max(0, newestSlot - SLOTS_BACK);
+        slot <= newestSlot + (hasUpcomingLeader ? SLOTS_AHEAD : MAX_SLOTS_AHEAD);
+        slot++) {
+      Optional<Pubkey> leader = schedule.apply(slot);
+      leader.ifPresent(leaderKeys::add);
+      hasUpcomingLeader |=
+          slot >= newestSlot + MARGIN_SLOTS && leader.map(filter::allows).orElse(true);
     }
-    long lastSlot = newestKnownSlot + SLOTS_AHEAD;
-    for (long slot = Math.max(0, newestKnownSlot - SLOTS_BACK); slot <= lastSlot; slot++) {
-      scheduledLeader(slot).filter(key -> !leaderKeys.contains(key)).ifPresent(leaderKeys::add);
-      if (slot == lastSlot
-          && slot < newestKnownSlot + MAX_SLOTS_AHEAD
-          && !leaderKeys.isEmpty()
-          && leaderKeys.stream().noneMatch(filter::allows)) {
-        lastSlot += Epochs.LEADER_WINDOW_SLOTS;
-      }
-    }
-    return leaderKeys;
+    return List.copyOf(leaderKeys);
   }
 
   /// Returns the first `maxTargets` of `nodes` that can and may be sent to.

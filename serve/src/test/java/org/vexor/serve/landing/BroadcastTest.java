@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -15,6 +17,24 @@ import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.send.TpuTarget;
 
 final class BroadcastTest {
+  @Test
+  void anAllowedLeaderWhoseWindowMayBeOverIsNotTheOnlyTarget() {
+    List<Pubkey> windows = Stream.generate(() -> Keypair.generate().publicKey()).limit(80).toList();
+    List<Pubkey> allowed = List.of(windows.get(96 / 4), windows.get(116 / 4));
+    LongFunction<List<Pubkey>> targetsAt =
+        newestSlot ->
+            Broadcast.nextLeaders(
+                    newestSlot, slot -> Optional.of(windows.get((int) slot / 4)), allowed::contains)
+                .stream()
+                .filter(allowed::contains)
+                .toList();
+
+    assertEquals(allowed.subList(0, 1), targetsAt.apply(97));
+    assertEquals(allowed, targetsAt.apply(98));
+    assertEquals(allowed, targetsAt.apply(100));
+    assertEquals(allowed.subList(1, 2), targetsAt.apply(101));
+  }
+
   @Test
   void skipsANodeWithTheAddressOfAnExcludedVoter() {
     Pubkey excluded = Keypair.generate().publicKey();
