@@ -40,6 +40,7 @@ public final class RpcFollower implements LeaderContacts {
   private boolean started;
   private long lastSlot = -1;
   private long lastAdvanceNs;
+  private long lastComparisonNs;
   private volatile long lastSlotNotificationNs;
   private volatile boolean hasSlotNotification;
   private boolean isSlotDurationRequested;
@@ -86,6 +87,7 @@ public final class RpcFollower implements LeaderContacts {
       started = true;
       nextSlotPollNs = nowNs;
       nextContactsPollNs = nowNs;
+      lastComparisonNs = nowNs;
     }
     if (nowNs - nextSlotPollNs < 0) {
       return 0;
@@ -138,10 +140,18 @@ public final class RpcFollower implements LeaderContacts {
   }
 
   /// Fetches the slot. While it stands still, the other RPC nodes are asked too, because only the
-  /// preferred one may be stuck.
+  /// preferred one may be stuck. That is repeated until a demoted node has recovered.
   private long pollSlot(long nowNs) throws RpcException {
     boolean isStuck = lastSlot >= 0 && nowNs - lastAdvanceNs > STUCK_NS;
-    long slot = isStuck ? rpc.pollSlot(lastSlot + 1) : rpc.slot();
+    boolean isRecheckDue =
+        nowNs - lastComparisonNs > STUCK_NS && !rpc.client().troubles().isEmpty();
+    long slot;
+    if (isStuck || (lastSlot >= 0 && isRecheckDue)) {
+      lastComparisonNs = nowNs;
+      slot = rpc.pollSlot(lastSlot + 1);
+    } else {
+      slot = rpc.slot();
+    }
     if (slot != lastSlot) {
       lastSlot = slot;
       lastAdvanceNs = nowNs;

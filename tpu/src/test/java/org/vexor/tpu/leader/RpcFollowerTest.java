@@ -78,7 +78,7 @@ final class RpcFollowerTest {
   }
 
   @Test
-  void leavesAnRpcNodeThatIsStuck() throws IOException {
+  void leavesAnRpcNodeThatIsStuckUntilItHasCaughtUp() throws IOException {
     String leader = Pubkey.ZERO.toString();
     try (var stuck = new StubRpc(leader);
         var healthy = new StubRpc(leader);
@@ -95,6 +95,15 @@ final class RpcFollowerTest {
         follower.doWork(() -> nowNs);
       }
       assertEquals(1_100, clock.estimate(nowNs).orElseThrow().slot());
+      assertEquals(1, both.troubles().size());
+
+      for (int slot = 1_101; slot <= 1_120; slot++) {
+        stuck.slot(slot);
+        healthy.slot(slot);
+        nowNs += SlotClock.DEFAULT_SLOT_NS;
+        follower.doWork(() -> nowNs);
+      }
+      assertEquals(List.of(), both.troubles());
     }
   }
 
