@@ -184,7 +184,7 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private CompletableFuture<TransactionOutcome> submit(Signature signature, byte[] transaction) {
-    if (landing.history().find(signature).filter(ClusterSender::isFinished).isEmpty()) {
+    if (landing.history().find(signature).filter(ClusterSender::isConfirmed).isEmpty()) {
       Submission _ = landing.submit(signature, transaction, estimateLastValidSlot());
     }
     return landing.outcome(signature);
@@ -199,13 +199,12 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// Returns whether a transaction is confirmed or has expired. One that was refused, or whose
-  /// outcome is unknown, is not finished and may be submitted again.
-  private static boolean isFinished(TransactionStory story) {
-    return switch (story.outcome()) {
-      case TransactionOutcome.Rejected _, TransactionOutcome.Unknown _ -> false;
-      default -> true;
-    };
+  /// Any other transaction may be submitted again, even if it has expired: that may have been other
+  /// bytes with the same first signature.
+  private static boolean isConfirmed(TransactionStory story) {
+    TransactionOutcome outcome = story.outcome();
+    return outcome instanceof TransactionOutcome.Succeeded
+        || outcome instanceof TransactionOutcome.Failed;
   }
 
   /// The RPC client, for blockhashes, balances and other queries.

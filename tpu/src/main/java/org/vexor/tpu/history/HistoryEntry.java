@@ -167,8 +167,8 @@ final class HistoryEntry {
   }
 
   /// Returns whether sending stopped with an unknown outcome ([Stage#ENDED]).
-  boolean hasUnknownOutcome() {
-    return stage == Stage.ENDED;
+  boolean hasEndedWithoutBlock() {
+    return stage == Stage.ENDED || stage == Stage.EXPIRED;
   }
 
   boolean isRefused() {

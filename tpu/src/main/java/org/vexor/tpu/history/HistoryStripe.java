@@ -39,8 +39,8 @@ final class HistoryStripe {
     return true;
   }
 
-  synchronized void removeIfOutcomeUnknown(Signature signature) {
-    entries.computeIfPresent(signature, (_, entry) -> entry.hasUnknownOutcome() ? null : entry);
+  synchronized void removeIfEnded(Signature signature) {
+    entries.computeIfPresent(signature, (_, entry) -> entry.hasEndedWithoutBlock() ? null : entry);
   }
 
   /// Applies `action` to the entry of `signature` while holding the stripe's lock.

@@ -78,9 +78,11 @@ public final class TransactionHistory implements SendListener {
     return addEntry(signature, Stage.ACCEPTED, Step.ACCEPTED, "");
   }
 
-  /// Removes the entry of a transaction in [Stage#ENDED], so that a new submission starts afresh.
+  /// Removes the entry of a transaction in [Stage#ENDED] or [Stage#EXPIRED], so that a new
+  /// submission starts afresh. What expired may have been other bytes with the same first
+  /// signature.
   public void forgetIfEnded(Signature signature) {
-    stripe(signature).removeIfOutcomeUnknown(signature);
+    stripe(signature).removeIfEnded(signature);
   }
 
   /// Records that a transaction was refused before it was submitted, instead of being passed to

@@ -3,6 +3,7 @@ package org.vexor.tpu.landing;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.Sighting;
@@ -52,6 +53,10 @@ final class Lifecycle {
   boolean isInvalidDuplicate(SendRequest request) {
     return history.find(request.signature()).filter(story -> !story.stage().isOver()).isPresent()
         && !PooledTransaction.hasValidSignatures(request.transaction());
+  }
+
+  boolean wasIncluded(Signature signature) {
+    return history.find(signature).flatMap(TransactionStory::seen).isPresent();
   }
 
   /// Sends a transaction that the pool will track.
@@ -121,9 +126,12 @@ final class Lifecycle {
     return true;
   }
 
-  /// Gives a tracked transaction the bytes and retries of `request`, and sends it if `isSending`.
+  /// Gives the sender the bytes of `entry` and the retries of `request`, and sends if `isSending`.
   void resubmit(PooledTransaction entry, SendRequest request, boolean isSending) {
-    boolean _ = sender.replace(request);
+    boolean _ =
+        sender.replace(
+            SendRequest.of(entry.signature, entry.bytes, SendRequest.NO_LIMIT)
+                .withRetries(request.retries()));
     setSending(entry, isSending);
     // Send explicitly, because resuming sends nothing if no retry is left.
     boolean _ = sender.again(entry.signature);

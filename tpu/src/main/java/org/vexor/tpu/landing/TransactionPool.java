@@ -99,7 +99,9 @@ final class TransactionPool {
     if (lifecycle.isInvalidDuplicate(request)) {
       return Submission.DUPLICATE;
     }
-    if (entries.size() >= capacity) {
+    // Without an RPC node, the block of a transaction that has left the pool is settled.
+    if (entries.size() >= capacity
+        || (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature))) {
       return lifecycle.sendOnce(request);
     }
     Submission submission = lifecycle.begin(request);
@@ -126,17 +128,7 @@ final class TransactionPool {
       entry.isPaused = previous.isPaused;
     }
     entry.onSubmitted(request, estimate.slot(), nowNs);
-    lifecycle.resubmit(entry, withBytes(request, entry.bytes), shouldSend(entry, nowNs));
-  }
-
-  private static SendRequest withBytes(SendRequest request, byte[] bytes) {
-    return new SendRequest(
-        request.signature(),
-        bytes,
-        request.lastValidSlot(),
-        request.priority(),
-        request.targets(),
-        request.retries());
+    lifecycle.resubmit(entry, request, shouldSend(entry, nowNs));
   }
 
   private boolean shouldSend(PooledTransaction entry, long nowNs) {

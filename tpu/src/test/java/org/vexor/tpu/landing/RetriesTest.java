@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.transaction.MessageBuilder;
@@ -216,6 +218,23 @@ final class RetriesTest extends SendTransactionFixture {
     assertFalse(first.isDone(), "the forged blockhash must not expire it");
     service.close();
     assertTrue(first.isDone());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void validBytesDoNotInheritTheExpiryOfInvalidOnes(boolean isPoolFull) {
+    Transaction valid = signedTransfer();
+    Signature signature = valid.signatures().getFirst();
+    isBlockhashValid = _ -> false;
+    submit(SendRequest.of(signature, newRequest().transaction(), SendRequest.NO_LIMIT));
+    advanceSlots(60);
+    assertEquals(Stage.EXPIRED, story(signature).stage());
+    Stream.generate(() -> submit(newRequest())).limit(isPoolFull ? POOL_SIZE : 0).forEach(_ -> {});
+
+    submit(SendRequest.of(signature, valid.toByteArray(), SendRequest.NO_LIMIT));
+    assertEquals(Stage.QUEUED, story(signature).stage());
+    service.close();
+    assertInstanceOf(Unknown.class, outcome(signature));
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 import org.vexor.tpu.leader.FanOut;
+import org.vexor.tpu.send.SendRequest;
 
 /// Tests a service that has only the received blocks as evidence.
 final class WithoutRpcTest extends SendTransactionFixture {
@@ -36,6 +37,20 @@ final class WithoutRpcTest extends SendTransactionFixture {
     assertInstanceOf(Unknown.class, outcome(signature));
     assertEquals(List.of(), requestedMethods);
     assertThrows(RpcException.class, () -> service.statuses(List.of(signature), false));
+  }
+
+  @Test
+  void aResubmissionDoesNotForgetASettledBlock() {
+    SendRequest request = newRequest();
+    Signature signature = submit(request);
+    long includingSlot = slot;
+    service.onBlock(slot, slot - 1, List.of(signature));
+    advanceBlocks(8);
+    var _ = service.submit(request);
+    advanceBlocks(260);
+    assertEquals(includingSlot, story(signature).seen().orElseThrow().slot());
+    assertEquals(List.of(), story(signature).dropped());
+    assertEquals(Map.of(EndReason.INCLUDED, 1L, EndReason.SENT_ONCE, 1L), endings());
   }
 
   @Test
