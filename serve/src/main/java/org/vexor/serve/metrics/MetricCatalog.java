@@ -244,7 +244,7 @@ public final class MetricCatalog {
                   counter("unknown_formats", "Blocks and block markers of an unknown format"),
                   gauge("lag_slots", "Slots by which the slowest subscriber lags"),
                   gauge("queued_bytes", "Bytes queued for subscribers"),
-                  gauge("queue_memory_bytes", "Memory of all queues"),
+                  gauge("queue_memory_bytes", "Memory of all queues and replayed blocks"),
                   counter("compression_skipped", "Messages sent uncompressed to save time"),
                   counter("disconnects_REASON", "Subscriptions that the node ended"),
                   counter("dropped", "Shreds dropped at a full queue"),

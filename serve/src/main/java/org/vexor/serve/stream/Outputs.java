@@ -58,7 +58,8 @@ final class Outputs implements ComponentSource {
   ///   order
   /// @param sse the event loop of the server-sent events port
   /// @param replay reads the ledger for subscribers that replay past blocks or have fallen behind
-  /// @param refill reads blocks back from the ledger when the live stream has dropped shreds
+  /// @param refill reads the ledger's indexes, and blocks of which the live stream has dropped
+  ///   shreds
   record Threads(Executor stream, Executor sse, Executor replay, Executor refill) {}
 
   /// How long the status stays degraded after shreds were dropped.
@@ -82,12 +83,20 @@ final class Outputs implements ComponentSource {
   /// Creates the outputs that `config` enables.
   ///
   /// @param broker the NATS connection; present if `config` enables NATS
-  /// @throws IOException if the token file is invalid
+  /// @throws IOException if the token file is invalid or the ledger is unreadable
   Outputs(StreamConfig config, Inputs inputs, Threads threads, Optional<Broker> broker)
       throws IOException {
     access = new AccessControl(config.tokens(), config.limits());
     Optional<StoredBlocks> stored =
-        inputs.ledger().map(ledger -> new StoredBlocks(ledger, threads.replay(), threads.refill()));
+        inputs.ledger().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new StoredBlocks(
+                    inputs.ledger().get(),
+                    config.buffers().blockBytes(),
+                    threads.stream(),
+                    threads.replay(),
+                    threads.refill()));
     history =
         new History(
             stored,
@@ -101,7 +110,8 @@ final class Outputs implements ComponentSource {
             access,
             config.grpc().map(GrpcConfig::maxRequestBytes).orElse(0),
             config.buffers().callBytes(),
-            config.buffers().totalBytes());
+            config.buffers().totalBytes(),
+            stored.isPresent() ? stored.get()::usedBytes : () -> 0);
     // Outputs receive each event in the order of their creation, so the most latency-sensitive one
     // is created first.
     shredstream = config.grpc().map(_ -> new ShredstreamFeed(history));

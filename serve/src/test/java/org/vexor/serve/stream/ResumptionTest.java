@@ -275,6 +275,30 @@ final class ResumptionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aChangeOfCommitmentSkipsNoBlock(boolean isToFinalized) throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call = GeyserGrpc.newBlockingV2Stub(rig.client.channel()).subscribe();
+      var request = all().setPing(SubscribeRequestPing.getDefaultInstance());
+      call.write(request.setCommitmentValue(isToFinalized ? 0 : 2).build());
+      while (!call.read().hasPong()) {}
+      rig.receiveAndFinalize(TestBlock.of(10, 9));
+      while (!status(10, SLOT_FINALIZED).test(call.read())) {}
+      var live = rig.subscribe(all());
+      rig.receive(TestBlock.of(11, 10).shreds());
+      live.until(status(11, SLOT_PROCESSED));
+      call.write(request.setCommitmentValue(isToFinalized ? 2 : 0).build());
+      while (!call.read().hasPong()) {}
+      rig.finalized(TestBlock.of(11, 10).chainEntry());
+      List<SubscribeUpdate> updates = new ArrayList<>();
+      do {
+        updates.add(call.read());
+      } while (!status(11, SLOT_FINALIZED).test(updates.getLast()));
+      assertEquals("11/0 11/1 F11", trace(updates));
+    }
+  }
+
   @Test
   void aClusterResetEndsCallsThatWaitOnTheOldChain() throws Exception {
     storeInLedger(TestBlock.of(500, 9)); // records slot 10 as skipped

@@ -48,7 +48,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
   ///
   /// @param voided batches that come first and are retracted by an `UpdateParent` marker; empty for
   ///   a block without that marker
-  static TestBlock of(
+  public static TestBlock of(
       long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
     List<byte[]> shreds = new ArrayList<>();
     ShredSink sink = dataShredsTo(shreds);
@@ -118,7 +118,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
   }
 
   /// One batch for each amount, with a single transfer of that amount to `key(amount)`.
-  static List<List<Transaction>> transfers(long... amounts) {
+  public static List<List<Transaction>> transfers(long... amounts) {
     return Arrays.stream(amounts)
         .mapToObj(
             amount ->

@@ -38,6 +38,12 @@ public final class EntryStream implements ShredSink, BlockListener {
     /// Starts to read a block as [StoredEntries#shreds] does, without blocking. The stream pauses
     /// until the future completes. After a failure, it must complete normally with an empty list.
     CompletableFuture<List<byte[]>> block(long slot);
+
+    /// Like [#block(long)], for a block whose ID is known. An implementation should yield no other
+    /// block of the slot; the default does not check this.
+    default CompletableFuture<List<byte[]>> block(BlockRef block) {
+      return block(block.slot());
+    }
   }
 
   /// The size of the ring, which holds about two seconds of mainnet data shreds.

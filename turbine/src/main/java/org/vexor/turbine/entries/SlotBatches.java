@@ -148,6 +148,11 @@ final class SlotBatches {
     closeIfComplete();
   }
 
+  /// Returns the block's ID; empty before [#finished], and for a block without an ID.
+  Optional<Hash> blockId() {
+    return blockId;
+  }
+
   boolean isEndKnown() {
     return lastIndex != UNKNOWN;
   }

@@ -22,17 +22,26 @@ import org.vexor.turbine.store.StoreContent;
 public final class StoredEntries {
   private StoredEntries() {}
 
-  /// Calls [EntryListener#started], and then passes all batches of a stored block to the listener,
-  /// in order.
+  /// Reads a block and passes it to the listener, as [#emit] does.
   ///
   /// @return false, without calling the listener, if shreds are missing or belong to different
   ///   blocks
+  /// @deprecated It takes no block ID. Use [StoreContent#readBlock] and [#emit].
+  @Deprecated(since = "0.3.0")
   public static boolean read(StoreContent store, long slot, EntryListener listener)
       throws IOException {
     List<byte[]> shreds = shreds(store, slot);
-    if (shreds.isEmpty()) {
-      return false;
+    if (!shreds.isEmpty()) {
+      emit(slot, shreds, listener);
     }
+    return !shreds.isEmpty();
+  }
+
+  /// Calls [EntryListener#started], and then passes all batches of a block to the listener, in
+  /// order.
+  ///
+  /// @param shreds all data shreds of the block, in index order
+  public static void emit(long slot, List<byte[]> shreds, EntryListener listener) {
     var view = new ShredView();
     var _ = view.parse(shreds.getLast(), 0, shreds.getLast().length);
     listener.started(slot, view.parentSlot());
@@ -43,7 +52,6 @@ public final class StoredEntries {
       var _ = view.parse(shred, 0, shred.length);
       batches.add(view, deshredder, reader);
     }
-    return true;
   }
 
   /// Returns the data shreds of a block in index order, or an empty list if some are missing or

@@ -106,6 +106,7 @@ final class StreamedSlots {
     if (slot != null && slot.hasDrops && slot.isEndKnown()) {
       read(
           slotNumber,
+          slot.blockId(),
           shreds -> {
             addAll(shreds);
             update(slotNumber, incomplete -> incomplete.closeAsGap(ChainEntry.Reason.OVERLOADED));
@@ -113,8 +114,11 @@ final class StreamedSlots {
     }
   }
 
-  private void read(long slotNumber, Consumer<List<byte[]>> action) {
-    CompletableFuture<List<byte[]>> shreds = store.orElseThrow().block(slotNumber);
+  private void read(long slotNumber, Optional<Hash> blockId, Consumer<List<byte[]>> action) {
+    CompletableFuture<List<byte[]>> shreds =
+        blockId.isPresent()
+            ? store.orElseThrow().block(new BlockRef(slotNumber, blockId.get()))
+            : store.orElseThrow().block(slotNumber);
     refill = new Refill(shreds, action);
     var _ = shreds.whenComplete((_, _) -> onRefilled.run());
   }
@@ -198,7 +202,7 @@ final class StreamedSlots {
         if (isDelivered(block) || isReportedAsGap(last) || store.isEmpty()) {
           reportFinalizedOrGap(block);
         } else {
-          read(last, shreds -> deliverStored(block, shreds));
+          read(last, Optional.of(block.id()), shreds -> deliverStored(block, shreds));
         }
       }
     }

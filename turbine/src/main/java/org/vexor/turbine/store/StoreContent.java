@@ -252,7 +252,10 @@ public final class StoreContent {
   /// Returns the data shreds of exactly this block in index order, whatever else is stored for its
   /// slot. Returns empty if any of them is absent or corrupt.
   public Optional<List<byte[]>> readBlock(BlockRef block) throws IOException {
-    return IdentifiedBlock.find(block, readAll(block.slot())).map(IdentifiedBlock::shreds);
+    List<byte[]> shreds = readAll(block.slot());
+    return IdentifiedBlock.find(block, shreds)
+        .map(IdentifiedBlock::shreds)
+        .or(() -> IdentifiedBlock.findTower(block, shreds));
   }
 
   /// Returns the current shreds of a slot, without duplicates: those of its finalized block if that

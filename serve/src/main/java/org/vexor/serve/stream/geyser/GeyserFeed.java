@@ -130,15 +130,14 @@ final class GeyserFeed extends SubscriberFeed {
       Runnable applyFilters = prepareFilters(newFilters);
       return () -> {
         applyFilters.run();
-        // Start the subscription, or reposition it if the request has a `from_slot` or switches
-        // between live and finalized blocks. A `from_slot` in a later request with a ping is
-        // ignored, because clients repeat their whole request in each ping.
-        if (subscribers.add(this)
-            || (request.hasFromSlot() && !request.hasPing())
-            || finalizedOnly != isFinalizedOnly) {
+        // A `from_slot` in a later request with a ping is ignored, because clients repeat their
+        // whole request in each ping.
+        if (subscribers.add(this) || (request.hasFromSlot() && !request.hasPing())) {
           seek(
               request.hasFromSlot() ? OptionalLong.of(request.getFromSlot()) : OptionalLong.empty(),
               finalizedOnly);
+        } else if (finalizedOnly != isFinalizedOnly) {
+          changeCommitment(finalizedOnly);
         }
         pongIfPinged(request);
       };
@@ -155,6 +154,18 @@ final class GeyserFeed extends SubscriberFeed {
         feed.start(this, fromSlot, finalizedOnly);
       } else {
         feed.start(this);
+      }
+    }
+
+    /// Switches between live and finalized blocks without skipping a block. Finalized blocks are
+    /// sent whole, from the first slot for which the client has no final status yet.
+    private void changeCommitment(boolean finalizedOnly) {
+      if (finalizedOnly) {
+        seek(OptionalLong.of(Math.min(feed.firstUnsettledSlot(this), firstDeferredSlot())), true);
+      } else {
+        isFinalizedOnly = false;
+        isGapless = false;
+        feed.includeUnfinalized(this);
       }
     }
 

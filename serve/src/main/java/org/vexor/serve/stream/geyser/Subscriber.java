@@ -161,6 +161,11 @@ class Subscriber {
     return !deferred.isEmpty();
   }
 
+  /// The lowest slot with a deferred transaction; `Long.MAX_VALUE` if there is none.
+  final long firstDeferredSlot() {
+    return deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
+  }
+
   /// Runs an action once no transaction of `slot` or an earlier slot is deferred. This is needed
   /// because a client that receives a block's meta or status update assumes that it has all
   /// transactions of the block. Deferred transactions of later slots do not delay the action, since
@@ -172,7 +177,7 @@ class Subscriber {
 
   /// Runs the held actions that no longer wait for a deferred transaction.
   final void runHeldActions() {
-    long firstDeferredSlot = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
+    long firstDeferredSlot = firstDeferredSlot();
     for (int remaining = heldActions.size(); remaining > 0; remaining--) {
       HeldAction held = heldActions.remove();
       if (held.slot() < firstDeferredSlot) {

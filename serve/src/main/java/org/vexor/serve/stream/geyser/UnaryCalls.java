@@ -8,6 +8,7 @@ import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -120,7 +121,13 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   public void subscribeReplayInfo(
       SubscribeReplayInfoRequest request, StreamObserver<SubscribeReplayInfoResponse> observer) {
     var response = SubscribeReplayInfoResponse.newBuilder();
-    history.firstSlot().ifPresent(response::setFirstAvailable);
+    try {
+      history.firstSlot().ifPresent(response::setFirstAvailable);
+    } catch (IOException e) {
+      observer.onError(
+          Status.UNAVAILABLE.withDescription("cannot read the ledger: " + e).asRuntimeException());
+      return;
+    }
     respond(observer, response.build());
   }
 

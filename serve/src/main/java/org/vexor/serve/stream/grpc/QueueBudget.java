@@ -2,6 +2,7 @@ package org.vexor.serve.stream.grpc;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /// Limits the memory of all [Outbox] queues together. While they use more than half of the limit, a
 /// queue has room only when it is nearly empty. While they exceed the limit, [StreamingCalls] ends
@@ -17,8 +18,13 @@ final class QueueBudget {
   private final long maxBytesPerCall;
   private final long maxBytes;
   private final AtomicLong usedBytes = new AtomicLong();
+  private final LongSupplier blockBytes;
 
-  QueueBudget(long maxBytesPerCall, long maxBytes) {
+  /// Creates a budget.
+  ///
+  /// @param blockBytes supplies the size of the blocks that replaying calls hold, which count too
+  QueueBudget(long maxBytesPerCall, long maxBytes, LongSupplier blockBytes) {
+    this.blockBytes = blockBytes;
     this.maxBytesPerCall = maxBytesPerCall;
     this.maxBytes = maxBytes;
   }
@@ -49,14 +55,14 @@ final class QueueBudget {
   /// Whether a queue that holds `queuedBytes` has room for more messages.
   boolean hasRoom(long queuedBytes) {
     return queuedBytes < maxBytesPerCall
-        && (queuedBytes <= maxBytes / NEARLY_EMPTY_DIVISOR || usedBytes.get() <= maxBytes / 2);
+        && (queuedBytes <= maxBytes / NEARLY_EMPTY_DIVISOR || usedBytes() <= maxBytes / 2);
   }
 
   boolean isExceeded() {
-    return usedBytes.get() > maxBytes;
+    return usedBytes() > maxBytes;
   }
 
   long usedBytes() {
-    return usedBytes.get();
+    return usedBytes.get() + blockBytes.getAsLong();
   }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
@@ -56,15 +57,19 @@ public final class StreamingCalls implements AutoCloseable {
   /// @param streamThread runs tasks on the stream thread
   /// @param callBytes the size of a call's queue at which delivery to that call pauses
   /// @param totalBytes the memory budget of all queues
+  /// @param blockBytes supplies the size of the replayed blocks, which count towards that budget
   public StreamingCalls(
       Executor streamThread,
       AccessControl access,
       int maxRequestBytes,
       long callBytes,
-      long totalBytes) {
+      long totalBytes,
+      LongSupplier blockBytes) {
     shared =
         new Outbox.Shared(
-            new QueueBudget(callBytes, totalBytes), new Compression(), this::enforceBudget);
+            new QueueBudget(callBytes, totalBytes, blockBytes),
+            new Compression(),
+            this::enforceBudget);
     this.maxRequestBytes = maxRequestBytes;
     this.streamThread = streamThread;
     this.access = access;

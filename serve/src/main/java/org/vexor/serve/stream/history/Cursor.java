@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
@@ -43,13 +42,15 @@ final class Cursor<S> {
   private static final int MAX_UNFINALIZED = 16_384;
 
   final Position<S> position;
-  final boolean isFinalizedOnly;
   private final LiveBlocks live;
   private final StoredBlocks stored;
+  private final LedgerReads.Holder reads;
   private final int resetsAtStart;
 
   /// The blockhash, by slot, of each block that was delivered and is not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
+
+  boolean isFinalizedOnly;
 
   /// The lowest slot that is not settled. Negative to start at the beginning of the chain.
   long nextSlot;
@@ -70,8 +71,8 @@ final class Cursor<S> {
   /// The slot at which the search for the next unfinalized block begins.
   private long searchSlot;
 
-  /// The ledger read that is in progress, or whose block has not been delivered yet.
-  private StoredBlocks.@Nullable Load currentLoad;
+  /// Whether `nextSlot` has been compared with the ledger's oldest slot.
+  private boolean isStartChecked;
 
   Cursor(
       Position<S> position,
@@ -83,6 +84,7 @@ final class Cursor<S> {
     this.isFinalizedOnly = isFinalizedOnly;
     this.live = live;
     this.stored = stored;
+    reads = Objects.requireNonNull(position.reads);
     nextSlot = firstSlot;
     resetsAtStart = stored.resets();
   }
@@ -93,16 +95,29 @@ final class Cursor<S> {
     return resetsAtStart != stored.resets();
   }
 
-  /// Determines the next step.
+  /// Continues with unfinalized blocks once the finalized chain is exhausted.
+  void includeUnfinalized() {
+    isFinalizedOnly = false;
+  }
+
+  /// Determines the next step, without blocking: it is `Wait` during a read of the ledger.
   ///
   /// @throws CompletionException if the ledger cannot be read
   Step next() {
-    if (currentLoad != null && !currentLoad.result().isDone()) {
-      return WAIT;
-    }
-    ChainEntry entry = stored.ledger().finality().from(nextSlot).orElse(null);
+    ChainEntry entry = stored.ledger().finality().last().orElse(null);
     if (entry == null) {
+      return nextWithoutChain();
+    }
+    if (entry.lastSlot() < nextSlot) {
       return isFinalizedOnly ? WAIT : nextUnfinalized(Long.MAX_VALUE);
+    }
+    // A consumer that keeps up needs only the newest entry, which takes no read.
+    if (entry.firstSlot() != nextSlot) {
+      var read = reads.entry(nextSlot);
+      entry = read.isDone() ? read.join().orElse(null) : null;
+      if (entry == null) {
+        return WAIT;
+      }
     }
     if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
       // The recorded chain starts after `nextSlot`: the earlier slots were purged, or were stored
@@ -121,17 +136,40 @@ final class Cursor<S> {
     };
   }
 
-  private Step nextFinalized(BlockRef ref) {
-    StreamBlock block = live.complete().get(ref.slot());
-    if (block == null || !block.hasId(ref.id())) {
-      var result = load(ref.slot());
-      if (!result.isDone()) {
+  /// Determines the next step while the ledger has no finalized chain.
+  private Step nextWithoutChain() {
+    if (nextSlot < 0) {
+      if (isFinalizedOnly || live.complete().isEmpty()) {
         return WAIT;
       }
-      block = result.join().orElse(null);
+      nextSlot = live.complete().firstKey(); // where the chain is likely to begin
+    } else if (!isStartChecked) {
+      var oldest = reads.nextStoredSlot(0);
+      if (!oldest.isDone()) {
+        return WAIT;
+      }
+      isStartChecked = true;
+      long oldestSlot = oldest.join().orElse(0);
+      if (nextSlot < oldestSlot) {
+        return notStored(nextSlot, oldestSlot - 1, false);
+      }
+    }
+    return isFinalizedOnly ? WAIT : nextUnfinalized(Long.MAX_VALUE);
+  }
+
+  private Step nextFinalized(BlockRef ref) {
+    StreamBlock block = live.complete().get(ref.slot());
+    if (block != null && block.hasId(ref.id())) {
+      reads.hold(block);
+    } else {
+      var read = reads.block(ref.slot(), Optional.of(ref.id()));
+      if (!read.isDone() || read.join().isRepairing()) {
+        return WAIT;
+      }
+      block = read.join().block();
     }
     return block == null
-        ? notStored(ref.slot(), ref.slot(), stored.ledger().isBeingRepaired(ref.slot()))
+        ? notStored(ref.slot(), ref.slot(), false)
         : deliverOrMissing(block, Optional.of(ref.id()));
   }
 
@@ -151,19 +189,31 @@ final class Cursor<S> {
   ///   cursor; otherwise `Long.MAX_VALUE`
   private Step nextUnfinalized(long chainStartSlot) {
     boolean isPastRecordedChain = chainStartSlot == Long.MAX_VALUE;
-    for (long slot = ceilingSlot(Math.max(nextSlot, searchSlot));
-        slot < chainStartSlot;
-        slot = ceilingSlot(slot + 1)) {
+    for (long slot = Math.max(nextSlot, searchSlot); slot < chainStartSlot; slot++) {
       if (delivered.containsKey(slot) || live.open().containsKey(slot)) {
         continue;
       }
       StreamBlock block = live.complete().get(slot);
-      if (block == null) {
-        var result = load(slot);
-        if (!result.isDone()) {
+      if (block != null) {
+        reads.hold(block);
+      } else {
+        var storedSlot = reads.nextStoredSlot(slot);
+        if (!storedSlot.isDone()) {
           return WAIT;
         }
-        block = result.join().orElse(null);
+        long candidateSlot =
+            Math.min(
+                storedSlot.join().orElse(Long.MAX_VALUE),
+                Objects.requireNonNullElse(live.complete().ceilingKey(slot), Long.MAX_VALUE));
+        if (candidateSlot > slot) {
+          slot = candidateSlot - 1;
+          continue;
+        }
+        var read = reads.block(slot, Optional.empty());
+        if (!read.isDone()) {
+          return WAIT;
+        }
+        block = read.join().block();
       }
       if (block != null && isParentSettledOrDelivered(block)) {
         return deliverOrMissing(block, Optional.empty());
@@ -177,25 +227,6 @@ final class Cursor<S> {
       return missingUpTo(chainStartSlot - 1, false);
     }
     return canSwitchToLive() ? new Step.Live() : WAIT;
-  }
-
-  /// Reads a slot's block from the ledger; the result is empty if the block is absent or
-  /// incomplete. A read that is already known to be empty does not replace `currentLoad`.
-  private CompletableFuture<Optional<StreamBlock>> load(long slot) {
-    StoredBlocks.Load newLoad = stored.load(slot, currentLoad);
-    if (newLoad.result().state() != java.util.concurrent.Future.State.SUCCESS
-        || newLoad.result().join().isPresent()) {
-      currentLoad = newLoad;
-    }
-    return newLoad.result();
-  }
-
-  /// The lowest slot at or above `slot` that has a block in the ledger or a complete block in
-  /// memory; `Long.MAX_VALUE` if there is none.
-  private long ceilingSlot(long slot) {
-    return Math.min(
-        stored.ledger().ceilingSlot(slot).orElse(Long.MAX_VALUE),
-        Objects.requireNonNullElse(live.complete().ceilingKey(slot), Long.MAX_VALUE));
   }
 
   /// Whether the block can be delivered now, because its parent is settled or was delivered.
@@ -265,6 +296,6 @@ final class Cursor<S> {
   private void clearWait() {
     waitedTicks = 0;
     isWaiting = false;
-    currentLoad = null;
+    reads.releaseAllButBlock();
   }
 }

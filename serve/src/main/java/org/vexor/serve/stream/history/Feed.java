@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,31 +50,70 @@ public final class Feed<S> {
 
   /// Starts a consumer at the next live event.
   public void start(S consumer) {
-    Position<S> position = add(consumer);
+    long finalizedSlot = history.finalizedSlot();
+    Position<S> position =
+        add(consumer, new Coverage(finalizedSlot < 0 ? -1 : finalizedSlot + 1, false));
     position.sequence = log.end();
     position.joinedSlot = history.live().newestSlot();
   }
 
-  /// Starts a consumer that replays blocks from the ledger. The node must have a ledger.
+  /// Starts or repositions a consumer, which receives data or a gap from exactly `fromSlot`.
+  /// Without a ledger, only the unfinalized blocks in memory can be replayed.
   ///
   /// @param fromSlot the first slot to deliver; empty for the slot after the last finalized one,
   ///   and negative for the start of the finalized chain
-  /// @param isFinalizedOnly true to deliver only finalized blocks; false to continue with
-  ///   unfinalized blocks and then live events
+  /// @param isFinalizedOnly true to deliver only finalized blocks, which requires a ledger; false
+  ///   to continue with unfinalized blocks and then live events
   public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
-    replays.orElseThrow().start(add(consumer), fromSlot, isFinalizedOnly);
+    long firstSlot = fromSlot.orElseGet(history::chainEnd);
+    Position<S> position = add(consumer, new Coverage(firstSlot, true));
+    if (replays.isPresent() || isFinalizedOnly) {
+      replays.orElseThrow().start(position, firstSlot, isFinalizedOnly);
+      return;
+    }
+    position.replayFromMemory(history.live(), firstSlot);
+    switchToLive(position, position.firstLiveSlot);
   }
 
-  private Position<S> add(S consumer) {
+  /// Continues a consumer with the open blocks and the live events, from `firstSlot` on.
+  void switchToLive(Position<S> position, long firstSlot) {
+    position.queueBlocks(history.live(), history.live().open().tailMap(firstSlot).values());
+    position.firstLiveSlot = firstSlot;
+    position.sequence = log.end();
+    wake();
+  }
+
+  /// Lets a consumer of finalized blocks continue, from its exact position, with unfinalized blocks
+  /// and then live events.
+  public void includeUnfinalized(S consumer) {
+    replays.ifPresent(activeReplays -> activeReplays.includeUnfinalized(consumer));
+  }
+
+  /// The slot after the last finalized block or in-order gap that the consumer has received, or the
+  /// slot at which it started. Negative if the consumer is absent, or started before the finalized
+  /// chain did.
+  public long firstUnsettledSlot(S consumer) {
+    Position<S> position = positions.get(consumer);
+    return position == null ? -1 : position.coverage.firstUnsettledSlot();
+  }
+
+  private Position<S> add(S consumer, Coverage coverage) {
     stop(consumer);
-    var position = new Position<>(consumer);
+    var position =
+        new Position<>(
+            consumer,
+            coverage,
+            history.stored().map(stored -> stored.consumerReads.new Holder()).orElse(null));
     positions.put(consumer, position);
     return position;
   }
 
   /// Removes a consumer, if it is present.
   public void stop(S consumer) {
-    positions.remove(consumer);
+    Position<S> position = positions.remove(consumer);
+    if (position != null && position.reads != null) {
+      position.reads.releaseAll();
+    }
     replays.ifPresent(activeReplays -> activeReplays.stop(consumer));
   }
 
@@ -114,8 +154,11 @@ public final class Feed<S> {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
           position.advance(event);
+        } else if (position.queueGapBefore(event)) {
+          wake();
         } else if (output.hasRoom(position.consumer)) {
           position.advance(event);
+          position.coverage.record(event);
           recipients.add(position.consumer);
         }
       }
@@ -166,6 +209,7 @@ public final class Feed<S> {
       }
       if (event != null) {
         advance(position, next);
+        position.coverage.record(event);
         recipients.add(position.consumer);
         positions.putLast(position.consumer, position);
       }
@@ -187,33 +231,36 @@ public final class Feed<S> {
       return null;
     }
     position.stalledTicks = 0;
-    return next;
+    return next != null && position.queueGapBefore(next) ? position.peek(log) : next;
   }
 
   private void advance(Position<S> position, StreamEvent event) {
     position.advance(event);
     if (position.sequence == Position.REPLAYING && position.backlog.isEmpty()) {
+      position.releaseBlock();
       replays.ifPresent(Replays::wake);
     }
   }
 
   /// Reads an evicted batch back from a recent block in memory or from the ledger. Returns null
-  /// while the ledger is still reading or storing the block. Also returns null if the batch cannot
-  /// be read back, after skipping the batch, queuing a gap in its place, or removing the consumer.
+  /// while the ledger is still reading, storing or repairing the block. Also returns null if the
+  /// batch cannot be read back, after skipping the batch, queuing a gap in its place, or removing
+  /// the consumer.
   private @Nullable StreamEvent restore(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     Optional<byte[]> bytes = history.live().find(slot).flatMap(block -> block.contents(evicted));
-    if (bytes.isEmpty() && history.stored().isPresent()) {
-      StoredBlocks.Load load = history.stored().get().load(slot, position.load);
-      position.load = load;
-      if (!load.result().isDone()) {
+    boolean isRepairing = false;
+    if (bytes.isEmpty() && position.reads != null) {
+      var read = position.reads.block(slot, Optional.empty());
+      if (!read.isDone()) {
         return null;
       }
-      if (load.result().isCompletedExceptionally()) {
-        fail(position, "cannot read the ledger: " + load.result().exceptionNow());
+      if (read.isCompletedExceptionally()) {
+        failRead(position, read.exceptionNow());
         return null;
       }
-      bytes = load.result().join().flatMap(block -> block.contents(evicted));
+      bytes = Optional.ofNullable(read.join().block()).flatMap(block -> block.contents(evicted));
+      isRepairing = read.join().isRepairing();
     }
     position.awaitsLedger = false;
     if (bytes.isPresent()) {
@@ -224,6 +271,8 @@ public final class Feed<S> {
       stop(position.consumer);
     } else if (position.isRetractedLater(evicted.header(), log)) {
       skipRetracted(position, evicted);
+    } else if (isRepairing) {
+      position.ledgerWaitTicks = 0;
     } else if (history.stored().isPresent() && position.ledgerWaitTicks < StoredBlocks.LAG_TICKS) {
       position.awaitsLedger = true;
     } else {
@@ -265,19 +314,34 @@ public final class Feed<S> {
     output.failed(position.consumer, reason);
   }
 
+  /// Removes a consumer whose read of the ledger has failed. This is never a gap, because the
+  /// blocks may be intact.
+  void failRead(Position<S> position, Throwable failure) {
+    fail(
+        position,
+        "cannot read the ledger: " + Objects.requireNonNullElse(failure.getCause(), failure));
+  }
+
   /// Advances the timeouts by one tick, and retries the deliveries that are waiting.
   void tick() {
+    boolean isShortOfMemory =
+        history.stored().filter(stored -> stored.consumerReads.isShortOfMemory()).isPresent();
     for (Position<S> position : List.copyOf(positions.values())) {
+      if (position.reads != null) {
+        position.reads.refresh(position.awaitsLedger);
+      }
       position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
       if (position.peek(log) == null) {
-        position.load = null;
+        if (position.sequence != Position.REPLAYING || isShortOfMemory) {
+          position.releaseBlock();
+        }
       } else if (history.stored().isEmpty()
           && position.sequence < log.firstInMemory()
           && output.overrun(position.consumer)) {
         stop(position.consumer);
       } else if (output.hasRoom(position.consumer)) {
         wake();
-      } else if (++position.stalledTicks == RELEASE_TICKS) {
+      } else if (++position.stalledTicks % RELEASE_TICKS == 0 || isShortOfMemory) {
         position.releaseMemory();
       }
     }

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.history;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
 
 /// The event history from which all stream outputs read. It keeps the recent live events in an
 /// in-memory log, and provides older blocks from the ledger. Unless noted, it is confined to the
@@ -60,6 +62,9 @@ public final class History {
     if (event instanceof StreamEvent.Gap(var gap, boolean isInOrder) && !isInOrder) {
       gaps.add(gap);
     }
+    if (event instanceof StreamEvent.Completed) {
+      stored.ifPresent(blocks -> blocks.consumerReads.invalidate(event.slot()));
+    }
     log.append(event);
     for (Feed<?> feed : feeds) {
       feed.onAppended(event);
@@ -107,9 +112,12 @@ public final class History {
     return gaps;
   }
 
-  /// The sequence number of the next live event.
-  long nextSequence() {
-    return log.end();
+  /// The slot after the finalized chain that the ledger has recorded; negative if there is none.
+  long chainEnd() {
+    return stored
+        .flatMap(blocks -> blocks.ledger().finality().last())
+        .map(last -> last.lastSlot() + 1)
+        .orElse(-1L);
   }
 
   Executor streamThread() {
@@ -127,26 +135,18 @@ public final class History {
 
   /// The last slot of the finalized chain; negative if it is unknown. Thread-safe.
   public long finalizedSlot() {
-    return live.finalizedSlot() >= 0
-        ? live.finalizedSlot()
-        : stored
-            .flatMap(blocks -> blocks.ledger().finality().last())
-            .map(ChainEntry::lastSlot)
-            .orElse(-1L);
+    return live.finalizedSlot() >= 0 ? live.finalizedSlot() : Math.max(-1, chainEnd() - 1);
   }
 
   /// The first slot of the finalized chain in the ledger or, if no chain is recorded, the first
-  /// stored slot. Empty if there is no ledger or the ledger is empty. Thread-safe.
-  public OptionalLong firstSlot() {
-    return stored
-        .map(StoredBlocks::ledger)
-        .map(
-            ledger ->
-                ledger
-                    .finality()
-                    .from(0)
-                    .map(first -> OptionalLong.of(first.firstSlot()))
-                    .orElseGet(() -> ledger.ceilingSlot(0)))
-        .orElse(OptionalLong.empty());
+  /// stored slot. Empty if there is no ledger or the ledger is empty. Thread-safe; it may block on
+  /// the disk, so do not call it on the stream thread.
+  public OptionalLong firstSlot() throws IOException {
+    if (stored.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    StoreContent ledger = stored.get().ledger();
+    Optional<ChainEntry> first = ledger.finality().read(0);
+    return first.isPresent() ? OptionalLong.of(first.get().firstSlot()) : ledger.lowestSlotFrom(0);
   }
 }

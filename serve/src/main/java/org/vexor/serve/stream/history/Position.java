@@ -1,7 +1,9 @@
 package org.vexor.serve.stream.history;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -19,6 +21,7 @@ final class Position<S> {
   private static final int MAX_SET_SIZE = 4_096;
 
   final S consumer;
+  final Coverage coverage;
 
   /// The events to deliver before those of the live log: the events of replayed blocks, gaps and
   /// retractions.
@@ -27,7 +30,8 @@ final class Position<S> {
   /// The sequence number of the consumer's next event in the live log.
   long sequence = REPLAYING;
 
-  /// Live events of slots below this one are skipped, because those slots were already replayed.
+  /// Live events of slots below this one are skipped, because those slots were replayed or reported
+  /// as a gap, or precede the slot that the consumer named.
   long firstLiveSlot;
 
   /// The slot at which the consumer's stream begins; gaps that end before it do not affect the
@@ -35,9 +39,8 @@ final class Position<S> {
   /// replay), and is lowered if the consumer then reaches a block of a lower slot.
   long joinedSlot;
 
-  /// The ledger read of the block that holds the consumer's next batch, if that batch was evicted
-  /// from memory.
-  StoredBlocks.@Nullable Load load;
+  /// The consumer's reads of the ledger, and the block that it holds. Null without a ledger.
+  final LedgerReads.@Nullable Holder reads;
 
   /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) for which the consumer has had no
   /// room for events.
@@ -56,8 +59,27 @@ final class Position<S> {
   /// The bank IDs (block versions) whose `Completed` event is withheld; see [#withholdCompletion].
   private final NavigableSet<Long> incompleteBankIds = new TreeSet<>();
 
-  Position(S consumer) {
+  Position(S consumer, Coverage coverage, LedgerReads.@Nullable Holder reads) {
+    this.reads = reads;
     this.consumer = consumer;
+    this.coverage = coverage;
+  }
+
+  /// Queues what a node without a ledger has from `firstSlot` on, except the open blocks: the
+  /// newest run of consecutive unfinalized blocks, after a gap for the slots before that run. Sets
+  /// `firstLiveSlot` to the slot after the gap.
+  void replayFromMemory(LiveBlocks live, long firstSlot) {
+    long lastMissingSlot = Math.max(live.newestSlot(), live.finalizedSlot());
+    while (lastMissingSlot > live.finalizedSlot() && live.find(lastMissingSlot).isPresent()) {
+      lastMissingSlot--;
+    }
+    Optional.ofNullable(coverage.gapUpTo(lastMissingSlot)).ifPresent(backlog::add);
+    firstLiveSlot = Math.max(firstSlot, lastMissingSlot + 1);
+    queueBlocks(live, live.complete().tailMap(firstLiveSlot).values());
+  }
+
+  void queueBlocks(LiveBlocks live, Collection<StreamBlock> blocks) {
+    blocks.forEach(block -> backlog.addAll(live.events(block)));
   }
 
   void skipSlot(long slot) {
@@ -76,12 +98,18 @@ final class Position<S> {
     }
   }
 
-  /// Drops the ledger read and the contents of the batches in the backlog, to free memory. They are
+  /// Drops the held block and the contents of the batches in the backlog, to free memory. They are
   /// read back when needed.
   void releaseMemory() {
-    load = null;
+    releaseBlock();
     for (int remaining = backlog.size(); remaining > 0; remaining--) {
       backlog.add(StreamEvent.Evicted.of(backlog.remove()));
+    }
+  }
+
+  void releaseBlock() {
+    if (reads != null) {
+      reads.releaseBlock();
     }
   }
 
@@ -105,6 +133,15 @@ final class Position<S> {
   /// The next event; null if no event is available.
   @Nullable StreamEvent peek(EventLog log) {
     return backlog.isEmpty() && sequence < log.end() ? log.get(sequence) : backlog.peek();
+  }
+
+  /// Queues the gap that must precede `event`, the next event, if there is one; see [Coverage].
+  boolean queueGapBefore(StreamEvent event) {
+    StreamEvent.Gap gap = coverage.gapBefore(event);
+    if (gap != null) {
+      backlog.addFirst(gap);
+    }
+    return gap != null;
   }
 
   /// Moves past the next event, which the caller passes as `event`.

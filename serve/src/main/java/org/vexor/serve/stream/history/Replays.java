@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,13 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
-import org.vexor.turbine.store.StoreContent;
 
 /// Replays stored blocks to the consumers of one [Feed]. Each replaying consumer has a [Cursor],
 /// which selects one block at a time for the consumer's backlog. Consumers at the same block share
@@ -23,7 +20,7 @@ final class Replays<S> {
   private static final int TABLE_TIMEOUT_TICKS =
       LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
-  /// How long to wait for a missing block when the ledger records a finalized chain: five minutes.
+  /// How long to wait for a missing parent when the ledger records a finalized chain: five minutes.
   /// Normally the block or a gap is added to the chain sooner.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
 
@@ -52,20 +49,19 @@ final class Replays<S> {
   }
 
   /// Starts a replay; see [Feed#start(Object, OptionalLong, boolean)] for the parameters.
-  void start(Position<S> position, OptionalLong fromSlot, boolean isFinalizedOnly) {
-    StoreContent ledger = stored.ledger();
-    long firstSlot =
-        fromSlot.orElseGet(
-            () -> ledger.finality().last().map(last -> last.lastSlot() + 1).orElse(-1L));
-    var cursor = new Cursor<>(position, firstSlot, isFinalizedOnly, live, stored);
-    cursors.put(position.consumer, cursor);
-    long oldestStoredSlot = ledger.ceilingSlot(0).orElse(0);
-    if (firstSlot >= 0 && firstSlot < oldestStoredSlot && ledger.finality().last().isEmpty()) {
-      skipGap(
-          cursor,
-          new ChainEntry.Gap(firstSlot, oldestStoredSlot - 1, ChainEntry.Reason.NOT_STORED));
-    }
+  void start(Position<S> position, long firstSlot, boolean isFinalizedOnly) {
+    cursors.put(
+        position.consumer, new Cursor<>(position, firstSlot, isFinalizedOnly, live, stored));
     wake();
+  }
+
+  /// See [Feed#includeUnfinalized].
+  void includeUnfinalized(S consumer) {
+    Cursor<S> cursor = cursors.get(consumer);
+    if (cursor != null) {
+      cursor.includeUnfinalized();
+      wake();
+    }
   }
 
   void stop(S consumer) {
@@ -126,8 +122,8 @@ final class Replays<S> {
           case Cursor.Step.Live _ -> switchToLive(cursor);
           case Cursor.Step.Wait _ -> {}
         }
-      } catch (CompletionException | UncheckedIOException e) {
-        feed.fail(cursor.position, "cannot read the ledger: " + e.getCause());
+      } catch (CompletionException e) {
+        feed.failRead(cursor.position, Objects.requireNonNullElse(e.getCause(), e));
       }
     }
     cursorsByBlock.forEach(this::deliver);
@@ -240,15 +236,8 @@ final class Replays<S> {
   }
 
   private void switchToLive(Cursor<S> cursor) {
-    Position<S> position = cursor.position;
-    stop(position.consumer);
-    live.open()
-        .tailMap(cursor.nextSlot)
-        .values()
-        .forEach(block -> position.backlog.addAll(live.events(block)));
-    position.firstLiveSlot = cursor.nextSlot;
-    position.sequence = history.nextSequence();
-    feed.wake();
+    stop(cursor.position.consumer);
+    feed.switchToLive(cursor.position, cursor.nextSlot);
   }
 
   /// Handles a new live event, which may complete or retract a block in a slot that a cursor has

@@ -1,85 +1,81 @@
 package org.vexor.serve.stream.history;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.entries.EntryStream;
-import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.entries.internal.ChainReader;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// Reads blocks from the ledger on other threads, so that the stream thread does not block. There
-/// are two kinds of read:
+/// The streams' access to the ledger. All reads go through one [ChainReader] and run on other
+/// threads, so that the stream thread does not block. There are two kinds:
 ///
-/// - A *load* reads a block for consumers that replay or have fallen behind. Consumers that need
-///   the same block share one load.
+/// - Consumers that replay or have fallen behind read through [LedgerReads].
 /// - A *refill* reads the shreds of a block after the live stream has dropped some of them.
 public final class StoredBlocks implements EntryStream.Store {
-  /// Identifies the stored contents of a slot at one point in time.
-  ///
-  /// @param shreds the number of stored shreds, which changes with every write
-  /// @param resets the value of [StoredBlocks#resets()] at that time
-  record Version(long slot, int shreds, int resets) {}
-
-  /// A read of one version of a slot. The result is empty if the block is absent or incomplete.
-  record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
-
-  private record Refill(long slot, CompletableFuture<List<byte[]>> shreds) {}
+  private record Refill(
+      long slot, Optional<BlockRef> block, CompletableFuture<List<byte[]>> shreds) {}
 
   /// The number of timer ticks ([Feed#TICK_MS] milliseconds each) that the ledger may take to store
   /// a block that has arrived.
   static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
 
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
-  private static final int MAX_RECENT_LOADS = 16;
-  private static final int MAX_INCOMPLETE_VERSIONS = 4_096;
 
+  final LedgerReads consumerReads;
   private final StoreContent ledger;
+  private final ChainReader reader;
   private volatile long lastSlotAtStart;
   private final AtomicLong chainEndSlot = new AtomicLong(-1);
   private final AtomicInteger resets = new AtomicInteger();
-  private final LinkedHashMap<Version, Load> recentLoads = new LinkedHashMap<>();
-
-  /// The versions that were read and did not hold a complete block, so that they are not read
-  /// again.
-  private final Set<Version> incompleteVersions = ConcurrentHashMap.newKeySet();
-
+  private final AtomicLong clockNs = new AtomicLong();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final AtomicLong reads = new AtomicLong();
-
   private final Executor loadExecutor;
   private final Executor refillExecutor;
 
-  /// A refill whose block was not stored yet, to be retried on the next tick.
+  /// A refill that has not found its block yet, to be retried on the next tick.
   private volatile @Nullable Refill pendingRetry;
 
   /// The number of failed refill attempts since the last successful one. At [#LAG_TICKS], refills
-  /// are no longer retried. The count is shared by all refills, so a ledger that lacks many blocks
-  /// delays the stream only once.
+  /// are no longer retried, since the live stream pauses during a refill. The count is shared by
+  /// all refills, so a ledger that lacks many blocks delays the stream only once.
   private final AtomicInteger refillAttempts = new AtomicInteger();
 
   /// Creates a reader for `ledger`.
   ///
-  /// @param loadExecutor runs loads and scans; each consumer has at most two tasks queued
-  /// @param refillExecutor runs the refills for the live stream, which must not wait behind the
-  ///   loads
-  public StoredBlocks(StoreContent ledger, Executor loadExecutor, Executor refillExecutor) {
+  /// @param maxBytes the memory limit for the blocks that consumers hold
+  /// @param loadExecutor reads blocks for consumers
+  /// @param refillExecutor runs refills and index lookups, which must not wait behind those blocks
+  /// @throws IOException if the ledger is unreadable
+  public StoredBlocks(
+      StoreContent ledger,
+      long maxBytes,
+      Executor streamThread,
+      Executor loadExecutor,
+      Executor refillExecutor)
+      throws IOException {
     this.loadExecutor = loadExecutor;
     this.refillExecutor = refillExecutor;
     this.ledger = ledger;
-    lastSlotAtStart = ledger.lastSlot().orElse(-1);
+    reader = new ChainReader(ledger, clockNs::get);
+    consumerReads =
+        new LedgerReads(
+            reader,
+            new LedgerReads.Threads(loadExecutor, refillExecutor, streamThread),
+            maxBytes,
+            this::notifyListeners);
+    lastSlotAtStart = ledger.highestSlot().orElse(-1);
     onChainAppended();
     ledger.finality().onAppend(this::onChainAppended);
   }
@@ -99,8 +95,8 @@ public final class StoredBlocks implements EntryStream.Store {
     return resets.get();
   }
 
-  /// Adds a listener, which may run on any thread. It runs when a load has finished or an entry has
-  /// been appended to the finalized chain.
+  /// Adds a listener, which may run on any thread. It runs when a consumer's read has finished or
+  /// an entry has been appended to the finalized chain.
   void addListener(Runnable listener) {
     listeners.add(listener);
   }
@@ -109,94 +105,78 @@ public final class StoredBlocks implements EntryStream.Store {
     listeners.forEach(Runnable::run);
   }
 
-  /// Starts reading a slot's block. If the slot is unchanged since `previous` or another recent
-  /// load, that load is returned instead.
-  Load load(long slot, @Nullable Load previous) {
-    var version = new Version(slot, ledger.shreds(slot), resets());
-    if (version.shreds() == 0 || incompleteVersions.contains(version)) {
-      return new Load(version, CompletableFuture.completedFuture(Optional.empty()));
-    }
-    Load load =
-        previous != null && previous.version().equals(version)
-            ? previous
-            : recentLoads.get(version);
-    if (load == null || (!load.equals(previous) && load.result().isCompletedExceptionally())) {
-      load = new Load(version, CompletableFuture.supplyAsync(() -> read(version), loadExecutor));
-      var _ = load.result().whenComplete((_, _) -> notifyListeners());
-      recentLoads.put(version, load);
-      if (recentLoads.size() > MAX_RECENT_LOADS) {
-        recentLoads.pollFirstEntry();
-      }
-    }
-    return load;
-  }
-
-  private Optional<StreamBlock> read(Version version) {
-    try {
-      reads.incrementAndGet();
-      Optional<StreamBlock> block = StreamBlock.read(ledger, version.slot());
-      if (incompleteVersions.size() >= MAX_INCOMPLETE_VERSIONS) {
-        incompleteVersions.clear();
-      }
-      if (block.isEmpty()) {
-        incompleteVersions.add(version);
-      }
-      return block;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// Starts a refill, which yields the shreds of the slot's block, or an empty list if they are not
-  /// available.
   @Override
   public CompletableFuture<List<byte[]>> block(long slot) {
-    var refill = new Refill(slot, new CompletableFuture<>());
+    return refill(new Refill(slot, Optional.empty(), new CompletableFuture<>()));
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> block(BlockRef block) {
+    return refill(new Refill(block.slot(), Optional.of(block), new CompletableFuture<>()));
+  }
+
+  private CompletableFuture<List<byte[]>> refill(Refill refill) {
     refillExecutor.execute(() -> attemptRefill(refill));
     return refill.shreds();
   }
 
   private void attemptRefill(Refill refill) {
-    List<byte[]> shreds = List.of();
+    boolean isLastAttempt = refillAttempts.get() >= LAG_TICKS;
     try {
-      reads.incrementAndGet();
-      shreds = StoredEntries.shreds(ledger, refill.slot());
+      ChainReader.Result result =
+          refill.block().isPresent()
+              ? reader.read(refill.block().get())
+              : reader.read(refill.slot());
+      if (result instanceof ChainReader.Result.Found found) {
+        refillAttempts.set(0);
+        refill.shreds().complete(found.shreds());
+        return;
+      }
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.WARNING, "cannot read slot %d from the ledger: %s".formatted(refill.slot(), e));
-      refillAttempts.set(LAG_TICKS);
+      LOG.log(
+          isLastAttempt ? Level.WARNING : Level.DEBUG,
+          "cannot read slot %d from the ledger: %s".formatted(refill.slot(), e));
     }
-    if (!shreds.isEmpty()) {
-      refillAttempts.set(0);
-    } else if (refillAttempts.get() < LAG_TICKS) {
+    if (isLastAttempt) {
+      refill.shreds().complete(List.of());
+    } else {
       refillAttempts.incrementAndGet();
       pendingRetry = refill;
-      return;
     }
-    refill.shreds().complete(shreds);
   }
 
-  /// Retries the refill that is waiting for the ledger, if any. Call it once per timer tick.
+  /// Advances the timeouts, and retries the refill that is waiting for the ledger, if any. Call it
+  /// once per timer tick.
   void tick() {
+    clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS));
+    consumerReads.tick();
     Refill refill = pendingRetry;
     if (refill != null) {
       pendingRetry = null;
-      refillExecutor.execute(() -> attemptRefill(refill));
+      var _ = refill(refill);
     }
   }
 
   /// Reads the complete blocks of the slots `first` to `last`, inclusive, and passes them to
-  /// `visitor` on the executor that runs loads.
+  /// `visitor` on the executor that reads blocks. It stops at a read error, which a consumer meets
+  /// again when it reaches that block.
   CompletableFuture<Void> scan(long first, long last, Consumer<StreamBlock> visitor) {
     return CompletableFuture.runAsync(
         () -> {
-          for (long slot = first; slot <= last; slot++) {
-            read(new Version(slot, ledger.shreds(slot), resets())).ifPresent(visitor);
+          try {
+            for (long slot = first; slot <= last; slot++) {
+              if (reader.read(slot) instanceof ChainReader.Result.Found found) {
+                StreamBlock.of(found).ifPresent(visitor);
+              }
+            }
+          } catch (IOException e) {
+            LOG.log(Level.DEBUG, "cannot read ahead in the ledger", e);
           }
         },
         loadExecutor);
   }
 
-  /// The ledger, which is thread-safe.
+  /// The ledger, which is thread-safe. On the stream thread, use only queries that do no I/O.
   public StoreContent ledger() {
     return ledger;
   }
@@ -209,6 +189,11 @@ public final class StoredBlocks implements EntryStream.Store {
 
   /// The number of block reads from the ledger. Thread-safe.
   public long reads() {
-    return reads.get();
+    return reader.blockReads();
+  }
+
+  /// The size of the blocks that are in memory for consumers. Thread-safe.
+  public long usedBytes() {
+    return consumerReads.usedBytes();
   }
 }

@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.StoredEntries;
-import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.entries.internal.ChainReader;
 
 /// The entry batches of one block. Batches may arrive out of order; a batch gets its position in
 /// the block, the index of its first entry and transaction, once all earlier batches are present.
@@ -57,40 +56,45 @@ final class StreamBlock {
     this.parent = parent;
   }
 
-  /// Reads a block from the ledger; empty unless it is complete. Thread-safe.
-  static Optional<StreamBlock> read(StoreContent ledger, long slot) throws IOException {
-    var block = new StreamBlock(slot, 0);
-    block.isComplete =
-        StoredEntries.read(
-            ledger,
-            slot,
-            new EntryListener() {
-              @Override
-              public void started(long storedSlot, long parentSlot) {
-                block.parent = parentSlot;
-              }
+  /// Parses a block from the ledger; empty if its leader aborted it. Thread-safe.
+  static Optional<StreamBlock> of(ChainReader.Result.Found stored) {
+    var block = new StreamBlock(stored.slot(), 0);
+    block.markComplete(stored.id(), true);
+    StoredEntries.emit(
+        stored.slot(),
+        stored.shreds(),
+        new EntryListener() {
+          @Override
+          public void started(long storedSlot, long parentSlot) {
+            block.parent = parentSlot;
+          }
 
-              @Override
-              public void entries(
-                  long storedSlot, int firstShred, int lastShred, byte[] bytes, int length) {
-                var _ = block.add(firstShred, lastShred, Arrays.copyOf(bytes, length));
-              }
+          @Override
+          public void entries(
+              long storedSlot, int firstShred, int lastShred, byte[] bytes, int length) {
+            var _ = block.add(firstShred, lastShred, Arrays.copyOf(bytes, length));
+          }
 
-              @Override
-              public void marker(
-                  long storedSlot, int firstShred, int lastShred, BlockComponent component) {
-                block.add(firstShred, lastShred, component);
-              }
+          @Override
+          public void marker(
+              long storedSlot, int firstShred, int lastShred, BlockComponent component) {
+            block.add(firstShred, lastShred, component);
+            if (component instanceof BlockComponent.GivenUp) {
+              block.isComplete = false;
+            } else if (component instanceof UpdateParent) {
+              block.isComplete = true;
+            }
+          }
 
-              @Override
-              public void voided(long storedSlot, int beforeIndex) {}
+          @Override
+          public void voided(long storedSlot, int beforeIndex) {}
 
-              @Override
-              public void finished(long storedSlot, Optional<Hash> blockId) {}
+          @Override
+          public void finished(long storedSlot, Optional<Hash> blockId) {}
 
-              @Override
-              public void abandoned(long storedSlot) {}
-            });
+          @Override
+          public void abandoned(long storedSlot) {}
+        });
     return block.isComplete ? Optional.of(block) : Optional.empty();
   }
 

@@ -78,7 +78,8 @@ public sealed interface StreamEvent {
 
   /// The block is complete: all its batches have been emitted.
   ///
-  /// @param id the block ID; empty for a block read from the ledger, and under Tower consensus
+  /// @param id the block ID; empty for an unfinalized block read from the ledger, and under Tower
+  ///   consensus
   /// @param batches the number of entry batches
   /// @param entries the number of entries
   /// @param transactions the number of transactions

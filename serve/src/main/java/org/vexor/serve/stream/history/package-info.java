@@ -4,7 +4,7 @@
 /// ones from the ledger. A [Feed] keeps the position of each consumer of an [Output]. A consumer
 /// receives every event from its position on, or a gap or an error in place of what is missing.
 /// Unless noted, the classes are confined to the stream thread, the single thread that delivers all
-/// events. Blocks are read from the ledger on other threads.
+/// events. [StoredBlocks] reads the ledger on other threads.
 @NullMarked
 package org.vexor.serve.stream.history;
 

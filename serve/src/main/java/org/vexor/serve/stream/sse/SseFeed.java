@@ -13,7 +13,6 @@ import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
-import org.vexor.turbine.store.ChainEntry;
 
 /// Delivers stream events to the connections of the server-sent events port. Confined to the stream
 /// thread, which produces the events, except where noted. The events are formatted and written on
@@ -48,27 +47,16 @@ public final class SseFeed implements Output<SseConnection> {
   }
 
   /// Starts delivery to a connection: from `fromSlot` if it is present, and otherwise with the next
-  /// live event. Without a ledger, delivery always starts live, and the slots from `fromSlot` to
-  /// the newest slot are reported as a gap. Thread-safe.
+  /// live event. Thread-safe.
   void subscribe(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
           connections.add(connection);
           connection.flushResponseHeader();
 
-          if (fromSlot.isPresent() && history.stored().isPresent()) {
-            feed.start(connection, OptionalLong.of(fromSlot.get()), false);
-            return;
-          }
-          feed.start(connection);
-          fromSlot
-              .map(
-                  firstSlot ->
-                      new ChainEntry.Gap(
-                          firstSlot,
-                          Math.max(firstSlot, history.newestSlot()),
-                          ChainEntry.Reason.NOT_STORED))
-              .ifPresent(gap -> deliver(List.of(connection), new StreamEvent.Gap(gap, true)));
+          fromSlot.ifPresentOrElse(
+              slot -> feed.start(connection, OptionalLong.of(slot), false),
+              () -> feed.start(connection));
         });
   }
 

@@ -43,7 +43,7 @@ final class BackPressureTest {
 
   @Test
   void aNearlyEmptyQueueHasRoomWhileOtherQueuesUseMostOfTheBudget() {
-    var budget = new QueueBudget(/* maxBytesPerCall= */ 64 << 10, /* maxBytes= */ 1 << 20);
+    var budget = new QueueBudget(/* maxBytesPerCall= */ 64 << 10, /* maxBytes= */ 1 << 20, () -> 0);
     assertTrue(budget.hasRoom(32 << 10));
     assertFalse(budget.hasRoom(64 << 10));
     budget.add(List.of(new Encoded(new byte[0], new Encoded.Body(new byte[900 << 10]))));

@@ -27,7 +27,7 @@ import org.vexor.serve.stream.access.StreamLimits;
 
 /// Tests how [Outbox] queues messages, applies the memory budget and ends a call.
 final class OutboxTest {
-  private final QueueBudget budget = new QueueBudget(1 << 20, 1 << 20);
+  private final QueueBudget budget = new QueueBudget(1 << 20, 1 << 20, () -> 0);
 
   /// What the outboxes passed to the transport: messages and final status codes, in order.
   private final List<Object> sent = new ArrayList<>();

@@ -59,6 +59,16 @@ public record IdentifiedBlock(
         .findAny();
   }
 
+  /// Returns the data shreds of a block under Tower consensus, whose ID is the Merkle root of its
+  /// last FEC set, if `shreds` contain all of it.
+  public static Optional<List<byte[]>> findTower(BlockRef block, Collection<byte[]> shreds) {
+    Map<Hash, FecSet> sets = groupByRoot(shreds);
+    return Optional.ofNullable(sets.get(block.id()))
+        .filter(last -> last.endsSlot)
+        .flatMap(last -> chainEndingIn(last, sets))
+        .map(chain -> chain.stream().flatMap(set -> set.shreds.values().stream()).toList());
+  }
+
   /// Returns the complete blocks among the verified shreds of a slot, which may include duplicates
   /// and parts of an equivocating leader's other blocks. Computes one Merkle root per FEC set.
   public static List<IdentifiedBlock> findAll(long slot, Collection<byte[]> shreds) {

@@ -1,0 +1,183 @@
+package org.vexor.runtime;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.entries.internal.ChainReader;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+
+/// The position of a [FinalizedTransactions] service in the ledger's finalized chain. Not
+/// thread-safe, except where noted.
+final class ChainFollower {
+  /// The callbacks of the service.
+  record Consumers(
+      ObjLongConsumer<TransactionView> transactions,
+      LongConsumer blockEnds,
+      Consumer<ChainEntry.Gap> gaps) {}
+
+  /// How long failed reads are retried.
+  static final long READ_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final System.Logger LOG = System.getLogger(FinalizedTransactions.class.getName());
+
+  private final StoreContent ledger;
+  private final ChainReader reader;
+  private final Consumers consumers;
+  private final LongSupplier clockNs;
+  private final boolean hasNamedSlot;
+  private final EntryBatchReader batchReader = new EntryBatchReader();
+  private final AtomicLong nextSlot;
+
+  /// The last slot that this run of the node has finalized.
+  private volatile long finalizedSlot = -1;
+
+  private long lastChainEndSlot = -1;
+  private OptionalLong unreadableSinceNs = OptionalLong.empty();
+
+  /// Creates a follower.
+  ///
+  /// @param firstSlot negative to begin with the first entry passed to [#onFinalized]
+  ChainFollower(StoreContent ledger, long firstSlot, Consumers consumers, LongSupplier clockNs) {
+    this.ledger = ledger;
+    this.consumers = consumers;
+    this.clockNs = clockNs;
+    reader = new ChainReader(ledger, clockNs);
+    hasNamedSlot = firstSlot >= 0;
+    nextSlot = new AtomicLong(firstSlot);
+  }
+
+  /// Records an entry that this run of the node has added to the chain. Thread-safe.
+  void onFinalized(ChainEntry entry) {
+    nextSlot.compareAndSet(-1, entry.firstSlot());
+    finalizedSlot = entry.lastSlot();
+  }
+
+  /// Delivers the next block or gap, if there is one, and returns how many it delivered.
+  int deliverNext() {
+    long chainEndSlot = ledger.finality().last().map(ChainEntry::lastSlot).orElse(-1L);
+    if (hasNamedSlot && chainEndSlot < lastChainEndSlot) {
+      throw new IllegalStateException(
+          ("cannot deliver finalized transactions from slot %d: the ledger was of another cluster;"
+                  + " discard the checkpoint")
+              .formatted(nextSlot.get()));
+    }
+    lastChainEndSlot = chainEndSlot;
+    // A chain that is ahead of this run may be that of another cluster, and about to be replaced.
+    if (!hasNamedSlot && chainEndSlot > finalizedSlot) {
+      return 0;
+    }
+    long slot = nextSlot.get();
+    try {
+      boolean isDelivered = slot >= 0 && deliver(slot);
+      unreadableSinceNs = OptionalLong.empty();
+      return isDelivered ? 1 : 0;
+    } catch (IOException e) {
+      onReadFailure(slot, e);
+      return 0;
+    }
+  }
+
+  private void onReadFailure(long slot, IOException failure) {
+    String message = "cannot read slot " + slot + " from the ledger: " + failure;
+    if (unreadableSinceNs.isEmpty()) {
+      unreadableSinceNs = OptionalLong.of(clockNs.getAsLong());
+      LOG.log(Level.WARNING, message + "; retrying");
+    } else if (clockNs.getAsLong() - unreadableSinceNs.getAsLong() >= READ_TIMEOUT_NS) {
+      throw new UncheckedIOException(message, failure);
+    }
+  }
+
+  private boolean deliver(long slot) throws IOException {
+    ChainEntry entry = reader.entry(slot).orElse(null);
+    if (entry == null) {
+      return false;
+    }
+    if (slot < entry.firstSlot()) {
+      entry = new ChainEntry.Gap(slot, entry.firstSlot() - 1, ChainEntry.Reason.NOT_STORED);
+    }
+    switch (entry) {
+      case ChainEntry.Gap gap -> consumers.gaps().accept(gap);
+      case ChainEntry.Block(BlockRef block, long _) -> {
+        switch (reader.read(block)) {
+          case ChainReader.Result.Found found -> deliver(found);
+          case ChainReader.Result.Absent _ -> gap(block.slot(), ChainEntry.Reason.NOT_STORED);
+          case ChainReader.Result.Repairing _ -> {
+            return false;
+          }
+        }
+      }
+    }
+    nextSlot.set(entry.lastSlot() + 1);
+    return true;
+  }
+
+  private void deliver(ChainReader.Result.Found stored) {
+    var block = new Batches();
+    StoredEntries.emit(stored.slot(), stored.shreds(), block);
+    if (block.isUnreadable) {
+      gap(stored.slot(), ChainEntry.Reason.UNREADABLE);
+      return;
+    }
+    for (byte[] batch : block.batches) {
+      var _ = batchReader.wrap(batch, 0, batch.length);
+      while (batchReader.nextEntry()) {
+        while (batchReader.nextTransaction()) {
+          consumers.transactions().accept(batchReader.transaction(), stored.slot());
+        }
+      }
+    }
+    consumers.blockEnds().accept(stored.slot());
+  }
+
+  private void gap(long slot, ChainEntry.Reason reason) {
+    consumers.gaps().accept(new ChainEntry.Gap(slot, slot, reason));
+  }
+
+  /// Collects the entry batches of a stored block, except those that an UpdateParent marker
+  /// discards.
+  private static final class Batches implements EntryListener {
+    final List<byte[]> batches = new ArrayList<>();
+    boolean isUnreadable;
+
+    @Override
+    public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
+      batches.add(Arrays.copyOf(bytes, length));
+    }
+
+    @Override
+    public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
+      isUnreadable |= component instanceof BlockComponent.Refused;
+    }
+
+    @Override
+    public void voided(long slot, int beforeIndex) {
+      batches.clear();
+      isUnreadable = false;
+    }
+
+    @Override
+    public void finished(long slot, Optional<Hash> blockId) {}
+
+    @Override
+    public void abandoned(long slot) {}
+  }
+}

@@ -1,0 +1,200 @@
+package org.vexor.serve.stream.history;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.serve.stream.TestBlock;
+import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.testkit.fs.FaultyFileSystem;
+import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreOptions;
+import org.vexor.turbine.store.StoreRecorder;
+
+/// A [Feed] and a ledger on one thread. It fails the test if the stream thread's work reads from
+/// the disk.
+final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
+  /// Records its events: `C` and the slot for a complete block, `F` for a finalized one, `D` for a
+  /// retracted one, and `G` and the range for a gap.
+  static final class Consumer {
+    private final List<String> events = new ArrayList<>();
+    int room = Integer.MAX_VALUE;
+    int batches;
+
+    String trace() {
+      return String.join(" ", events);
+    }
+  }
+
+  final ShredStore store;
+  final History history;
+  final Feed<Consumer> feed;
+  boolean isDiskFailing;
+  private final StoreRecorder recorder;
+  private final ArrayDeque<Runnable> streamTasks = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();
+  private boolean isOnStreamThread;
+
+  /// Opens the ledger. The history keeps only the newest complete block if `memoryBytes` is 0.
+  ///
+  /// @param blockBytes the limit for the blocks that consumers hold
+  FeedRig(Path directory, boolean usesLedger, long memoryBytes, long blockBytes)
+      throws IOException {
+    var disk = new FaultyFileSystem();
+    store = ShredStore.open(disk.wrap(directory), StoreOptions.ofBytes(1 << 30));
+    recorder = new StoreRecorder(store, () -> 0, () -> 1);
+    disk.inject(
+        (_, file) -> {
+          assertFalse(isOnStreamThread, "the stream thread accessed " + file);
+          if (isDiskFailing) {
+            throw new IOException("Input/output error");
+          }
+        });
+    var stored =
+        new StoredBlocks(
+            store.content(), blockBytes, streamTasks::add, diskTasks::add, diskTasks::add);
+    history =
+        new History(
+            Optional.of(stored).filter(_ -> usesLedger),
+            new LookupTableResolver(),
+            () -> Long.MAX_VALUE,
+            memoryBytes,
+            streamTasks::add);
+    feed = history.feed(this);
+  }
+
+  StoredBlocks stored() {
+    return history.stored().orElseThrow();
+  }
+
+  /// Runs an action on the stream thread, and then all tasks until none is left.
+  void run(Runnable action) {
+    streamTasks.add(action);
+    for (int count = 0; !streamTasks.isEmpty() || !diskTasks.isEmpty(); count++) {
+      assertTrue(count < 100_000, "the threads never become idle");
+      isOnStreamThread = !streamTasks.isEmpty();
+      (isOnStreamThread ? streamTasks : diskTasks).remove().run();
+    }
+    isOnStreamThread = false;
+  }
+
+  void tick(int count) {
+    for (int i = 0; i < count; i++) {
+      run(history::tick);
+    }
+  }
+
+  Consumer start(long slot, boolean isFinalizedOnly, int room) {
+    var consumer = new Consumer();
+    consumer.room = room;
+    run(() -> feed.start(consumer, OptionalLong.of(slot), isFinalizedOnly));
+    return consumer;
+  }
+
+  Consumer start(long slot, boolean isFinalizedOnly) {
+    return start(slot, isFinalizedOnly, Integer.MAX_VALUE);
+  }
+
+  void resume(Consumer consumer) {
+    consumer.room = Integer.MAX_VALUE;
+    run(feed::wake);
+  }
+
+  void store(List<byte[]> shreds) throws IOException {
+    for (byte[] shred : shreds) {
+      store.append(1, shred, 0, shred.length);
+    }
+    store.commit();
+  }
+
+  /// Appends to the ledger's finalized chain.
+  void record(ChainEntry entry) {
+    recorder.finalized(entry);
+    recorder.doWork();
+    run(() -> {});
+  }
+
+  /// Stores and records consecutive blocks without streaming them.
+  void storeChain(long firstSlot, long lastSlot) throws IOException {
+    for (long slot = firstSlot; slot <= lastSlot; slot++) {
+      TestBlock block = TestBlock.of(slot, slot - 1);
+      store(block.shreds());
+      record(block.chainEntry());
+    }
+  }
+
+  /// Streams a block's batches without completing it.
+  void begin(TestBlock block) {
+    run(() -> StoredEntries.emit(block.chainEntry().lastSlot(), block.shreds(), history.live()));
+  }
+
+  void complete(TestBlock block) {
+    var ref = block.chainEntry().block();
+    run(() -> history.live().finished(ref.slot(), Optional.of(ref.id())));
+  }
+
+  /// Stores and streams a block.
+  TestBlock receive(long slot, long parent) throws IOException {
+    TestBlock block = TestBlock.of(slot, parent);
+    store(block.shreds());
+    begin(block);
+    complete(block);
+    return block;
+  }
+
+  void finalizeBlock(TestBlock block) {
+    var ref = block.chainEntry().block();
+    run(() -> history.live().finalized(ref.slot(), ref.id()));
+    record(block.chainEntry());
+  }
+
+  @Override
+  public boolean isOrdered() {
+    return true;
+  }
+
+  @Override
+  public boolean hasRoom(Consumer consumer) {
+    return consumer.room > 0;
+  }
+
+  @Override
+  public void deliver(List<Consumer> consumers, StreamEvent event) {
+    for (Consumer consumer : consumers) {
+      consumer.room--;
+      switch (event) {
+        case StreamEvent.Batch _ -> consumer.batches++;
+        case StreamEvent.Completed _ -> consumer.events.add("C" + event.slot());
+        case StreamEvent.Finalized _ -> consumer.events.add("F" + event.slot());
+        case StreamEvent.Dead _ -> consumer.events.add("D" + event.slot());
+        case StreamEvent.Gap(var gap, boolean _) ->
+            consumer.events.add("G" + gap.firstSlot() + "-" + gap.lastSlot());
+        default -> {}
+      }
+    }
+  }
+
+  @Override
+  public boolean overrun(Consumer consumer) {
+    return false;
+  }
+
+  @Override
+  public void failed(Consumer consumer, String reason) {
+    consumer.events.add(reason);
+  }
+
+  @Override
+  public void close() {
+    isDiskFailing = false;
+    recorder.onClose();
+  }
+}

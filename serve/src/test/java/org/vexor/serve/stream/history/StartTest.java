@@ -1,0 +1,172 @@
+package org.vexor.serve.stream.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.serve.stream.TestBlock;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Tests that a consumer gets data or a gap from exactly the slot that it names. See
+/// [FeedRig.Consumer] for the notation of traces.
+final class StartTest {
+  @TempDir private Path directory;
+
+  private FeedRig open(boolean usesLedger) throws IOException {
+    return new FeedRig(directory, usesLedger, 1 << 20, 1 << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, Integer.MAX_VALUE})
+  void theGapAfterARestartEndsAtTheParentOfTheFirstBlock(int room) throws IOException {
+    try (var rig = open(false)) {
+      var consumer = rig.start(5, false, room);
+      assertEquals("", consumer.trace());
+      rig.begin(TestBlock.of(30, 28));
+      rig.resume(consumer);
+      assertEquals("G5-28", consumer.trace());
+      assertEquals(29, rig.feed.firstUnsettledSlot(consumer));
+      rig.complete(TestBlock.of(30, 28));
+      assertEquals("G5-28 C30", consumer.trace());
+    }
+  }
+
+  @Test
+  void skippedSlotsAreNoGapAndEarlierSlotsAreWithheld() throws IOException {
+    try (var rig = open(false)) {
+      var consumer = rig.start(5, false);
+      rig.finalizeBlock(rig.receive(4, 3));
+      rig.finalizeBlock(rig.receive(8, 4));
+      assertEquals("C8 F8", consumer.trace());
+    }
+  }
+
+  @Test
+  void aFirstBlockThatNeverCompletesIsAGap() throws IOException {
+    try (var rig = open(false)) {
+      var consumer = rig.start(5, false);
+      rig.begin(TestBlock.of(5, 4));
+      rig.receive(6, 5);
+      assertEquals("G5-5 C6", consumer.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void holesBeforeTheFinalizedChainBeginsAreGaps(boolean usesLedger) throws IOException {
+    try (var rig = open(usesLedger)) {
+      var consumer = rig.start(5, false);
+      rig.receive(5, 4);
+      rig.receive(7, 6);
+      rig.receive(6, 5);
+      rig.receive(20, 19);
+      rig.finalizeBlock(rig.receive(30, 29));
+      rig.finalizeBlock(rig.receive(31, 30));
+      assertEquals("C5 C7 C6 C20 C30 G8-19 G21-29 F30 C31 F31", consumer.trace());
+    }
+  }
+
+  @Test
+  void aChainThatBeginsWithAGapIsPrecededByTheRest() throws IOException {
+    try (var rig = open(false)) {
+      var consumer = rig.start(5, false);
+      rig.run(
+          () -> rig.history.live().gap(new ChainEntry.Gap(9, 12, ChainEntry.Reason.UNAVAILABLE)));
+      assertEquals("G5-8 G9-12", consumer.trace());
+    }
+  }
+
+  @Test
+  void withoutALedgerTheUnfinalizedBlocksInMemoryAreReplayed() throws IOException {
+    try (var rig = open(false)) {
+      rig.finalizeBlock(rig.receive(10, 9));
+      rig.receive(11, 10);
+      rig.begin(TestBlock.of(12, 11));
+      var early = rig.start(5, false);
+      var exact = rig.start(11, false);
+      var late = rig.start(13, false);
+      rig.complete(TestBlock.of(12, 11));
+      rig.receive(13, 12);
+      assertEquals("G5-10 C11 C12 C13", early.trace());
+      assertEquals("C11 C12 C13", exact.trace());
+      assertEquals("C13", late.trace());
+      assertEquals(3 * late.batches, exact.batches);
+    }
+  }
+
+  @Test
+  void withoutALedgerAHoleInMemoryEndsTheReplayableRange() throws IOException {
+    try (var rig = open(false)) {
+      rig.receive(10, 9);
+      rig.receive(12, 11);
+      assertEquals("G10-11 C12", rig.start(10, false).trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStoredGapBeginsAtTheNamedSlot(boolean isFinalizedOnly) throws IOException {
+    try (var rig = open(true)) {
+      rig.storeChain(10, 10);
+      rig.record(new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE));
+      assertEquals("G13-14", rig.start(13, isFinalizedOnly).trace());
+      assertEquals("G7-9 C10 F10 G11-14", rig.start(7, isFinalizedOnly).trace());
+    }
+  }
+
+  @Test
+  void aLedgerWithoutFinalityReportsTheSlotsBeforeItsFirstBlock() throws IOException {
+    try (var rig = open(true)) {
+      rig.store(TestBlock.of(10, 9).shreds());
+      rig.store(TestBlock.of(13, 10).shreds());
+      assertEquals("G7-9 C10 C13", rig.start(7, false).trace());
+      assertEquals("C10 C13", rig.start(10, false).trace());
+    }
+  }
+
+  @Test
+  void theFirstUnsettledSlotFollowsWhatWasDelivered() throws IOException {
+    try (var rig = open(true)) {
+      rig.finalizeBlock(rig.receive(10, 9));
+      var consumer = new FeedRig.Consumer();
+      consumer.room = 0;
+      rig.run(() -> rig.feed.start(consumer));
+      rig.finalizeBlock(rig.receive(11, 10));
+      rig.receive(12, 11);
+      assertEquals(11, rig.feed.firstUnsettledSlot(consumer));
+      rig.resume(consumer);
+      assertEquals(12, rig.feed.firstUnsettledSlot(consumer));
+    }
+  }
+
+  @Test
+  void unfinalizedBlocksAreIncludedFromTheExactPosition() throws IOException {
+    try (var rig = open(true)) {
+      rig.finalizeBlock(rig.receive(10, 9));
+      rig.receive(11, 10);
+      var consumer = rig.start(10, true, 2);
+      rig.run(() -> rig.feed.includeUnfinalized(consumer));
+      rig.resume(consumer);
+      rig.receive(12, 11);
+      assertEquals("C10 F10 C11 C12", consumer.trace());
+      assertEquals(rig.start(10, false).batches, consumer.batches);
+    }
+  }
+
+  @Test
+  void unfinalizedBlocksAreIncludedBeforeTheChainBegins() throws IOException {
+    try (var rig = open(true)) {
+      var consumer = new FeedRig.Consumer();
+      rig.run(() -> rig.feed.start(consumer, OptionalLong.empty(), true));
+      TestBlock block = rig.receive(10, 9);
+      rig.run(() -> rig.feed.includeUnfinalized(consumer));
+      rig.finalizeBlock(block);
+      assertEquals("C10 F10", consumer.trace());
+    }
+  }
+}

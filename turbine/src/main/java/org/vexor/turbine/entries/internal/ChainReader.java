@@ -1,0 +1,166 @@
+package org.vexor.turbine.entries.internal;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.vexor.base.BoundedMaps;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+
+/// Reads blocks from the ledger by slot and block ID. A block that cannot be returned is one of:
+///
+/// - *Absent*: the ledger does not have it, which is a gap if the block is finalized.
+/// - *Damaged*: the finalized chain records it, but the stored shreds do not form it. The reader
+///   requests its repair, and returns [Result.Repairing] until that ends.
+/// - *Unreadable*: an `IOException`. The block may be intact, so this is never a gap.
+///
+/// Thread-safe. Every method that declares an `IOException` may block on the disk.
+public final class ChainReader {
+  /// The result of reading a block.
+  public sealed interface Result {
+    /// A complete block.
+    ///
+    /// @param id empty if the block was read by slot and is not finalized
+    /// @param shreds its data shreds, in index order
+    record Found(long slot, Optional<Hash> id, List<byte[]> shreds) implements Result {}
+
+    /// The block is damaged, and is being fetched from peers. Read it again later.
+    record Repairing() implements Result {}
+
+    /// The block is not stored, or is damaged and could not be repaired.
+    record Absent() implements Result {}
+  }
+
+  /// How long a damaged block counts as being repaired. Repair has its own timeout, but may have a
+  /// long queue.
+  static final long REPAIR_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
+
+  /// The minimum interval between two repair requests for one block.
+  static final long REPAIR_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int MAX_REMEMBERED_SLOTS = 4_096;
+  private static final Result REPAIRING = new Result.Repairing();
+  private static final Result ABSENT = new Result.Absent();
+
+  /// A damaged block.
+  ///
+  /// @param shredCount the slot's number of stored shreds at the last read; a write changes it
+  private record Damage(long reportedNs, int shredCount) {}
+
+  private final StoreContent ledger;
+  private final LongSupplier clockNs;
+  private final AtomicLong blockReads = new AtomicLong();
+  private final Map<BlockRef, Damage> damaged =
+      Collections.synchronizedMap(BoundedMaps.lru(MAX_REMEMBERED_SLOTS));
+
+  /// For each unfinalized slot that held no complete block, its number of stored shreds then.
+  private final Map<Long, Integer> incomplete =
+      Collections.synchronizedMap(BoundedMaps.lru(MAX_REMEMBERED_SLOTS));
+
+  /// Creates a reader.
+  ///
+  /// @param clockNs a monotonic clock in nanoseconds
+  public ChainReader(StoreContent ledger, LongSupplier clockNs) {
+    this.ledger = ledger;
+    this.clockNs = clockNs;
+  }
+
+  /// Returns the entry of the finalized chain that covers `slot`, or the first entry if the chain
+  /// begins later. A gap never begins before `slot`. Empty if the chain ends before `slot`.
+  public Optional<ChainEntry> entry(long slot) throws IOException {
+    return ledger
+        .finality()
+        .read(slot)
+        .map(
+            entry ->
+                entry instanceof ChainEntry.Gap gap && gap.firstSlot() < slot
+                    ? new ChainEntry.Gap(slot, gap.lastSlot(), gap.reason())
+                    : entry);
+  }
+
+  /// Reads exactly this block, even if another block of its slot is stored too.
+  public Result read(BlockRef block) throws IOException {
+    long slot = block.slot();
+    long nowNs = clockNs.getAsLong();
+    Damage damage = damaged.get(block);
+    // Check this before the shred count, so that a repair that ends in between is not missed.
+    boolean isRepairing =
+        damage != null
+            && nowNs - damage.reportedNs() < REPAIR_TIMEOUT_NS
+            && ledger.isBeingRepaired(slot);
+    int shredCount = ledger.shredCount(slot);
+    if (damage != null && isRepairing && damage.shredCount() == shredCount) {
+      return REPAIRING;
+    }
+    blockReads.incrementAndGet();
+    Optional<List<byte[]>> shreds = ledger.readBlock(block);
+    if (shreds.isPresent()) {
+      damaged.remove(block);
+      return new Result.Found(slot, Optional.of(block.id()), shreds.get());
+    }
+    if (!finalizedBlock(slot).equals(Optional.of(block))) {
+      return ABSENT;
+    }
+    if (damage != null && nowNs - damage.reportedNs() < REPAIR_INTERVAL_NS) {
+      damaged.put(block, new Damage(damage.reportedNs(), shredCount));
+      return isRepairing ? REPAIRING : ABSENT;
+    }
+    ledger.reportDamaged(slot);
+    damaged.put(block, new Damage(nowNs, shredCount));
+    return ledger.isBeingRepaired(slot) ? REPAIRING : ABSENT;
+  }
+
+  /// Reads the slot's finalized block if the chain records one, and otherwise the complete block
+  /// that was stored last.
+  public Result read(long slot) throws IOException {
+    Optional<BlockRef> finalized = finalizedBlock(slot);
+    if (finalized.isPresent()) {
+      return read(finalized.get());
+    }
+    int shredCount = ledger.shredCount(slot);
+    if (shredCount == 0 || isKnownIncomplete(slot, shredCount)) {
+      return ABSENT;
+    }
+    blockReads.incrementAndGet();
+    List<byte[]> shreds = StoredEntries.shreds(ledger, slot);
+    if (shreds.isEmpty()) {
+      incomplete.put(slot, shredCount);
+      return ABSENT;
+    }
+    return new Result.Found(slot, Optional.empty(), shreds);
+  }
+
+  /// Returns the lowest slot at or above `slot` that may hold a complete block.
+  public OptionalLong nextStoredSlot(long slot) throws IOException {
+    OptionalLong next = ledger.lowestSlotFrom(slot);
+    while (next.isPresent()
+        && isKnownIncomplete(next.getAsLong(), ledger.shredCount(next.getAsLong()))) {
+      next = ledger.lowestSlotFrom(next.getAsLong() + 1);
+    }
+    return next;
+  }
+
+  private boolean isKnownIncomplete(long slot, int shredCount) {
+    return incomplete.getOrDefault(slot, 0) == shredCount;
+  }
+
+  private Optional<BlockRef> finalizedBlock(long slot) throws IOException {
+    return entry(slot).orElse(null) instanceof ChainEntry.Block entry && entry.lastSlot() == slot
+        ? Optional.of(entry.block())
+        : Optional.empty();
+  }
+
+  /// Returns how many times the shreds of a block were read from the disk.
+  public long blockReads() {
+    return blockReads.get();
+  }
+}
