@@ -62,6 +62,7 @@
     <jctools.version>4.0.5</jctools.version>
     <jmh.version>1.37</jmh.version>
     <jblst.version>0.3.17</jblst.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jcstress.version>0.16</jcstress.version>
     <jqwik.version>1.9.3</jqwik.version>

@@ -46,6 +46,21 @@
       <artifactId>sava-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- The servers that the examples are tested against. -->
       <groupId>org.vexor</groupId>
       <artifactId>vexor-node</artifactId>
