@@ -119,7 +119,7 @@ public final class RepairClient implements Agent {
     wiring.desk().onPlan(wiring.engine()::wakeup);
   }
 
-  /// Makes the client prefer other peers to the current leaders. Call it before the agent runs.
+  /// Makes the client send few requests to the current leaders. Call it before the agent runs.
   public void avoidLeaders(Supplier<Set<Pubkey>> current) {
     leaders = current;
   }

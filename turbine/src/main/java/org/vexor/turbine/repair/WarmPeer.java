@@ -6,13 +6,16 @@ import org.vexor.base.TokenBucket;
 /// requests without delay. Tracks the peer's round-trip time, loss rate and request rate limit. Not
 /// thread-safe.
 final class WarmPeer {
-  /// The request rate limit per peer. Agave serves 12 MB/s, but counts each byte ten times while it
-  /// is the leader, which then allows 970 shreds per second.
+  /// The request rate limit per peer: a tenth of the 12 MB/s that Agave serves.
   static final int REQUESTS_PER_SECOND = 900;
 
   private static final int BURST = 48;
   private static final long MILLISECOND_NS = 1_000_000;
   private static final long SECOND_NS = 1_000 * MILLISECOND_NS;
+
+  /// The minimum interval between requests to a leader. Agave then counts each byte ten times,
+  /// which leaves 970 shreds per second for the whole cluster.
+  private static final long LEADER_INTERVAL_NS = 50 * MILLISECOND_NS;
 
   /// The idle time after which the ping handshake is renewed, well within the 1,280 s for which
   /// Agave remembers a pong.
@@ -36,6 +39,7 @@ final class WarmPeer {
   private int consecutiveTimeouts;
   private boolean isResponsive;
   private boolean isLeader;
+  private long lastRequestNs;
   private long lastResponseNs;
   private long lastHandshakeNs;
   private int unansweredHandshakes;
@@ -44,6 +48,7 @@ final class WarmPeer {
     this.contact = contact;
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nowNs);
     lastHandshakeNs = nowNs - SECOND_NS;
+    lastRequestNs = lastHandshakeNs;
     lastResponseNs = nowNs;
   }
 
@@ -55,20 +60,13 @@ final class WarmPeer {
     return isResponsive;
   }
 
-  boolean isLeader() {
-    return isLeader;
-  }
-
   void setLeader(boolean value) {
     isLeader = value;
   }
 
-  boolean hasRequestInFlight() {
-    return inFlight > 0;
-  }
-
   boolean canSend(long nowNs) {
-    return pacer.available(nowNs) >= 1
+    return (!isLeader || nowNs - lastRequestNs >= LEADER_INTERVAL_NS)
+        && pacer.available(nowNs) >= 1
         && inFlight < (isResponsive ? MAX_IN_FLIGHT : MAX_IN_FLIGHT_IF_UNRESPONSIVE);
   }
 
@@ -100,6 +98,7 @@ final class WarmPeer {
 
   void onRequestSent(long nowNs) {
     pacer.take(1, nowNs);
+    lastRequestNs = nowNs;
     inFlight++;
   }
 

@@ -79,11 +79,12 @@ final class WarmPeers {
     return Math.max(MIN_WEIGHT, (double) peer.stake());
   }
 
-  /// Sets the current and the next leader, which [#select] avoids: an Agave leader serves only
-  /// about 970 shreds per second, to the whole cluster.
+  /// Sets the current and the next leader, which get few requests. A cluster that does not fill the
+  /// pool is exempt, because it has no spare peers and few clients.
   void setLeaders(Set<Pubkey> current) {
     leaders = current;
-    peers.forEach(peer -> peer.setLeader(leaders.contains(peer.contact().identity())));
+    boolean isFull = peers.size() == POOL_SIZE;
+    peers.forEach(peer -> peer.setLeader(isFull && leaders.contains(peer.contact().identity())));
   }
 
   /// Returns the peer for the next request, or null if all peers are at their limits.
@@ -101,9 +102,6 @@ final class WarmPeers {
         double cost = pickRandomly ? random.nextDouble() : peer.cost();
         if (peer == previous) {
           cost = Double.MAX_VALUE;
-        } else if (peer.isLeader() && (!pickRandomly || peer.hasRequestInFlight())) {
-          // A retry may still go to an idle leader, which can be the only peer with the shred.
-          cost = Double.MAX_VALUE / 2;
         }
         if (cost < bestCost) {
           best = peer;

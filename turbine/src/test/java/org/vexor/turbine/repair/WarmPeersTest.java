@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -54,19 +55,19 @@ final class WarmPeersTest {
   }
 
   @Test
-  void theLeaderGetsOnlyOneRetryAtATimeWhileOthersAreAvailable() {
-    peers.refresh(knownPeers.subList(0, 2), 0);
+  void theLeaderGetsFewRequestsAlthoughItIsTheFastestPeer() {
+    peers.refresh(knownPeers, 0);
     WarmPeer leader = peers.all().getLast();
-    WarmPeer other = peers.all().getFirst();
-    leader.onResponse(0, 10 * MS);
-    other.onResponse(0, 200 * MS);
+    peers.all().forEach(peer -> peer.onResponse(0, peer == leader ? MS : 200 * MS));
     peers.setLeaders(Set.of(leader.contact().identity()));
-    assertSame(other, peers.select(null, false, 0));
-    assertTrue(IntStream.range(0, 20).anyMatch(_ -> peers.select(null, true, 0) == leader));
-    leader.onRequestSent(0);
-    assertTrue(IntStream.range(0, 20).allMatch(_ -> peers.select(null, true, 0) == other));
-    peers.setLeaders(Set.of());
-    assertSame(leader, peers.select(null, false, 0));
+    int sent = 0;
+    for (long now = 0; now < 1_000 * MS; now += MS) {
+      WarmPeer peer = Objects.requireNonNull(peers.select(null, false, now));
+      peer.onRequestSent(now);
+      peer.onRequestCompleted();
+      sent += peer == leader ? 1 : 0;
+    }
+    assertEquals(20, sent);
   }
 
   @Test
