@@ -43,7 +43,8 @@ final class BenchOptions {
         "rpc: RPC down for a fifth of the run",
         "outage: all UDP dropped, from half time",
         "kill: SIGKILL and restart of the node",
-        "gap: 12 slots that no peer sends or serves"
+        "gap: 12 slots that no peer sends or serves",
+        "purge: an outage whose first third the peers have purged"
       })
   Set<Timeline.Fault> faults = EnumSet.noneOf(Timeline.Fault.class);
 
@@ -56,7 +57,8 @@ final class BenchOptions {
   @Option(
       names = "--drain-seconds",
       paramLabel = "S",
-      description = "Timeout for the node to catch up after the run (default 30; 90 with a gap).")
+      description =
+          "Timeout for the node to catch up after the run (default 30; 90 with gap or purge).")
   int drainSeconds;
 
   @Option(
@@ -112,7 +114,7 @@ final class BenchOptions {
   /// @throws IllegalArgumentException if the options are invalid
   Timeline timeline() {
     if (acceptance) {
-      faults.addAll(EnumSet.complementOf(EnumSet.of(Timeline.Fault.GAP)));
+      faults.addAll(EnumSet.complementOf(EnumSet.of(Timeline.Fault.GAP, Timeline.Fault.PURGE)));
     }
     require(seconds >= 30 && seconds <= 3600, "--seconds must be between 30 and 3600");
     require(loss >= 0.01 && loss <= 0.99, "--loss must be between 0.01 and 0.99");
@@ -140,7 +142,8 @@ final class BenchOptions {
   }
 
   long deadlineMs() {
-    int defaultDrain = faults.contains(Timeline.Fault.GAP) ? 90 : 30;
+    int defaultDrain =
+        faults.contains(Timeline.Fault.GAP) || faults.contains(Timeline.Fault.PURGE) ? 90 : 30;
     return 1000L * (seconds + (drainSeconds > 0 ? drainSeconds : defaultDrain));
   }
 

@@ -13,6 +13,7 @@ import org.vexor.turbine.shred.ShredView;
 
 /// A generated block, memory-mapped from its cache file. Thread-safe.
 ///
+/// @param id zero for an aborted block
 /// @param shreds FEC set after FEC set, each with 32 data shreds and then 32 coding shreds
 record Block(
     long slot,

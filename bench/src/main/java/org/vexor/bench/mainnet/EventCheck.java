@@ -14,8 +14,6 @@ import java.util.Set;
 
 /// Follows the node's `--events` file and compares it with the chain. Not thread-safe.
 final class EventCheck {
-  /// The certificates of this many blocks before the withheld ones may be withheld with them.
-  static final int UNPROVABLE_BLOCKS = 2;
 
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -27,6 +25,7 @@ final class EventCheck {
   private final Map<Long, Long> completedMs = new HashMap<>();
   private final Set<Long> finalized = new HashSet<>();
   private final Set<Long> inGap = new HashSet<>();
+  private final Set<Long> aborted = new HashSet<>();
   private long offset;
   private long lastSlot;
   private int repeatedAfterRestart;
@@ -68,11 +67,7 @@ final class EventCheck {
   private void accept(JsonNode event) {
     long slot = event.path("slot").asLong();
     switch (event.path("event").asText()) {
-      case "block" -> {
-        if (event.path("state").asText().equals("complete")) {
-          completedMs.putIfAbsent(slot, timeline.nowMs());
-        }
-      }
+      case "block" -> acceptBlock(slot, event);
       case "finalized" -> acceptFinalized(slot, event);
       case "gap" -> {
         long first = event.path("first_slot").asLong();
@@ -89,10 +84,29 @@ final class EventCheck {
     }
   }
 
+  private void acceptBlock(long slot, JsonNode event) {
+    String reason = event.path("reason").asText();
+    if (event.path("state").asText().equals("complete")) {
+      completedMs.putIfAbsent(slot, timeline.nowMs());
+      if (chain.aborted().contains(slot)) {
+        verdict.fail("events: aborted block is complete", slot);
+      }
+    } else if (reason.equals("skipped") && chain.finalized().containsKey(slot)) {
+      verdict.fail("events: finalized block is skipped", slot);
+    } else if (reason.equals("aborted")) {
+      aborted.add(slot);
+      if (!chain.aborted().contains(slot)) {
+        verdict.fail("events: block wrongly reported as aborted", slot);
+      }
+    }
+  }
+
   private void acceptFinalized(long slot, JsonNode event) {
     Block block = chain.finalized().get(slot);
     if (block == null || !block.id().toString().equals(event.path("block_id").asText())) {
       verdict.fail("events: finalized block is not on the chain", slot);
+    } else if (event.path("parent_slot").asLong() != block.parentSlot()) {
+      verdict.fail("events: wrong parent", slot);
     }
     if (!event.path("verified").asBoolean()) {
       verdict.fail("events: not verified", slot);
@@ -104,6 +118,10 @@ final class EventCheck {
       repeatedAfterRestart++;
     }
     lastSlot = Math.max(lastSlot, slot);
+  }
+
+  boolean isInGap(long slot) {
+    return inGap.contains(slot);
   }
 
   long lastSlot() {
@@ -119,12 +137,10 @@ final class EventCheck {
     Set<Long> slots = timeline.checked(chain).keySet();
     for (long slot : slots) {
       if (inGap.contains(slot)) {
-        if (chain.finalized().tailMap(slot).keySet().stream()
-            .limit(UNPROVABLE_BLOCKS + 1)
-            .noneMatch(timeline::isWithheld)) {
+        if (!timeline.mayBeInGap(chain, slot)) {
           verdict.fail("events: gap covers an available block", slot);
         }
-      } else if (timeline.isWithheld(slot)) {
+      } else if (timeline.isLost(slot)) {
         verdict.fail("events: withheld block not reported as a gap", slot);
       } else if (!finalized.contains(slot)) {
         verdict.fail("events: never finalized", slot);
@@ -132,11 +148,13 @@ final class EventCheck {
     }
     Verdict.line(
         "events",
-        "%d of %d blocks finalized, %d in gaps, %d repeated after the restart"
+        "%d of %d blocks finalized, %d with a parent change, %d in gaps, %d repeated after the restart; %d aborted"
             .formatted(
                 slots.stream().filter(finalized::contains).count(),
                 slots.size(),
+                chain.reparented().stream().filter(finalized::contains).count(),
                 inGap.size(),
-                repeatedAfterRestart));
+                repeatedAfterRestart,
+                aborted.size()));
   }
 }

@@ -72,7 +72,8 @@ final class GossipPeers {
       if (i < Validators.STAKED || random.nextInt(5) > 0) {
         sockets.put(
             SocketKey.SERVE_REPAIR,
-            address(network.bind(host, repair.peer(signer, roundTripMs, random.nextInt(16) > 0))));
+            address(
+                network.bind(host, repair.peer(i, signer, roundTripMs, random.nextInt(16) > 0))));
       }
       peers.add(
           new Peer(

@@ -43,7 +43,7 @@ public final class MainnetBench {
             validators,
             timeline.firstSlot,
             timeline.slotAt(options.deadlineMs()));
-    repair = new RepairPeers(network, chain, timeline);
+    repair = new RepairPeers(network, chain, timeline, validators);
     gossip = new GossipPeers(network, validators, repair, options.entrypoint());
     turbine = new Turbine(network, gossip, chain, timeline, options.loss);
     events = new EventCheck(options.eventsFile(), chain, timeline, verdict);
@@ -89,11 +89,12 @@ public final class MainnetBench {
         reportCluster(rpc);
         events.report();
         if (node != null) {
-          node.stopAndReport();
+          node.stopAndReport(events);
         }
         var report = new RepairReport(chain, timeline, events, verdict);
         report.latency(turbine);
         report.catchUp(repair);
+        report.leaderLoad(repair);
       }
       return verdict.conclude();
     }

@@ -118,14 +118,17 @@ final class NodeUnderTest implements AutoCloseable {
     return stream.isComplete();
   }
 
-  void stopAndReport() throws IOException, InterruptedException {
+  void stopAndReport(EventCheck events) throws IOException, InterruptedException {
     subscriber.close();
     process.destroy();
     if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       verdict.fail("node did not exit on SIGTERM", STOP_TIMEOUT_SECONDS + " s");
     }
     stream.report();
-    checkLedger();
+    checkLedger(events);
+    Files.readAllLines(log).stream()
+        .filter(line -> line.contains("upgrade Vexor"))
+        .forEach(line -> verdict.fail("log: a known format is reported as unknown", line));
     verdict.target("node CPU", "%.2f cores".formatted(meter.cores()), "< 0.5", meter.cores() < 0.5);
     verdict.target(
         "node RSS",
@@ -135,12 +138,12 @@ final class NodeUnderTest implements AutoCloseable {
   }
 
   /// A block counts if the ledger has each of its data shreds, byte for byte.
-  private void checkLedger() throws IOException {
+  private void checkLedger(EventCheck events) throws IOException {
     StoreContent content = StoreContent.open(ledger);
     long expected = 0;
     long found = 0;
     for (Block block : timeline.checked(chain).values()) {
-      if (timeline.isWithheld(block.slot())) {
+      if (timeline.isLost(block.slot()) || events.isInGap(block.slot())) {
         continue;
       }
       Set<ByteBuffer> stored = new TreeSet<>();

@@ -53,23 +53,42 @@ final class RepairPeers {
   private static final int BYTES_PER_SECOND = 12_000_000;
   private static final double LOSS = 0.002;
 
+  /// A leader charges each byte ten times, which leaves about this many responses.
+  static final int LEADER_RESPONSES_PER_SECOND = 970;
+
+  private static final int LEADER_COST_MULTIPLIER = 10;
+
+  /// The bounds of the time that a shred takes from its leader to a staked and an unstaked peer.
+  private static final int MIN_DELAY_MS = 20;
+
+  private static final int MAX_STAKED_DELAY_MS = 120;
+  private static final int MAX_UNSTAKED_DELAY_MS = 400;
+
   private final Network network;
   private final Chain chain;
   private final Timeline timeline;
+  private final Validators validators;
+  private final Map<Long, Integer> leaderRequestsByWindow = new HashMap<>();
   private final SplittableRandom random = new SplittableRandom(2);
   private final Map<Long, MerkleTree> trees = new HashMap<>();
   private final Map<Long, Integer> requestsBySlot = new HashMap<>();
   private final Map<Integer, Integer> requestsByTag = new TreeMap<>();
   private final Map<String, Integer> outcomes = new TreeMap<>();
 
-  RepairPeers(Network network, Chain chain, Timeline timeline) {
+  RepairPeers(Network network, Chain chain, Timeline timeline, Validators validators) {
+    this.validators = validators;
     this.network = network;
     this.chain = chain;
     this.timeline = timeline;
   }
 
-  Network.Handler peer(GossipSigner signer, int roundTripMs, boolean responsive) {
-    return new Server(signer, roundTripMs, responsive);
+  Network.Handler peer(int rank, GossipSigner signer, int roundTripMs, boolean responsive) {
+    return new Server(rank, signer, roundTripMs, responsive);
+  }
+
+  /// The most requests that reached one leader during its window.
+  int maxLeaderRequests() {
+    return leaderRequestsByWindow.values().stream().max(Integer::compare).orElse(0);
   }
 
   /// Requests of all types that reached a peer, answered or not.
@@ -82,6 +101,8 @@ final class RepairPeers {
   }
 
   private final class Server implements Network.Handler {
+    private final int rank;
+    private final int delayMs;
     private final GossipSigner signer;
     private final int roundTripMs;
     private final boolean responsive;
@@ -91,7 +112,11 @@ final class RepairPeers {
     private long budgetSecond;
     private int spentBytes;
 
-    Server(GossipSigner signer, int roundTripMs, boolean responsive) {
+    Server(int rank, GossipSigner signer, int roundTripMs, boolean responsive) {
+      this.rank = rank;
+      delayMs =
+          random.nextInt(
+              MIN_DELAY_MS, rank < Validators.STAKED ? MAX_STAKED_DELAY_MS : MAX_UNSTAKED_DELAY_MS);
       this.signer = signer;
       this.roundTripMs = roundTripMs;
       this.responsive = responsive;
@@ -124,6 +149,11 @@ final class RepairPeers {
       long slot = in.getLong();
       requestsByTag.merge(tag, 1, Integer::sum);
       requestsBySlot.merge(slot, 1, Integer::sum);
+      long currentSlot = timeline.slotAt(timeline.nowMs());
+      boolean isLeader = timeline.nowMs() >= 0 && validators.leader(currentSlot) == rank;
+      if (isLeader) {
+        leaderRequestsByWindow.merge(currentSlot / Validators.LEADER_WINDOW, 1, Integer::sum);
+      }
       if (!responsive) {
         return "unresponsive peer";
       }
@@ -153,66 +183,73 @@ final class RepairPeers {
       List<ByteBuffer> responses =
           available(slot).map(block -> respond(tag, block, in)).orElse(List.of());
       for (ByteBuffer response : responses) {
-        spentBytes += response.position();
+        spentBytes += response.position() * (isLeader ? LEADER_COST_MULTIPLIER : 1);
         network.send(socket, response.putInt(nonce).flip(), sender, roundTripMs);
       }
       return responses.isEmpty() ? "not available" : "served";
     }
-  }
 
-  private Optional<Block> available(long slot) {
-    return Optional.ofNullable(chain.produced().get(slot))
-        .filter(block -> !timeline.isWithheld(slot) && timeline.producedSets(block) > 0);
-  }
+    /// The FEC sets of a block that have reached this peer.
+    private int heldSets(Block block) {
+      return timeline.producedSets(block, validators.leader(block.slot()) == rank ? 0 : delayMs);
+    }
 
-  private int highestIndex(Block block) {
-    return timeline.producedSets(block) * Block.SET_DATA_SHREDS - 1;
-  }
+    private Optional<Block> available(long slot) {
+      return Optional.ofNullable(chain.produced().get(slot))
+          .filter(
+              block ->
+                  !timeline.isWithheld(slot) && !timeline.isPurged(slot) && heldSets(block) > 0);
+    }
 
-  private List<ByteBuffer> respond(int tag, Block block, ByteBuffer in) {
-    int highest = highestIndex(block);
-    return switch (tag) {
-      case WINDOW_INDEX -> shred(block, in.getLong());
-      case HIGHEST_WINDOW_INDEX ->
-          Long.compareUnsigned(in.getLong(), highest) <= 0 ? shred(block, highest) : List.of();
-      case ORPHAN ->
-          Stream.iterate(
-                  Optional.of(block),
-                  Optional::isPresent,
-                  child -> available(child.orElseThrow().parentSlot()))
-              .limit(MAX_ORPHAN_RESPONSES)
-              .map(Optional::orElseThrow)
-              .map(ancestor -> packet().put(ancestor.dataShred(highestIndex(ancestor))))
-              .toList();
-      case PARENT_AND_SET_COUNT ->
-          hasId(block, in)
-              ? withProof(
-                  packet()
-                      .putInt(0)
-                      .putInt(block.sets())
-                      .putLong(block.parentSlot())
-                      .put(block.parentId().bytes()),
-                  block,
-                  block.sets())
-              : List.of();
-      case SET_ROOT -> hasId(block, in) ? setRoot(block, in.getInt()) : List.of();
-      case WINDOW_INDEX_FOR_BLOCK_ID -> {
-        int index = in.getInt();
-        yield hasId(block, in) ? shred(block, index) : List.of();
-      }
-      default -> throw new IllegalArgumentException("unknown repair request " + tag);
-    };
-  }
+    private int highestIndex(Block block) {
+      return heldSets(block) * Block.SET_DATA_SHREDS - 1;
+    }
 
-  /// A block has an id only when it is complete.
-  private boolean hasId(Block block, ByteBuffer in) {
-    return Block.hash(in).equals(block.id()) && timeline.producedSets(block) == block.sets();
-  }
+    private List<ByteBuffer> respond(int tag, Block block, ByteBuffer in) {
+      int highest = highestIndex(block);
+      return switch (tag) {
+        case WINDOW_INDEX -> shred(block, in.getLong());
+        case HIGHEST_WINDOW_INDEX ->
+            Long.compareUnsigned(in.getLong(), highest) <= 0 ? shred(block, highest) : List.of();
+        case ORPHAN ->
+            Stream.iterate(
+                    Optional.of(block),
+                    Optional::isPresent,
+                    child -> available(child.orElseThrow().parentSlot()))
+                .limit(MAX_ORPHAN_RESPONSES)
+                .map(Optional::orElseThrow)
+                .map(ancestor -> packet().put(ancestor.dataShred(highestIndex(ancestor))))
+                .toList();
+        case PARENT_AND_SET_COUNT ->
+            hasId(block, in)
+                ? withProof(
+                    packet()
+                        .putInt(0)
+                        .putInt(block.sets())
+                        .putLong(block.parentSlot())
+                        .put(block.parentId().bytes()),
+                    block,
+                    block.sets())
+                : List.of();
+        case SET_ROOT -> hasId(block, in) ? setRoot(block, in.getInt()) : List.of();
+        case WINDOW_INDEX_FOR_BLOCK_ID -> {
+          int index = in.getInt();
+          yield hasId(block, in) ? shred(block, index) : List.of();
+        }
+        default -> throw new IllegalArgumentException("unknown repair request " + tag);
+      };
+    }
 
-  private List<ByteBuffer> shred(Block block, long index) {
-    return index < 0 || index > highestIndex(block)
-        ? List.of()
-        : List.of(packet().put(block.dataShred((int) index)));
+    /// A block has an id only when it is complete.
+    private boolean hasId(Block block, ByteBuffer in) {
+      return Block.hash(in).equals(block.id()) && heldSets(block) == block.sets();
+    }
+
+    private List<ByteBuffer> shred(Block block, long index) {
+      return index < 0 || index > highestIndex(block)
+          ? List.of()
+          : List.of(packet().put(block.dataShred((int) index)));
+    }
   }
 
   private List<ByteBuffer> setRoot(Block block, int index) {

@@ -32,7 +32,7 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
     Timeline.Interval outage = timeline.outage;
     List<Block> missed =
         chain.finalized().values().stream()
-            .filter(block -> !timeline.isWithheld(block.slot()))
+            .filter(block -> !timeline.isLost(block.slot()))
             .filter(
                 block ->
                     outage.contains(timeline.startOf(block.slot()))
@@ -49,12 +49,13 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
         missed.stream().mapToLong(block -> events.completedMs(block.slot())).max().orElseThrow()
             - outage.toMs();
     double rate = (double) (last - first + 1) * Timeline.SLOT_MS / elapsedMs;
+    int target = timeline.purged.isScheduled() ? 2 : 3;
     verdict.target(
         "catch-up",
         "%.1f times the cluster's rate, %d blocks: %s"
             .formatted(rate, missed.size(), duration(elapsedMs)),
-        ">= 3",
-        rate >= 3);
+        ">= " + target,
+        rate >= target);
     long requests = 0;
     for (long slot = first; slot <= last; slot++) {
       requests += repair.requests(slot);
@@ -66,6 +67,20 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
         "%.2f per missing shred, %d for %d".formatted(ratio, requests, shreds),
         "<= 1.3",
         ratio <= 1.3 && isFinite(elapsedMs));
+  }
+
+  /// The node may use a tenth of what a leader serves to the whole cluster during its window.
+  void leaderLoad(RepairPeers repair) {
+    int limit =
+        RepairPeers.LEADER_RESPONSES_PER_SECOND
+            * Validators.LEADER_WINDOW
+            * Timeline.SLOT_MS
+            / 10_000;
+    verdict.target(
+        "leader load",
+        "at most %d requests to a leader during its window".formatted(repair.maxLeaderRequests()),
+        "<= " + limit,
+        repair.maxLeaderRequests() <= limit);
   }
 
   private static boolean isFinite(long ms) {

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
@@ -28,7 +29,8 @@ import org.vexor.solana.cluster.SlotGates;
 import org.vexor.solana.entry.BlsAggregate;
 
 /// The cluster's JSON-RPC endpoint, with the latency and request rate limits of the public ones. It
-/// knows leaders and validator sets up to the next epoch. Thread-safe.
+/// is a round-robin load balancer whose nodes lag the cluster by different numbers of slots. Each
+/// knows leaders and validator sets up to its next epoch. Thread-safe.
 final class SimulatedRpc implements AutoCloseable {
   static final Hash GENESIS_HASH =
       Hash.of("vexor simulated mainnet genesis.".getBytes(StandardCharsets.US_ASCII));
@@ -37,6 +39,8 @@ final class SimulatedRpc implements AutoCloseable {
   private static final int WINDOW_MS = 10_000;
   private static final int CALLS_PER_WINDOW = 100;
   private static final int METHOD_CALLS_PER_WINDOW = 40;
+  private static final List<Integer> LAG_SLOTS = List.of(2, 4, 12);
+  private static final int MIN_CONTEXT_SLOT_NOT_REACHED = -32016;
   private static final JsonMapper JSON = new JsonMapper();
 
   private record Call(long ms, String method) {}
@@ -46,6 +50,7 @@ final class SimulatedRpc implements AutoCloseable {
   private final List<ContactInfo> contacts;
   private final HttpServer server;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+  private final AtomicInteger nextNode = new AtomicInteger();
   private final Deque<Call> recent = new ArrayDeque<>();
   private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
@@ -76,8 +81,25 @@ final class SimulatedRpc implements AutoCloseable {
         return;
       }
       var response = JSON.createObjectNode().put("jsonrpc", "2.0").putPOJO("id", request.get("id"));
+      JsonNode params = request.path("params");
+      long slot =
+          timeline.slotAt(timeline.nowMs())
+              - LAG_SLOTS.get(nextNode.getAndIncrement() % LAG_SLOTS.size());
       try {
-        response.putPOJO("result", result(method, request.path("params")));
+        if (params.findPath("minContextSlot").asLong() > slot) {
+          counts.merge("minimum context slot not reached", 1, Integer::sum);
+          response.putPOJO(
+              "error",
+              Map.of(
+                  "code",
+                  MIN_CONTEXT_SLOT_NOT_REACHED,
+                  "message",
+                  "Minimum context slot has not been reached",
+                  "data",
+                  Map.of("contextSlot", slot)));
+        } else {
+          response.putPOJO("result", result(method, params, slot));
+        }
       } catch (UnsupportedOperationException e) {
         counts.merge("method not found", 1, Integer::sum);
         response.putPOJO("error", Map.of("code", -32601, "message", "Method not found"));
@@ -101,8 +123,7 @@ final class SimulatedRpc implements AutoCloseable {
         && recent.add(new Call(nowMs, method));
   }
 
-  private Object result(String method, JsonNode params) {
-    long slot = timeline.slotAt(timeline.nowMs());
+  private Object result(String method, JsonNode params, long slot) {
     long epoch = params.path(0).asLong(slot) / EPOCH_SLOTS;
     boolean known = epoch <= slot / EPOCH_SLOTS + 1;
     return switch (method) {

@@ -49,11 +49,8 @@ final class StreamCheck {
     // A call without transactions has no position to compare with the gap.
     boolean atGap =
         newCall
-            ? timeline.nowMs() >= timeline.withheld.fromMs()
-            : nextIndex == 0
-                && chain.finalized().tailMap(nextSlot).keySet().stream()
-                    .limit(EventCheck.UNPROVABLE_BLOCKS + 1)
-                    .anyMatch(timeline::isWithheld);
+            ? timeline.nowMs() >= timeline.firstLossMs()
+            : nextIndex == 0 && timeline.mayBeInGap(chain, nextSlot);
     if (end.getCode() == Status.Code.OUT_OF_RANGE && atGap) {
       gapSignalled = true;
     } else if (!nodeKilled) {
@@ -71,8 +68,8 @@ final class StreamCheck {
     if (!isComplete()) {
       verdict.fail("gRPC: stream did not reach the last block", nextSlot);
     }
-    if (timeline.withheld.isScheduled() && !gapSignalled) {
-      verdict.fail("gRPC: no OUT_OF_RANGE at the gap", timeline.withheld);
+    if (timeline.firstLossMs() != Timeline.NEVER && !gapSignalled) {
+      verdict.fail("gRPC: no OUT_OF_RANGE at the gap", timeline.firstLossMs() + " ms");
     }
     Verdict.line("subscriber", "%d transactions, calls: %d".formatted(received, calls));
   }

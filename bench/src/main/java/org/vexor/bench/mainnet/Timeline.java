@@ -17,12 +17,19 @@ final class Timeline {
 
   private static final int WITHHELD_SLOTS = 12;
 
+  /// The certificates of this many blocks before the lost ones may be lost with them.
+  private static final int UNPROVABLE_BLOCKS = 2;
+
+  /// This many blocks may still be arriving or in repair when the outage begins.
+  private static final int UNREPAIRED_BLOCKS = 3;
+
   enum Fault {
     EPOCH,
     RPC,
     OUTAGE,
     KILL,
-    GAP
+    GAP,
+    PURGE
   }
 
   /// Excludes its end.
@@ -49,6 +56,10 @@ final class Timeline {
   final Interval outage;
   final Interval nodeDown;
   final Interval withheld;
+
+  /// The first third of the outage. When it ends, peers purge these slots and all earlier ones.
+  final Interval purged;
+
   final Interval steady;
   private volatile long startMs = NEVER;
 
@@ -58,7 +69,12 @@ final class Timeline {
         1121L * Validators.SLOTS_PER_EPOCH
             - (faults.contains(Fault.EPOCH) ? SLOTS_BEFORE_EPOCH : 300_000);
     rpcDown = interval(faults.contains(Fault.RPC), 16_000, durationMs / 5);
-    outage = interval(faults.contains(Fault.OUTAGE), durationMs / 2, outageMs);
+    outage =
+        interval(
+            faults.contains(Fault.OUTAGE) || faults.contains(Fault.PURGE),
+            durationMs / 2,
+            outageMs);
+    purged = interval(faults.contains(Fault.PURGE), outage.fromMs(), outageMs / 3);
     nodeDown = interval(faults.contains(Fault.KILL), durationMs * 7 / 10, durationMs / 100);
     withheld =
         interval(
@@ -96,13 +112,36 @@ final class Timeline {
     return (slot - firstSlot) * SLOT_MS;
   }
 
-  /// The FEC sets of a block that its leader has produced by now.
-  int producedSets(Block block) {
-    return Math.clamp(nowMs() - startOf(block.slot()), 0, SLOT_MS) * block.sets() / SLOT_MS;
+  /// The FEC sets of a block that its leader had produced `delayMs` ago.
+  int producedSets(Block block, long delayMs) {
+    return Math.clamp(nowMs() - delayMs - startOf(block.slot()), 0, SLOT_MS)
+        * block.sets()
+        / SLOT_MS;
   }
 
   boolean isWithheld(long slot) {
     return withheld.contains(startOf(slot));
+  }
+
+  boolean isPurged(long slot) {
+    return nowMs() >= purged.toMs() && startOf(slot) < purged.toMs();
+  }
+
+  /// Whether the node can never get the slot's block.
+  boolean isLost(long slot) {
+    return isWithheld(slot) || purged.contains(startOf(slot));
+  }
+
+  /// When the first slot begins that [#isLost], or [#NEVER].
+  long firstLossMs() {
+    return Math.min(withheld.fromMs(), purged.fromMs());
+  }
+
+  /// Whether a gap may cover the slot, because it is lost or shortly precedes a lost block.
+  boolean mayBeInGap(Chain chain, long slot) {
+    return chain.finalized().tailMap(slot).keySet().stream()
+        .limit(1 + UNPROVABLE_BLOCKS + (purged.isScheduled() ? UNREPAIRED_BLOCKS : 0))
+        .anyMatch(this::isLost);
   }
 
   /// The blocks that the node must output.
@@ -113,12 +152,13 @@ final class Timeline {
   @Override
   public String toString() {
     long boundaryMs = Math.floorMod(-firstSlot, Validators.SLOTS_PER_EPOCH) * (long) SLOT_MS;
-    return "first slot %d; epoch boundary %s; RPC down %s; outage %s; node down %s; withheld blocks %s; steady state %s"
+    return "first slot %d; epoch boundary %s; RPC down %s; outage %s; purged blocks %s; node down %s; withheld blocks %s; steady state %s"
         .formatted(
             firstSlot,
             boundaryMs < durationMs ? boundaryMs / 1000 + " s" : "none",
             rpcDown,
             outage,
+            purged,
             nodeDown,
             withheld,
             steady);

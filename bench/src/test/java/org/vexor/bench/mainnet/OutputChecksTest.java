@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Hash;
@@ -19,7 +18,7 @@ import org.vexor.solana.Hash;
 /// The benchmark must pass correct output and name each kind of wrong output.
 class OutputChecksTest {
   private final Timeline timeline = new Timeline(30_000, Set.of(Timeline.Fault.GAP), 0);
-  private final Chain chain = new Chain(new TreeMap<>(), new TreeMap<>());
+  private final Chain chain = new Chain();
   private final Verdict verdict = new Verdict();
   private final List<String> lines = new ArrayList<>();
   private final Path file;
@@ -36,8 +35,8 @@ class OutputChecksTest {
       lines.add(
           timeline.isWithheld(slot)
               ? gap(slot)
-              : "{'event':'finalized','slot':%d,'block_id':'%s','verified':true}"
-                  .formatted(slot, Hash.ZERO));
+              : "{'event':'finalized','slot':%d,'parent_slot':%d,'block_id':'%s','verified':true}"
+                  .formatted(slot, slot - 1, Hash.ZERO));
     }
   }
 
@@ -64,6 +63,25 @@ class OutputChecksTest {
             "events: gap covers an available block"),
         verdict.failures());
     assertEquals(1, verdict.conclude());
+  }
+
+  @Test
+  void namesEachWrongOutcomeOfABlock() throws IOException {
+    long slot = timeline.firstSlot + 20;
+    long abortedSlot = timeline.firstSlot - 1;
+    chain.aborted().add(abortedSlot);
+    lines.set(20, lines.get(20).replace("'parent_slot':", "'parent_slot':1"));
+    lines.add("{'event':'block','state':'complete','slot':%d}".formatted(abortedSlot));
+    lines.add("{'event':'block','reason':'skipped','slot':%d}".formatted(slot));
+    lines.add("{'event':'block','reason':'aborted','slot':%d}".formatted(slot));
+    checkEvents();
+    assertEquals(
+        Set.of(
+            "events: wrong parent",
+            "events: aborted block is complete",
+            "events: finalized block is skipped",
+            "events: block wrongly reported as aborted"),
+        verdict.failures());
   }
 
   @Test
