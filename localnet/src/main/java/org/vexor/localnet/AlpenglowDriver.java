@@ -108,7 +108,9 @@ final class AlpenglowDriver implements ConsensusDriver {
 
     @Override
     public void skipped(long slot) {
-      if (node == 0 && context.faults().canReceive(node, context.cluster().leaderOf(slot))) {
+      if (node == 0
+          && context.faults().withheldReason(slot).isEmpty()
+          && context.faults().canReceive(node, context.cluster().leaderOf(slot))) {
         pace.late();
       }
     }

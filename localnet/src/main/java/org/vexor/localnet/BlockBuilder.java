@@ -14,6 +14,7 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlockComponent.Header;
+import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.Entry;
 import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.transaction.Transaction;
@@ -95,6 +96,22 @@ final class BlockBuilder {
       content.addEntries(entries.size());
       shredders.get(leader).entries(entries, shredsTo(output));
     }
+  }
+
+  /// Switches the block to another parent, which discards its transactions so far.
+  void updateParent(Tip newParent, Consumer<byte[]> output) {
+    parent = newParent;
+    intake.begin(slot, parent.block().slot());
+    content.restart(banks.map(all -> all.at(parent.block().slot())));
+    chain = new EntryChain(parent.blockhash());
+    shredders
+        .get(leader)
+        .update(new UpdateParent(parent.block().slot(), parent.block().id()), shredsTo(output));
+  }
+
+  /// Ends the slot without completing the block.
+  void abort(Consumer<byte[]> output) {
+    shredders.get(leader).abort(shredsTo(output));
   }
 
   /// Completes the block with its footer and tick.

@@ -11,10 +11,10 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Accumulates the counts, digests and bank of a block under construction. Not thread-safe.
 final class BlockContent {
-  private final Optional<Bank> bank;
 
   private final MessageDigest signatures = sha256();
   private final MessageDigest wire = sha256();
+  private Optional<Bank> bank;
   private int transactions;
   private int votes;
   private int entries;
@@ -22,6 +22,15 @@ final class BlockContent {
   /// @param parent the parent block's bank; empty if transactions are not executed
   BlockContent(Optional<Bank> parent) {
     bank = parent.map(Bank::next);
+  }
+
+  /// Discards the transactions so far, after a parent change. The digests still cover them, as a
+  /// receiver's do.
+  void restart(Optional<Bank> parent) {
+    bank = parent.map(Bank::next);
+    transactions = 0;
+    votes = 0;
+    entries = 0;
   }
 
   private static MessageDigest sha256() {

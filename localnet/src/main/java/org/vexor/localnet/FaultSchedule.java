@@ -2,17 +2,22 @@ package org.vexor.localnet;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /// Applies the configured faults over time, and tracks which nodes are down or partitioned. The
 /// leader thread updates it; reads are thread-safe.
 final class FaultSchedule {
   private static final long MAX_FORK_NS = 10_000_000_000L;
+  private static final int RETAINED_SLOTS = 4_096;
 
   private final int nodes;
   private final List<Fault> faults;
   private final List<Fault.LeaderKilled> pending = new ArrayList<>();
   private final List<Fault.Forked> forks = new ArrayList<>();
+  private final NavigableMap<Long, String> withheld = new ConcurrentSkipListMap<>();
   private int previousLeader = -1;
 
   /// The node that is isolated on a fork, or -1.
@@ -85,6 +90,17 @@ final class FaultSchedule {
       forkingSinceNs = sinceStartNs;
     }
     previousLeader = leader;
+  }
+
+  /// Records why a leader did not complete its block, because of [LeaderFaults].
+  void onWithheld(long slot, String reason) {
+    withheld.put(slot, reason);
+    withheld.headMap(slot - RETAINED_SLOTS).clear();
+  }
+
+  /// Returns the reason passed to [#onWithheld] for a recent slot.
+  Optional<String> withheldReason(long slot) {
+    return Optional.ofNullable(withheld.get(slot));
   }
 
   State state() {

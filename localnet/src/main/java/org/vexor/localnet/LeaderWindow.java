@@ -1,11 +1,13 @@
 package org.vexor.localnet;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.localnet.votes.Pace;
 import org.vexor.localnet.votes.Verdicts;
 import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent.Footer;
 
 /// Produces the consecutive blocks of one Alpenglow leader window. Not thread-safe.
 final class LeaderWindow {
@@ -30,6 +32,10 @@ final class LeaderWindow {
   private final long batchIntervalNs;
   private long lastSlot;
   private Tip parent;
+
+  /// The block on which the first block starts, until its parent changes to `parent`.
+  private Optional<Tip> optimisticParent;
+
   private long slot;
   private boolean isProducing;
   private int batch;
@@ -48,6 +54,7 @@ final class LeaderWindow {
       long slotNs,
       LongSupplier clockMs,
       FaultSchedule faults,
+      LeaderFaults leaderFaults,
       Pace pace,
       Listener listener) {}
 
@@ -58,11 +65,22 @@ final class LeaderWindow {
     /// @param recipients the bit set of nodes that the leader could reach during the whole slot
     void onProduced(
         int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long recipients);
+
+    /// Called instead of [#onProduced] with a block that only the next leader has.
+    void onOptimisticParent(Tip block);
   }
 
   /// @param parent the parent of the first block
+  /// @param optimisticParent if present, the first block starts on it and then changes to `parent`
   LeaderWindow(
-      Context context, int leader, long firstSlot, long lastSlot, Tip parent, long startNs) {
+      Context context,
+      int leader,
+      long firstSlot,
+      long lastSlot,
+      Tip parent,
+      Optional<Tip> optimisticParent,
+      long startNs) {
+    this.optimisticParent = optimisticParent;
     this.context = context;
     this.leader = leader;
     this.firstSlot = firstSlot;
@@ -105,9 +123,19 @@ final class LeaderWindow {
     recipients &= context.faults().reachableFrom(leader);
     context.builder().addEntries(BATCHES, this::send);
     batch++;
+    if (optimisticParent.isPresent()) {
+      optimisticParent = Optional.empty();
+      context.builder().updateParent(parent, this::send);
+    }
     if (batch == BATCHES) {
       isProducing = false;
-      end();
+      if (context.leaderFaults().aborts(slot)) {
+        context.faults().onWithheld(slot, "its leader aborted the block");
+        context.builder().abort(this::send);
+      } else {
+        end();
+      }
+      slot++;
     }
     return 1;
   }
@@ -126,7 +154,7 @@ final class LeaderWindow {
     firstSentNs = nowNs;
     lastBatchNs = nowNs;
     recipients = context.faults().reachableFrom(leader);
-    context.builder().begin(slot, leader, parent, this::send);
+    context.builder().begin(slot, leader, optimisticParent.orElse(parent), this::send);
     return 1;
   }
 
@@ -135,15 +163,15 @@ final class LeaderWindow {
     Hash bankHash = parent.blockhash();
     long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(context.clockMs().getAsLong());
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);
-    BlockBuilder.Finished block =
-        context
-            .builder()
-            .end(
-                context.verdicts().get(leader).footer(slot, bankHash, timeNs, USER_AGENT),
-                this::send);
+    Footer footer = context.verdicts().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
+    if (context.leaderFaults().isOptimisticParent(slot)) {
+      context.faults().onWithheld(slot, "its block reached only the next leader");
+      context.listener().onOptimisticParent(context.builder().end(footer, _ -> {}).tip());
+      return;
+    }
+    BlockBuilder.Finished block = context.builder().end(footer, this::send);
     context.listener().onProduced(leader, block, parent, firstSentNs, recipients);
     parent = block.tip();
-    slot++;
   }
 
   private long slotStartNs() {

@@ -25,8 +25,8 @@ record ProducedBlock(
   boolean isSameAs(BlockSummary block) {
     BlockSummary.Content content = block.content();
     return block.complete()
-        && content.entries() == entries
-        && content.transactions() == transactions
+        && content.liveEntries() == entries
+        && content.liveTransactions() == transactions
         && content.poh() != PohResult.INVALID
         && content.pohFollowing() >= entries - 1
         && content.lastEntryHash().equals(Optional.of(lastEntryHash))

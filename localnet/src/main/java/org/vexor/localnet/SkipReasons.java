@@ -31,6 +31,8 @@ record SkipReasons(Cluster cluster, FaultSchedule faults) implements SlotTracker
     if ((faults.state().partitioned() >> leader & 1) != 0) {
       return "its leader is partitioned";
     }
-    return isProduced ? "its block arrived too late" : "its leader was not ready in time";
+    return faults
+        .withheldReason(slot)
+        .orElse(isProduced ? "its block arrived too late" : "its leader was not ready in time");
   }
 }

@@ -25,7 +25,10 @@ final class Validator {
   /// Each external node costs a datagram per vote and, without the turbine tree, one per shred.
   private static final int MAX_EXTERNAL_NODES = 50;
 
-  private static final long LEDGER_BYTES = 32 << 20;
+  /// A ledger holds minutes of blocks, unless that would exceed the limit for all ledgers together.
+  private static final long MAX_LEDGER_BYTES = 256L << 20;
+
+  private static final long MAX_TOTAL_LEDGER_BYTES = 2L << 30;
 
   private final Cluster cluster;
   private final int number;
@@ -67,7 +70,8 @@ final class Validator {
             .digests(true)
             .checkPoh(true)
             .ledger(ledger)
-            .ledgerBytes(LEDGER_BYTES)
+            .ledgerBytes(
+                Math.min(MAX_LEDGER_BYTES, MAX_TOTAL_LEDGER_BYTES / cluster.members().size()))
             .repair(repairs ? ChainLimits.DEFAULT : ChainLimits.WITHOUT_REPAIR)
             .warmUp(Optional.empty())
             .environment(new ValidatorEnvironment(context, number, entrypoint))

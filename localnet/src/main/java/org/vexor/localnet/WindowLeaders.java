@@ -33,6 +33,7 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
   private final List<Ready> waiting = new ArrayList<>();
   private final Map<BlockRef, Tip> tips = new ConcurrentHashMap<>();
   private Optional<LeaderWindow> window = Optional.empty();
+  private Optional<Tip> optimisticParent = Optional.empty();
   private long newestWindow;
 
   /// A node's parent-ready event.
@@ -58,7 +59,15 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
     events = context.events();
     windowContext =
         new LeaderWindow.Context(
-            builder, routes, verdicts, options.slotNs(), context.clockMs(), faults, pace, this);
+            builder,
+            routes,
+            verdicts,
+            options.slotNs(),
+            context.clockMs(),
+            faults,
+            options.rules().leaderFaults(),
+            pace,
+            this);
     tips.put(genesis.block(), genesis);
   }
 
@@ -123,7 +132,14 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
         long lastSlot = Math.min(options.slots(), windowStart + Epochs.LEADER_WINDOW_SLOTS - 1);
         found =
             Optional.of(
-                new LeaderWindow(windowContext, next.node(), next.slot(), lastSlot, parent, nowNs));
+                new LeaderWindow(
+                    windowContext,
+                    next.node(),
+                    next.slot(),
+                    lastSlot,
+                    parent,
+                    optimisticParent.filter(tip -> tip.block().slot() == next.slot() - 1),
+                    nowNs));
       }
     }
     return found;
@@ -144,6 +160,11 @@ final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
             block.block(),
             parent.block().slot(),
             recipients));
+  }
+
+  @Override
+  public void onOptimisticParent(Tip block) {
+    optimisticParent = Optional.of(block);
   }
 
   /// Returns the genesis block, which every node has.

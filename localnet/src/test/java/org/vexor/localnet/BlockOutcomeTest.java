@@ -1,16 +1,21 @@
 package org.vexor.localnet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
@@ -34,6 +39,26 @@ final class BlockOutcomeTest {
     }
 
     @Override
+    public void finished(BlockSummary block) {
+      BlockSummary.Content content = block.content();
+      if (content.components().stream().anyMatch(UpdateParent.class::isInstance)) {
+        events.add(
+            "%d on %d, %s, %d of %d transactions"
+                .formatted(
+                    block.slot(),
+                    block.parentSlot().orElseThrow(),
+                    content.poh(),
+                    content.liveTransactions(),
+                    content.transactions()));
+      }
+    }
+
+    @Override
+    public void aborted(BlockSummary partial) {
+      events.add("aborted " + partial.slot());
+    }
+
+    @Override
     public void lost(BlockSummary partial) {
       events.add("lost " + partial.slot());
     }
@@ -46,6 +71,31 @@ final class BlockOutcomeTest {
     @Override
     public void unverifiedGap(ChainEntry.Gap gap) {
       events.add("unverified gap %d %s".formatted(gap.lastSlot(), gap.reason().label()));
+    }
+  }
+
+  @Test
+  void leadersAbortBlocksAndChangeParents() throws Exception {
+    var outcomes = new Outcomes();
+    LocalnetRules rules = OPTIONS.rules().withLeaderFaults(new LeaderFaults(2, 3));
+    try (var simulation =
+        new Simulation(OPTIONS.withTransactionsPerSecond(16).withSlots(40).withRules(rules))) {
+      VexorNode external = simulation.join(NodeConfig.builder().listener(outcomes));
+      simulation.produce(0);
+      assertEquals(
+          List.of("aborted 7", "12 on 10, VALID, 3 of 4 transactions", "SKIPPED 11", "aborted 15"),
+          outcomes.events.stream().limit(4).toList());
+      assertEquals(
+          List.of(),
+          external.status().stream()
+              .filter(row -> row.state() == ComponentStatus.State.DEGRADED)
+              .toList());
+      Simulation.Outcome outcome = simulation.finish();
+      assertTrue(outcome.summary().isGood(), outcome.toString());
+      assertEquals(List.of(7L, 11L), outcome.skipped().subList(0, 2));
+      assertEquals(
+          List.of("its leader aborted the block", "its block reached only the next leader"),
+          outcome.reasons().stream().filter(reason -> reason.startsWith("its")).limit(2).toList());
     }
   }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.config.Choice;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Fault;
+import org.vexor.localnet.LeaderFaults;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.common.UserException;
 import picocli.CommandLine.Option;
@@ -71,6 +72,19 @@ final class RulesOptions {
           "Isolate NODE during its first leader window after second FROM (0 if omitted), so that its blocks form an abandoned fork. Choose node 1 for RPC clients to see it")
   private List<String> forkArguments = List.of();
 
+  @Option(
+      names = "--abort-every",
+      paramLabel = "WINDOWS",
+      description = "Abort the last block of one in WINDOWS leader windows (default 0: never)")
+  private int abortEvery;
+
+  @Option(
+      names = "--update-parent-every",
+      paramLabel = "WINDOWS",
+      description =
+          "Change the parent of the first block of one in WINDOWS leader windows, as in fast leader handover (default 0: never)")
+  private int updateParentEvery;
+
   /// Returns the slot duration in nanoseconds: `--slot-ms`, or the default of the consensus
   /// protocol.
   long slotNs() throws UserException {
@@ -124,7 +138,11 @@ final class RulesOptions {
       throw new UserException("--kill-leader, --cut-off and --fork need --consensus alpenglow");
     }
     LocalnetRules rules =
-        LocalnetRules.DEFAULT.withConsensus(consensus()).withAccounts().withFaults(faults);
+        LocalnetRules.DEFAULT
+            .withConsensus(consensus())
+            .withAccounts()
+            .withFaults(faults)
+            .withLeaderFaults(leaderFaults());
     if (consensus() == Consensus.TOWER) {
       if (repairEnabled) {
         throw new UserException("--repair needs --consensus alpenglow");
@@ -134,6 +152,17 @@ final class RulesOptions {
     // withRepair() also enables the turbine tree. If the rules contain a fault, the validators use
     // repair even without withRepair().
     return repairEnabled ? rules.withRepair() : rules.withTree();
+  }
+
+  private LeaderFaults leaderFaults() throws UserException {
+    if (abortEvery < 0 || updateParentEvery < 0) {
+      throw new UserException("--abort-every and --update-parent-every must be 0 or more");
+    }
+    var faults = new LeaderFaults(abortEvery, updateParentEvery);
+    if (!faults.equals(LeaderFaults.NONE) && consensus() == Consensus.TOWER) {
+      throw new UserException("--abort-every and --update-parent-every need --consensus alpenglow");
+    }
+    return faults;
   }
 
   /// Parses a value that matches [#PARTITION_PATTERN], and converts its 1-based node numbers to
