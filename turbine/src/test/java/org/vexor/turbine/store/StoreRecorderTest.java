@@ -1,0 +1,252 @@
+package org.vexor.turbine.store;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.testkit.fs.FaultyFileSystem;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
+
+/// Tests what a ledger stores and records when blocks conflict or the disk fails.
+final class StoreRecorderTest {
+  private static final StoreOptions OPTIONS =
+      new StoreOptions(1 << 30, Duration.ofDays(36_500), 1 << 20);
+  private static final Ed25519Signer LEADER = new Ed25519Signer(Keypair.fromSeed(new byte[32]));
+
+  private record Block(ChainEntry.Block entry, List<byte[]> shreds) {
+    /// Blocks with different variants share their first FEC set.
+    static Block of(long slot, long parent, int variant) {
+      List<byte[]> shreds = new ArrayList<>();
+      ShredSink sink =
+          (bytes, offset, length) -> {
+            if (length == ShredLayout.DATA_SHRED_BYTES) {
+              shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+            }
+          };
+      var shredder = new BlockShredder(LEADER::sign, 7);
+      shredder.begin(
+          slot, new BlockComponent.Header(parent, Hash.ZERO), new byte[32], sink::accept);
+      Hash id =
+          shredder.end(
+              new BlockComponent.Footer(Hash.ZERO, variant, "test"),
+              new EntryChain(Hash.ZERO).tick(1),
+              sink::accept);
+      return new Block(new ChainEntry.Block(new BlockRef(slot, id), parent), shreds);
+    }
+  }
+
+  private final Block winner = Block.of(100, 98, 0);
+  private final Block loser = Block.of(100, 98, 1);
+  private final FaultyFileSystem disk = new FaultyFileSystem();
+  @TempDir private Path directory;
+  private ShredStore store;
+  private StoreRecorder recorder;
+  private long nowNs;
+
+  @BeforeEach
+  void open() throws IOException {
+    store = ShredStore.open(disk.wrap(directory), OPTIONS, OptionalInt.of(7));
+    recorder = new StoreRecorder(store, () -> nowNs, () -> 1);
+  }
+
+  @AfterEach
+  void close() {
+    recorder.onClose();
+  }
+
+  private void restart() throws IOException {
+    close();
+    open();
+  }
+
+  private void work() {
+    nowNs += 2_000_000_000L;
+    recorder.doWork();
+  }
+
+  private void receive(List<byte[]> shreds) {
+    shreds.forEach(shred -> recorder.accept(shred, 0, shred.length));
+    work();
+  }
+
+  private void finalizeBlock(Block block) {
+    recorder.finalized(block.entry());
+    work();
+  }
+
+  private void storeFinalized(Block block) {
+    receive(block.shreds());
+    finalizeBlock(block);
+  }
+
+  private void assertStored(Block block) throws IOException {
+    StoreContent content = store.content();
+    assertEquals(Optional.of(block.entry()), content.finality().read(block.entry().lastSlot()));
+    assertArrayEquals(
+        block.shreds().toArray(), content.readBlock(block.entry().block()).orElseThrow().toArray());
+    assertArrayEquals(
+        block.shreds().toArray(), content.standing(block.entry().lastSlot()).toArray());
+  }
+
+  private void failReads(String suffix) {
+    disk.inject(
+        (operation, file) -> {
+          if (operation == FaultyFileSystem.Operation.READ && file.toString().endsWith(suffix)) {
+            throw new IOException("Too many open files");
+          }
+        });
+  }
+
+  @Test
+  void aLosingBlockThatIsStoredLaterDoesNotDisplaceTheFinalizedOne() throws IOException {
+    receive(winner.shreds().reversed());
+    receive(loser.shreds());
+    finalizeBlock(winner);
+
+    assertStored(winner);
+    assertTrue(store.content().readBlock(loser.entry().block()).isPresent());
+    assertEquals(List.of(), store.content().verify().faults());
+  }
+
+  @Test
+  void aBlockThatLacksAnyShredIsNotFound() {
+    for (int i = 0; i < winner.shreds().size(); i++) {
+      List<byte[]> shreds = new ArrayList<>(winner.shreds());
+      shreds.remove(i);
+      shreds.addAll(loser.shreds().subList(32, loser.shreds().size()));
+      assertEquals(Optional.empty(), IdentifiedBlock.find(winner.entry().block(), shreds));
+    }
+  }
+
+  @Test
+  void nothingIsStoredForFinalizedAndSkippedSlotsAfterARestart() throws IOException {
+    storeFinalized(winner);
+    restart();
+    receive(loser.shreds());
+    receive(Block.of(99, 98, 0).shreds());
+    storeFinalized(Block.of(101, 100, 0));
+
+    int count = winner.shreds().size();
+    assertEquals(Map.of(100L, count, 101L, count), store.content().shredCounts(0, 200));
+    assertEquals(2L * count, recorder.ignored());
+  }
+
+  @Test
+  void aFinalizedBlockThatIsIncompleteCanBeCompleted() throws IOException {
+    receive(winner.shreds().subList(0, 40));
+    finalizeBlock(winner);
+    receive(winner.shreds().subList(40, winner.shreds().size()));
+    assertStored(winner);
+  }
+
+  @Test
+  void aBlockThatIsDamagedLaterCanBeStoredAgain() throws IOException {
+    storeFinalized(winner);
+    restart();
+    receive(loser.shreds());
+    Files.delete(new Segment(directory, 1).path());
+    store.content().reportDamaged(100);
+    receive(winner.shreds());
+    assertStored(winner);
+  }
+
+  @Test
+  void oldEntriesOfTheSameClusterChangeNothing() throws IOException {
+    storeFinalized(winner);
+    restart();
+    storeFinalized(Block.of(50, 49, 0));
+    finalizeBlock(winner);
+    recorder.finalized(new ChainEntry.Gap(51, 100, ChainEntry.Reason.UNAVAILABLE));
+    work();
+
+    assertStored(winner);
+    assertFalse(Files.exists(directory.resolve(OtherClusterLedger.DIRECTORY_NAME)));
+  }
+
+  @Test
+  void aContradictedChainIsMovedAsideAndTheNewClustersFirstBlockIsKept() throws IOException {
+    storeFinalized(winner);
+    restart();
+    storeFinalized(loser);
+
+    assertStored(loser);
+    StoreContent other = StoreContent.open(directory.resolve(OtherClusterLedger.DIRECTORY_NAME));
+    assertEquals(Optional.of(winner.entry()), other.finality().last());
+    assertEquals(Optional.empty(), store.content().readBlock(winner.entry().block()));
+  }
+
+  @Test
+  void aFailedMoveIsRetriedBeforeTheNextEntry() throws IOException {
+    storeFinalized(winner);
+    restart();
+    Block first = Block.of(50, 49, 0);
+    receive(first.shreds());
+    disk.inject(
+        (_, _) -> {
+          throw new IOException("Input/output error");
+        });
+    recorder.moveAside("is another cluster's");
+    finalizeBlock(first);
+    assertEquals("Input/output error", recorder.trouble());
+
+    disk.inject(FaultyFileSystem.Fault.NONE);
+    work();
+    assertStored(first);
+    assertEquals(Set.of(50L), store.content().shredCounts(0, 200).keySet());
+  }
+
+  @Test
+  void anUnreadableIndexIsAnErrorAndNoGap() throws IOException {
+    receive(winner.shreds());
+    restart();
+    StoreContent content = StoreContent.open(disk.wrap(directory));
+    failReads(".shreds");
+
+    assertThrows(IOException.class, () -> content.shredCount(100));
+    assertThrows(IOException.class, () -> content.lowestSlotFrom(0));
+    assertThrows(IOException.class, content::highestSlot);
+    assertThrows(IOException.class, () -> content.readBlock(winner.entry().block()));
+    assertTrue(content.takeReadFailure().orElseThrow().contains("Too many open files"));
+  }
+
+  @Test
+  void aBlockThatCannotBeCheckedIsRecordedAndBecomesSuspect() throws IOException {
+    receive(winner.shreds());
+    close();
+    ShredStore.open(directory, OPTIONS, OptionalInt.of(7)).close(); // seals the segment
+    store = ShredStore.open(disk.wrap(directory), OPTIONS);
+    recorder = new StoreRecorder(store, () -> nowNs, () -> 1);
+    failReads(".shreds");
+    finalizeBlock(winner);
+    disk.inject(FaultyFileSystem.Fault.NONE);
+
+    assertEquals(100, store.content().suspects().last().orElseThrow());
+    assertStored(winner);
+  }
+}
