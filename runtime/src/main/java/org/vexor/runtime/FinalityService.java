@@ -50,6 +50,10 @@ final class FinalityService extends ReportingService {
               if (node.config.repairs()) {
                 node.ledger.ifPresent(ledger -> ledger.content().repairsFrom(progress.nextSlot()));
               }
+              // Supplied shreds are forwarded like repaired ones, so none may be private.
+              if (node.config.servesRepair()) {
+                node.ledger.ifPresent(ledger -> ledger.supplyMissingBlocks(progress));
+              }
               if (progress.finalizedSlot() >= 0) {
                 node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
               }

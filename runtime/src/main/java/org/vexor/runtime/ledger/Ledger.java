@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.vexor.base.DurableFile;
 import org.vexor.runtime.status.ComponentSource;
@@ -28,6 +27,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
+import org.vexor.turbine.tvu.ChainProgress;
 
 /// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
 /// shreds are not stored.
@@ -45,6 +45,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
   private final long resumeUnverifiedAfter;
+  private final long highestSlotAtStart;
   private volatile Optional<LedgerRepair> repair = Optional.empty();
   private final Supervisor standalone =
       new Supervisor(System::nanoTime, System.getLogger(Ledger.class.getName())::log);
@@ -89,6 +90,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       throw new IOException("cannot rebuild the finalized chain: " + e.getMessage(), e);
     }
     try {
+      highestSlotAtStart = content().highestSlot().orElse(-1);
       resumeUnverifiedAfter = lastStoredSlot();
     } catch (IOException e) {
       store.close();
@@ -169,6 +171,18 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     return Worker.parking(agent, agent::await);
   }
 
+  /// Supplies the chain's missing blocks that an earlier run stored before they were finalized, so
+  /// that they do not become a gap if no peer serves them. Thread-safe.
+  public void supplyMissingBlocks(ChainProgress progress) {
+    repair.ifPresent(
+        agent ->
+            agent.supplyIfStored(
+                progress.holes().stream()
+                    .map(ChainProgress.Hole::last)
+                    .filter(block -> block.slot() <= highestSlotAtStart)
+                    .toList()));
+  }
+
   /// The sink for verified shreds. It is thread-safe and never waits for the disk.
   public ShredSink sink() {
     return (bytes, offset, length) -> {
@@ -201,14 +215,13 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   /// The slot up to which earlier runs have stored the chain, verified or not; negative if none.
   private long lastStoredSlot() throws IOException {
     long finalized = content().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
-    OptionalLong last = content().highestSlot();
-    if (last.isEmpty()) {
+    if (highestSlotAtStart < 0) {
       return finalized;
     }
     long recorded = Math.max(store.unverifiedSlot(), finalized);
     return recorded >= 0
         ? recorded
-        : Math.max(content().lowestSlotFrom(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
+        : Math.max(content().lowestSlotFrom(0).orElse(0) - 1, highestSlotAtStart - UNCERTAIN_SLOTS);
   }
 
   /// Moves the data of earlier runs aside; see [StoreRecorder#moveAside]. Thread-safe.

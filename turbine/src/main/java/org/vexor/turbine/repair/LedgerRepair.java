@@ -56,6 +56,11 @@ public final class LedgerRepair implements Agent {
 
   private final AtomicLong repaired = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
+  private volatile List<BlockRef> missingBlocks = List.of();
+
+  /// Those of `missingBlocks` that have been looked up in the ledger.
+  private final Set<BlockRef> lookedUp = new HashSet<>();
+
   private OptionalLong readRetryDeadlineNs = OptionalLong.empty();
   private long nextCheckNs;
   private long nextPollNs;
@@ -102,6 +107,7 @@ public final class LedgerRepair implements Agent {
     }
     committedByNs.values().removeIf(deadlineNs -> nowNs - deadlineNs >= 0);
     desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));
+    desk.ifPresent(this::supplyStoredBlocks);
     for (BlockRef block : List.copyOf(fetchDeadlinesNs.keySet())) {
       if (nowNs - fetchDeadlinesNs.getOrDefault(block, nowNs) >= 0) {
         fetchDeadlinesNs.remove(block);
@@ -114,6 +120,31 @@ public final class LedgerRepair implements Agent {
     }
     publishFetches();
     return 0;
+  }
+
+  /// Sets finalized blocks that the receiver lacks. It is given those that are in the ledger, as if
+  /// peers had served them. Thread-safe.
+  public void supplyIfStored(List<BlockRef> missing) {
+    missingBlocks = List.copyOf(missing);
+  }
+
+  private void supplyStoredBlocks(RepairDesk repairDesk) {
+    List<BlockRef> missing = missingBlocks;
+    lookedUp.retainAll(missing);
+    try {
+      for (BlockRef block : missing) {
+        if (!lookedUp.contains(block) && repairDesk.acceptsBacklog()) {
+          Optional<List<byte[]>> shreds = content.readBlock(block);
+          if (shreds.isEmpty()
+              || repairDesk.deliver(new RepairedBlock(block, shreds.get()), false)) {
+            lookedUp.add(block);
+            repairDesk.wakeReceiver();
+          }
+        }
+      }
+    } catch (IOException _) {
+      // The next duty cycle retries. StoreContent reports the failure.
+    }
   }
 
   /// Checks a suspect slot. If it cannot be read, it stays a suspect until reads have failed for
@@ -185,7 +216,10 @@ public final class LedgerRepair implements Agent {
 
   /// Parks the calling thread until [#doWork] should be called again.
   public void await() {
-    boolean isIdle = fetchDeadlinesNs.isEmpty() && content.suspects().last().isEmpty();
+    boolean isIdle =
+        missingBlocks.isEmpty()
+            && fetchDeadlinesNs.isEmpty()
+            && content.suspects().last().isEmpty();
     LockSupport.parkNanos(isIdle ? REQUEST_POLL_INTERVAL_NS / 4 : CHECK_INTERVAL_NS);
   }
 

@@ -3,6 +3,7 @@ package org.vexor.turbine.repair;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -23,9 +25,11 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
@@ -199,6 +203,61 @@ final class LedgerRepairTest {
     SuspectSlots.request(directory, List.of(107L));
     content.suspects().takeRequest(directory);
     assertEquals(107, content.suspects().last().orElseThrow());
+  }
+
+  private BlockRef finalizedBlock(long slot) throws IOException {
+    return ((ChainEntry.Block) StoreContent.open(directory).finality().read(slot).orElseThrow())
+        .block();
+  }
+
+  @Test
+  void aBlockWithAnotherIdIsFoundAndReplaced() throws IOException {
+    Files.delete(segment(2));
+    try (ShredStore store = ShredStore.open(directory, OPTIONS)) {
+      for (List<byte[]> loser : RepairNode.blocks(RepairNode.key(7), 103, 3).values()) {
+        for (byte[] shred : loser) {
+          store.append(1, shred, 0, shred.length);
+        }
+      }
+    }
+    assertEquals(List.of(103L, 104L, 105L), verify().damagedSlots());
+
+    assertEquals(3, runNode(20, true).repaired());
+    assertEquals(List.of(), verify().faults());
+  }
+
+  @Test
+  void aReadErrorIsRetriedBeforeTheBlockCountsAsLost() throws IOException {
+    var disk = new FaultyFileSystem();
+    StoreContent content = StoreContent.open(disk.wrap(directory));
+    var repair = new LedgerRepair(content, ShredSink.NONE, Optional.of(desk), () -> nowNs);
+    disk.inject(
+        (_, file) -> {
+          if (file.toString().endsWith(".shreds")) {
+            throw new IOException("Too many open files");
+          }
+        });
+    content.reportDamaged(103);
+    for (int second = 0; second <= 30; second++, nowNs += 1_000_000_000) {
+      assertTrue(content.isBeingRepaired(103));
+      assertEquals(0, repair.lost());
+      repair.doWork();
+    }
+    assertEquals(1, repair.lost());
+  }
+
+  @Test
+  void aMissingBlockThatIsStoredIsSuppliedOnce() throws IOException {
+    var repair =
+        new LedgerRepair(
+            StoreContent.open(directory), ShredSink.NONE, Optional.of(desk), () -> nowNs);
+    repair.supplyIfStored(List.of(new BlockRef(109, Hash.ZERO), finalizedBlock(110)));
+    repair.doWork();
+    nowNs += 1_000_000_000;
+    repair.doWork();
+
+    assertEquals(finalizedBlock(110), Objects.requireNonNull(desk.nextBlock()).block());
+    assertNull(desk.nextBlock());
   }
 
   @Test
