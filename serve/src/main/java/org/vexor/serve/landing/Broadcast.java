@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -263,19 +264,23 @@ public final class Broadcast implements AutoCloseable {
     return link.tpuNodes().size();
   }
 
-  /// Returns the distinct leaders around `newestSlot`, up to one that is allowed and whose window
-  /// cannot be over yet.
+  /// Returns the distinct leaders around `newestSlot`. The first is the next allowed one whose
+  /// window cannot be over yet, so that any fanout includes it.
   static List<Pubkey> nextLeaders(
       long newestSlot, LongFunction<Optional<Pubkey>> schedule, LeaderFilter filter) {
-    Set<Pubkey> leaderKeys = new LinkedHashSet<>();
+    SequencedSet<Pubkey> leaderKeys = new LinkedHashSet<>();
     boolean hasUpcomingLeader = false;
     for (long slot = Math.max(0, newestSlot - SLOTS_BACK);
         slot <= newestSlot + (hasUpcomingLeader ? SLOTS_AHEAD : MAX_SLOTS_AHEAD);
         slot++) {
       Optional<Pubkey> leader = schedule.apply(slot);
       leader.ifPresent(leaderKeys::add);
-      hasUpcomingLeader |=
-          slot >= newestSlot + MARGIN_SLOTS && leader.map(filter::allows).orElse(true);
+      if (!hasUpcomingLeader
+          && slot >= newestSlot + MARGIN_SLOTS
+          && leader.map(filter::allows).orElse(true)) {
+        hasUpcomingLeader = true;
+        leader.ifPresent(leaderKeys::addFirst);
+      }
     }
     return List.copyOf(leaderKeys);
   }

@@ -82,7 +82,7 @@ final class SignatureSubscriptions {
   /// Returns the subscriptions that depend on polls, and as many others as fit in the last call.
   List<Watch> nextToPoll() {
     boolean isResponsive = isResponsive();
-    Predicate<Watch> isCovered = watch -> isResponsive && watch.isForwarded;
+    Predicate<Watch> isCovered = watch -> isResponsive && watch.isForwarded && !watch.hasGap;
     List<Watch> next =
         new ArrayList<>(watches.stream().filter(isCovered.negate()).limit(MAX_PER_POLL).toList());
     int calls = Math.max(1, Math.ceilDiv(next.size(), MAX_PER_CALL));
@@ -128,7 +128,7 @@ final class SignatureSubscriptions {
                 watch.hasGap
                     || watch.searchesLeft > 0
                     || ((watch.hasMissedPoll || watch.isSkipped || isPollLate)
-                        && (!isResponsive || watch.isRefused)));
+                        && !(isResponsive && watch.isForwarded)));
   }
 
   private boolean isResponsive() {

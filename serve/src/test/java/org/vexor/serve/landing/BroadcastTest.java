@@ -30,8 +30,8 @@ final class BroadcastTest {
                 .toList();
 
     assertEquals(allowed.subList(0, 1), targetsAt.apply(97));
-    assertEquals(allowed, targetsAt.apply(98));
-    assertEquals(allowed, targetsAt.apply(100));
+    assertEquals(allowed.reversed(), targetsAt.apply(98));
+    assertEquals(allowed.reversed(), targetsAt.apply(100));
     assertEquals(allowed.subList(1, 2), targetsAt.apply(101));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.rpc.PubSubFixture.signature;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,6 +59,19 @@ final class SignaturePollerTest {
         };
     proxy.subscribers.pollSignatures();
     assertEquals(List.of(false, true), isGuarding);
+  }
+
+  @Test
+  void onePollClosesTheGapsOfAllRenewedSubscriptions() {
+    subscribeAll(false);
+    proxy.fail(false);
+    proxy.pollFailures.add(new IOException("failed"));
+    proxy.subscribers.pollSignatures();
+    proxy.open();
+    proxy.flush();
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.subscribers.pollSignatures();
+    assertFalse(proxy.subscribers.mayOweConfirmation());
   }
 
   @Test

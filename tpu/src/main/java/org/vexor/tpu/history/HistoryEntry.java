@@ -166,7 +166,6 @@ final class HistoryEntry {
     return stage.isOver();
   }
 
-  /// Returns whether sending stopped with an unknown outcome ([Stage#ENDED]).
   boolean hasEndedWithoutBlock() {
     return stage == Stage.ENDED || stage == Stage.EXPIRED;
   }

@@ -99,9 +99,11 @@ final class TransactionPool {
     if (lifecycle.isInvalidDuplicate(request)) {
       return Submission.DUPLICATE;
     }
-    // Without an RPC node, the block of a transaction that has left the pool is settled.
-    if (entries.size() >= capacity
-        || (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature))) {
+    // Without an RPC node, a new history would lose the block that the transaction ended in.
+    if (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature)) {
+      return lifecycle.sendOnce(request.withRetries(0));
+    }
+    if (entries.size() >= capacity) {
       return lifecycle.sendOnce(request);
     }
     Submission submission = lifecycle.begin(request);

@@ -29,6 +29,9 @@ public final class RpcFollower implements LeaderContacts {
   /// A slot that is unchanged for this long is compared with that of the other RPC nodes.
   private static final long STUCK_NS = 2_000_000_000L;
 
+  /// A node at most this far behind the newest known slot needs no comparison with the others.
+  private static final long RECOVERED_LAG_SLOTS = 8;
+
   private final ClusterRpc rpc;
   private final SlotClock clock;
   private final Optional<Epochs> epochs;
@@ -146,9 +149,14 @@ public final class RpcFollower implements LeaderContacts {
     boolean isRecheckDue =
         nowNs - lastComparisonNs > STUCK_NS && !rpc.client().troubles().isEmpty();
     long slot;
-    if (isStuck || (lastSlot >= 0 && isRecheckDue)) {
+    if (isStuck || isRecheckDue) {
       lastComparisonNs = nowNs;
-      slot = rpc.pollSlot(lastSlot + 1);
+      // Slot notifications suspend the polls, so `lastSlot` may be old.
+      slot =
+          rpc.pollSlot(
+              isStuck
+                  ? lastSlot + 1
+                  : Math.max(lastSlot, clock.lastReportedSlot()) - RECOVERED_LAG_SLOTS);
     } else {
       slot = rpc.slot();
     }
