@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /// Prints the finalized blocks in the stream `vexor`: NATS_URL, and optionally the first slot.
 public final class NatsConsumer {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int NO_MESSAGE_FOUND = 10037;
 
   public static void main(String[] arguments) throws Exception {
@@ -37,8 +37,8 @@ public final class NatsConsumer {
     consume(arguments[0], arguments.length > 1 ? Long.parseLong(arguments[1]) : -1, printer);
   }
 
-  /// Reads the stream until the thread is interrupted or a request fails. To resume, pass the slot
-  /// after the highest block or gap that the listener has stored.
+  /// Reads the stream until the thread is interrupted, a request fails or the stream stalls. To
+  /// resume, pass the slot after the highest block or gap that the listener has stored.
   public static void consume(String url, long firstSlot, FinalizedBlockReader.Listener listener)
       throws IOException, JetStreamApiException, InterruptedException {
     Connection nats = Nats.connect(url);

@@ -10,6 +10,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.api.MessageInfo;
+import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,19 +22,25 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.examples.nats.FinalizedBlockReader;
+import org.vexor.examples.nats.NatsConsumer;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.nats.NatsCredentials;
 
 /// Tests the NATS output against a real server. The tests are skipped unless nats-server is
-/// installed. The simulation tests cover more kinds of fault.
+/// installed or named by `NATS_SERVER`. The simulation tests cover more kinds of fault.
 final class NatsTest {
   private static final String ADMIN_LOGIN = "admin:secret@";
 
@@ -54,7 +61,10 @@ final class NatsTest {
         Stream.concat(
                 Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)),
                 Stream.of("/usr/sbin"))
-            .map(each -> Path.of(each, "nats-server"))
+            .map(
+                each ->
+                    Path.of(each)
+                        .resolve(System.getenv().getOrDefault("NATS_SERVER", "nats-server")))
             .filter(Files::isExecutable)
             .findFirst();
     assumeTrue(executable.isPresent(), "nats-server is not installed");
@@ -225,6 +235,137 @@ final class NatsTest {
     try (var node = startNode("node", config, true)) {
       node.receiveAndFinalize(TestBlock.of(10, 9));
       awaitStream("final:10");
+    }
+  }
+
+  /// Starts a server with the users `admin`, `node` and `consumer`, and creates the stream with
+  /// `allow_direct`, as the `nats` tool does.
+  private void startServerWithUsers(List<String> nodePermissions) throws Exception {
+    startServer(
+        """
+        authorization { users: [{user: admin, password: secret},
+          {user: node, password: n, permissions: {subscribe: "_INBOX.>", publish: ["%s"]}},
+          {user: consumer, password: c, permissions: {subscribe: "_INBOX.>", publish: ["%s"]}}]}"""
+            .formatted(
+                String.join("\",\"", nodePermissions),
+                String.join("\",\"", documentedPermissions("reference consumer"))));
+    await(() -> streamContents().contains("stream not found"));
+    Connection admin = Nats.connect("nats://" + ADMIN_LOGIN + "127.0.0.1:" + port);
+    try {
+      admin
+          .jetStreamManagement()
+          .addStream(
+              StreamConfiguration.builder()
+                  .name("vexor")
+                  .subjects("vexor.>")
+                  .allowDirect(true)
+                  .build());
+    } finally {
+      admin.close();
+    }
+  }
+
+  /// The subjects to which the manual lets a user publish.
+  private static List<String> documentedPermissions(String user) throws IOException {
+    String row =
+        Files.readAllLines(Path.of("../docs/streams.md")).stream()
+            .filter(line -> line.startsWith("| " + user + " | `_INBOX"))
+            .findFirst()
+            .orElseThrow();
+    return Pattern.compile("`([^`_]+)`")
+        .matcher(row.split("\\|", -1)[3])
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  @Test
+  void theReferenceConsumerGetsFinalizedBlocksAndGapsWithTheDocumentedPermissions()
+      throws Exception {
+    startServerWithUsers(documentedPermissions("node"));
+    NatsConfig config = config("node:n@", Optional.empty());
+    try (var node = startNode("first", config, false)) {
+      node.receiveAndFinalize(TestBlock.of(10, 9));
+      node.receive(TestBlock.of(11, 10, List.of(), TestBlock.transfers(1)).shreds());
+      awaitStream("complete:11");
+    }
+    try (var node = startNode("second", config, false)) {
+      node.receiveAndFinalize(TestBlock.of(11, 10));
+      awaitStream("replaced:11 11* 11* 11* complete:11 final:11");
+      assertEquals(ComponentStatus.State.READY, node.componentStatus("nats").state());
+    }
+    try (var node = startNode("third", config, false)) {
+      node.receiveAndFinalize(TestBlock.of(16, 14, TestBlock.transfers(2), TestBlock.transfers(3)));
+      awaitStream("final:16");
+    }
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    var listener =
+        new FinalizedBlockReader.Listener() {
+          @Override
+          public void onBlock(FinalizedBlockReader.Block block) {
+            received.add(block.slot() + " with " + block.batches().size());
+          }
+
+          @Override
+          public void onGap(long firstSlot, long lastSlot) {
+            received.add("gap " + firstSlot + "-" + lastSlot);
+          }
+        };
+    try (var executor = Executors.newSingleThreadExecutor()) {
+      Future<?> consumer =
+          executor.submit(
+              () -> {
+                NatsConsumer.consume("nats://consumer:c@127.0.0.1:" + port, 11, listener);
+                return null;
+              });
+      try {
+        await(() -> received.size() >= 3 || consumer.isDone());
+        assertEquals(
+            List.of("11 with 3", "gap 12-14", "16 with 2"),
+            List.copyOf(received),
+            consumer::toString);
+      } finally {
+        consumer.cancel(true);
+      }
+    }
+  }
+
+  @Test
+  void withoutConsumerPermissionsTheNodeIsDegradedAndStillReportsGaps() throws Exception {
+    startServerWithUsers(
+        List.of("vexor.>", "$JS.API.STREAM.*.vexor", "$JS.API.STREAM.MSG.GET.vexor"));
+    for (int slot : List.of(10, 15)) {
+      try (var node = startNode("node" + slot, config("node:n@", Optional.empty()), false)) {
+        node.receiveAndFinalize(TestBlock.of(slot, slot - 1));
+        awaitStream("final:" + slot);
+        assertEquals(ComponentStatus.State.DEGRADED, node.componentStatus("nats").state());
+        assertTrue(node.componentStatus("nats").why().contains("CONSUMER.CREATE"));
+      }
+    }
+    awaitStream("final:10 gap:14 15");
+  }
+
+  @Test
+  void followsMoreMessagesThanOnePullRequestCovers() throws Exception {
+    startServer("");
+    try (var node = startNode("node", false)) {
+      node.receiveAndFinalize(TestBlock.of(10, 9));
+      awaitStream("final:10");
+      Connection other = Nats.connect("nats://127.0.0.1:" + port);
+      try {
+        for (int i = 0; i < 10_000; i++) {
+          other.publish("vexor.other", new byte[1]);
+        }
+        var _ = other.jetStream().publish("vexor.other", new byte[1]);
+      } finally {
+        other.close();
+      }
+      node.receiveAndFinalize(TestBlock.of(11, 10));
+      await(
+          () -> {
+            assertEquals(ComponentStatus.State.READY, node.componentStatus("nats").state());
+            return node.metric("nats", "published") == 10;
+          });
     }
   }
 

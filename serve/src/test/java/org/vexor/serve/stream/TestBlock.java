@@ -108,7 +108,7 @@ public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<S
 
   /// A block whose parent is the previous slot, with `batchCount` batches that each hold
   /// `transactionsPerBatch` copies of one transfer.
-  static TestBlock large(long slot, int batchCount, int transactionsPerBatch) {
+  public static TestBlock large(long slot, int batchCount, int transactionsPerBatch) {
     Transaction transfer = transfers(slot).getFirst().getFirst();
     return of(
         slot,

@@ -207,6 +207,7 @@ final class BlockPublisher {
   /// @param contents the block's events; if empty, only the batches that were published live count
   private boolean tryPublishFinal(long slot, Hash id, List<StreamEvent> contents)
       throws IOException, InterruptedException {
+    follower.checkRetention(slot);
     LiveBlock live = liveBlock(slot);
     Optional<StreamEvent.Completed> liveCompletion =
         live.completion.filter(block -> block.id().equals(Optional.of(id)));

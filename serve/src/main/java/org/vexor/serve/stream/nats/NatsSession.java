@@ -253,6 +253,9 @@ public final class NatsSession implements Broker {
     } catch (ReadDeniedException e) {
       serverError = "";
       throw e;
+    } catch (IllegalStateException e) {
+      // The client library's way to report that a subscription's connection has ended.
+      throw toIoException(new IOException("the connection was closed", e));
     } catch (IOException | RuntimeException e) {
       throw toIoException(e);
     }

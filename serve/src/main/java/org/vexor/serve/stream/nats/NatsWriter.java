@@ -33,6 +33,7 @@ final class NatsWriter {
   static final String SHA256_HEADER = "Vexor-Sha256";
 
   private static final int MAX_QUEUED = 128;
+  private static final long NO_SLOT = -1;
 
   /// What identifies a batch.
   record BatchRef(int firstShred, String baseId, String sha256) {
@@ -48,6 +49,9 @@ final class NatsWriter {
     }
   }
 
+  /// A message in the queue.
+  ///
+  /// @param slot the slot whose contents the message changes, or [#NO_SLOT]
   private record Queued(Broker.Message message, long slot, boolean isStatus) {}
 
   // The numbers of messages that the server stored, discarded as duplicates, and refused.
@@ -93,7 +97,7 @@ final class NatsWriter {
   void queueComplete(StreamEvent.Completed block, Optional<Hash> id, Optional<Hash> replacement) {
     String json = json(block.slot(), "complete", id.map(NatsWriter::blockIdField).orElse(""));
     queueStatus(
-        block.slot(),
+        NO_SLOT,
         withParent(status(json, replacement, position.getAsLong()), json, block.parent(), ""));
   }
 
@@ -187,6 +191,7 @@ final class NatsWriter {
     return !queue.isEmpty();
   }
 
+  /// Whether a queued message changes the contents of the slot, which `complete` does not.
   boolean hasQueued(long slot) {
     return queue.stream().anyMatch(queued -> queued.slot() == slot);
   }

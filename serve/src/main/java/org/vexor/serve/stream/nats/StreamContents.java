@@ -193,12 +193,8 @@ final class StreamContents {
             set.complement().subRangeSet(Range.closedOpen(firstSlot, lastSlot + 1)).asRanges());
   }
 
-  /// Forgets the batches that the stream has removed, and the gaps, of which only the recent ones
-  /// are read again.
-  void onReconnect(long firstSequence) {
-    for (Slot slot : slots.values()) {
-      slot.batches.values().removeIf(batch -> batch.sequence() < firstSequence);
-    }
+  /// Forgets the gaps, so that [#firstGapSlot] considers only those that are read again.
+  void clearGaps() {
     gaps.clear();
   }
 

@@ -20,6 +20,9 @@ final class StreamFollower {
   /// The search for the consumer's start ends at this precision, in messages.
   private static final int SEARCH_PRECISION = 1_024;
 
+  /// The stream is assumed to retain this many messages: a few seconds on mainnet.
+  private static final int RECENT_MESSAGES = 256;
+
   /// No other publisher is active if the stream is silent for this long.
   private static final Duration SILENCE = Duration.ofMillis(500);
 
@@ -54,7 +57,7 @@ final class StreamFollower {
     Broker.Envelope newestBefore = newest;
     boolean hasLostMessages = sequences.last() < newestBefore.sequence();
     firstSequence = sequences.first();
-    contents.onReconnect(firstSequence);
+    contents.clearGaps();
     isFollowing = false;
     try {
       hasLostMessages = hasLostMessages || isOverwritten(newestBefore);
@@ -179,7 +182,15 @@ final class StreamFollower {
     return newest.sequence();
   }
 
-  /// Whether the stream had already removed this message at the last connect. The server may still
+  /// Updates [#isRemoved] if a slot has old batches, as after a delay of finality.
+  void checkRetention(long slot) throws IOException {
+    if (contents.slot(slot).batches.values().stream()
+        .anyMatch(batch -> newest.sequence() - batch.sequence() > RECENT_MESSAGES)) {
+      firstSequence = broker.sequences().first();
+    }
+  }
+
+  /// Whether the stream's limits are known to have removed this message. The server may still
   /// discard a copy as a duplicate.
   boolean isRemoved(long sequence) {
     return sequence < firstSequence;

@@ -21,10 +21,10 @@ import org.vexor.turbine.store.StoreRecorder;
 
 /// A [Feed] and a ledger on one thread. It fails the test if the stream thread's work reads from
 /// the disk.
-final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
+public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   /// Records its events: `C` and the slot for a complete block, `F` for a finalized one, `D` for a
   /// retracted one, and `G` and the range for a gap.
-  static final class Consumer {
+  public static final class Consumer {
     private final List<String> events = new ArrayList<>();
     int room = Integer.MAX_VALUE;
     int batches;
@@ -35,7 +35,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   final ShredStore store;
-  final History history;
+  public final History history;
   final Feed<Consumer> feed;
   boolean isDiskFailing;
   private final StoreRecorder recorder;
@@ -46,7 +46,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   /// Opens the ledger. The history keeps only the newest complete block if `memoryBytes` is 0.
   ///
   /// @param blockBytes the limit for the blocks that consumers hold
-  FeedRig(Path directory, boolean usesLedger, long memoryBytes, long blockBytes)
+  public FeedRig(Path directory, boolean usesLedger, long memoryBytes, long blockBytes)
       throws IOException {
     var disk = new FaultyFileSystem();
     store = ShredStore.open(disk.wrap(directory), StoreOptions.ofBytes(1 << 30));
@@ -76,7 +76,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   /// Runs an action on the stream thread, and then all tasks until none is left.
-  void run(Runnable action) {
+  public void run(Runnable action) {
     streamTasks.add(action);
     for (int count = 0; !streamTasks.isEmpty() || !diskTasks.isEmpty(); count++) {
       assertTrue(count < 100_000, "the threads never become idle");
@@ -86,7 +86,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     isOnStreamThread = false;
   }
 
-  void tick(int count) {
+  public void tick(int count) {
     for (int i = 0; i < count; i++) {
       run(history::tick);
     }
@@ -123,7 +123,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   /// Stores and records consecutive blocks without streaming them.
-  void storeChain(long firstSlot, long lastSlot) throws IOException {
+  public void storeChain(long firstSlot, long lastSlot) throws IOException {
     for (long slot = firstSlot; slot <= lastSlot; slot++) {
       TestBlock block = TestBlock.of(slot, slot - 1);
       store(block.shreds());
@@ -132,17 +132,17 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   }
 
   /// Streams a block's batches without completing it.
-  void begin(TestBlock block) {
+  public void begin(TestBlock block) {
     run(() -> StoredEntries.emit(block.chainEntry().lastSlot(), block.shreds(), history.live()));
   }
 
-  void complete(TestBlock block) {
+  public void complete(TestBlock block) {
     var ref = block.chainEntry().block();
     run(() -> history.live().finished(ref.slot(), Optional.of(ref.id())));
   }
 
   /// Stores and streams a block.
-  TestBlock receive(long slot, long parent) throws IOException {
+  public TestBlock receive(long slot, long parent) throws IOException {
     TestBlock block = TestBlock.of(slot, parent);
     store(block.shreds());
     begin(block);
@@ -150,7 +150,7 @@ final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     return block;
   }
 
-  void finalizeBlock(TestBlock block) {
+  public void finalizeBlock(TestBlock block) {
     var ref = block.chainEntry().block();
     run(() -> history.live().finalized(ref.slot(), ref.id()));
     record(block.chainEntry());
