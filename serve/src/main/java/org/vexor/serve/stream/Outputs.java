@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.vexor.gossip.node.KnownContact;
 import org.vexor.runtime.Subscriptions;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -45,12 +47,14 @@ final class Outputs implements ComponentSource {
   /// @param clusterSlot supplies an estimate of the cluster's current slot, which does not jump to
   ///   the slot of a block that was sent far too early; called only after the first shred has
   ///   arrived
+  /// @param contacts supplies the gossip table; empty if the node does not join gossip
   record Inputs(
       Optional<StoreContent> ledger,
       Optional<ClusterRpc> rpc,
       LookupTableResolver tables,
       FinalitySource finality,
-      LongSupplier clusterSlot) {}
+      LongSupplier clusterSlot,
+      Optional<Supplier<List<KnownContact>>> contacts) {}
 
   /// The executors on which the outputs run.
   ///
@@ -120,7 +124,14 @@ final class Outputs implements ComponentSource {
             .grpc()
             .map(
                 grpcConfig ->
-                    new GeyserService(history, inputs.finality(), inputs.rpc(), grpcConfig.meta()));
+                    new GeyserService(
+                        history,
+                        inputs.finality(),
+                        inputs.rpc(),
+                        inputs.ledger().map(StoreContent::finality),
+                        inputs.contacts(),
+                        threads.refill(),
+                        grpcConfig.meta()));
     sse = config.sse().map(_ -> new SseFeed(history, access, threads.stream(), threads.sse()));
     nats =
         config

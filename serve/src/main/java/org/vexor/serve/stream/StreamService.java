@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -81,7 +82,13 @@ public final class StreamService implements Service {
             node.environment()::nanoTime),
         new FinalitySource(
             node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)),
-        () -> node.receiver().newestSlot());
+        () -> node.receiver().newestSlot(),
+        node.config().joins() ? Optional.of(() -> contacts(node)) : Optional.empty());
+  }
+
+  /// The contacts in the gossip table; none until the node has joined.
+  private static List<KnownContact> contacts(NodeContext node) {
+    return node.membership().map(gossip -> gossip.node().contacts()).orElse(List.of());
   }
 
   /// Returns why the validator set that verifies a slot's finality certificates could not be

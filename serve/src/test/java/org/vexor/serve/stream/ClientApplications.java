@@ -26,7 +26,8 @@ final class ClientApplications implements AutoCloseable {
                           "transactions",
                           "transactions,meta",
                           "transactions,slots",
-                          "transactions,meta,slots")
+                          "transactions,meta,slots",
+                          "blocks")
                       .map(filters -> name + filters))
           .toList();
 

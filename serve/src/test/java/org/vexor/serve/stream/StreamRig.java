@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
@@ -74,6 +75,9 @@ final class StreamRig implements AutoCloseable {
   /// The estimate of the cluster's current slot, which caps the newest slot that the streams
   /// report.
   volatile long clusterSlot = Long.MAX_VALUE;
+
+  /// The simulated node's gossip table.
+  volatile List<KnownContact> contacts = List.of();
 
   /// Whether [#receive] continues while the stream thread is behind, so that shreds are dropped.
   boolean ignoresCongestion;
@@ -165,7 +169,8 @@ final class StreamRig implements AutoCloseable {
                 rpc,
                 tables,
                 new FinalitySource(true, _ -> finalityFailure),
-                () -> clusterSlot),
+                () -> clusterSlot,
+                Optional.of(() -> contacts)),
             TestBlock.SHRED_VERSION,
             failures::add);
     sink = streams.outputs.sink().and(ledger.sink());

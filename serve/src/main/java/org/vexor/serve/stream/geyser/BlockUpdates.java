@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.geyser;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.function.Supplier;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
-import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.proto.SubscribeUpdateEntryUpdateParent;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.grpc.Encoded;
@@ -27,12 +25,16 @@ final class BlockUpdates {
   private static final int MAX_BLOCKHASHES = 1_024;
 
   private final TransactionRouter router;
+  private final WholeBlocks wholeBlocks;
+  private final BlockHeights heights;
   private final EntryBatchReader reader = new EntryBatchReader();
 
   /// The blockhashes of recent blocks, which supply the parent blockhash of a block meta update.
   private final LinkedHashMap<Long, Hash> blockhashBySlot = new LinkedHashMap<>();
 
-  BlockUpdates(TransactionRouter router) {
+  BlockUpdates(TransactionRouter router, WholeBlocks wholeBlocks, BlockHeights heights) {
+    this.wholeBlocks = wholeBlocks;
+    this.heights = heights;
     this.router = router;
   }
 
@@ -45,6 +47,7 @@ final class BlockUpdates {
   void addUpdates(List<Subscriber> subscribers, StreamEvent event) {
     switch (event) {
       case StreamEvent.Started(long slot, long bankId, long parent) -> {
+        subscribers.forEach(subscriber -> subscriber.openBlocks.remove(slot, slot));
         var status = SlotStatus.SLOT_FIRST_SHRED_RECEIVED;
         send(subscribers, status, () -> update().setSlot(Updates.slot(slot, status)));
         sendCreatedBank(subscribers, slot, bankId, parent);
@@ -78,22 +81,13 @@ final class BlockUpdates {
   private void sendBatch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
     router.route(subscribers, batch);
     List<Subscriber> recipients = subscribersOf(subscribers, Filters.Topic.ENTRY);
-    int entryIndex = batch.firstEntry();
-    int transactionIndex = batch.firstTransaction();
-    var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
-    while (!recipients.isEmpty() && reader.nextEntry()) {
-      var entry =
-          SubscribeUpdateEntry.newBuilder()
-              .setSlot(batch.slot())
-              .setBankId(batch.bankId())
-              .setIndex(entryIndex++)
-              .setNumHashes(reader.numHashes())
-              .setHash(ByteString.copyFrom(batch.bytes(), reader.hashOffset(), Hash.LENGTH))
-              .setExecutedTransactionCount(reader.transactionCount())
-              .setStartingTransactionIndex(transactionIndex);
-      transactionIndex += reader.transactionCount();
-      send(recipients, Filters.Topic.ENTRY, () -> update().setEntry(entry));
+    if (!recipients.isEmpty()) {
+      Updates.forEachEntry(
+          reader,
+          batch,
+          entry -> send(recipients, Filters.Topic.ENTRY, () -> update().setEntry(entry)));
     }
+    wholeBlocks.addBatch(subscribers, batch);
   }
 
   private void sendParentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
@@ -120,6 +114,12 @@ final class BlockUpdates {
     blockhashBySlot.putLast(slot, block.blockhash());
     if (blockhashBySlot.size() > MAX_BLOCKHASHES) {
       blockhashBySlot.pollFirstEntry();
+    }
+    // Clients take a footer or a block meta as the end of the block's updates.
+    List<Subscriber> blockRecipients =
+        subscribers.stream().filter(subscriber -> !subscriber.blockRoutes.isEmpty()).toList();
+    if (!blockRecipients.isEmpty()) {
+      wholeBlocks.send(blockRecipients, block, meta(block));
     }
     if (block.footer().isPresent()) {
       Footer footer = block.footer().get();
@@ -161,15 +161,19 @@ final class BlockUpdates {
   }
 
   private SubscribeUpdateBlockMeta meta(StreamEvent.Completed block) {
-    return Updates.meta(block)
-        .setParentBlockhash(Objects.toString(blockhashBySlot.get(block.parent()), ""))
+    SubscribeUpdateBlockMeta.Builder meta = Updates.meta(block);
+    heights.height(block).ifPresent(height -> meta.getBlockHeightBuilder().setBlockHeight(height));
+    return meta.setParentBlockhash(Objects.toString(blockhashBySlot.get(block.parent()), ""))
         .build();
   }
 
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
   private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
-    subscribers.forEach(subscriber -> subscriber.autoReconnect.onFinalized(block.slot()));
+    for (Subscriber subscriber : subscribers) {
+      subscriber.autoReconnect.onFinalized(block.slot());
+      subscriber.openBlocks.remove(0, block.slot());
+    }
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(
           subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));
@@ -179,7 +183,10 @@ final class BlockUpdates {
   /// Cancels the updates of the slot's block that have not been sent yet.
   private void retract(List<Subscriber> subscribers, long slot) {
     router.retract(subscribers, slot, Integer.MAX_VALUE);
-    subscribers.forEach(subscriber -> subscriber.autoReconnect.onDead(slot));
+    for (Subscriber subscriber : subscribers) {
+      subscriber.autoReconnect.onDead(slot);
+      subscriber.openBlocks.remove(slot, slot);
+    }
   }
 
   private static void sendDead(

@@ -14,6 +14,7 @@ import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.serve.stream.filter.TransactionFilter;
@@ -31,11 +32,17 @@ final class Filters {
     FOOTER_WITH_CERTIFICATES
   }
 
+  /// A `blocks` filter.
+  ///
+  /// @param transactions selects the transactions to include
+  record BlockFilter(
+      TransactionFilter transactions, boolean includesTransactions, boolean includesEntries) {}
+
   static final Filters NONE = new Filters();
 
   /// The maximum number of filters of each kind that are not looked up in an index: slot, entry,
-  /// block meta and footer filters, and transaction filters without an included account, a required
-  /// account or a signature. Each such filter costs CPU time or bytes on every update.
+  /// block, block meta and footer filters, and transaction filters without an included account, a
+  /// required account or a signature. Each such filter costs CPU time or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
 
   private static final int MAX_NAME_LENGTH = 128;
@@ -46,6 +53,9 @@ final class Filters {
 
   /// The transaction filters, by name.
   final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
+
+  /// The block filters, by name.
+  final Map<String, BlockFilter> blocks = new LinkedHashMap<>();
 
   /// The serialized names of the filters that select each [Topic] or [SlotStatus].
   private final Map<Enum<?>, byte[]> namesByTopic = new HashMap<>();
@@ -63,16 +73,17 @@ final class Filters {
     requireKnownFields(request);
     failIfUnsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
     failIfUnsupported(
-        request.getBlocksCount() > 0,
-        "blocks filters require a validator; use transactions and blocks_meta");
-    failIfUnsupported(
         request.getTransactionsStatusCount() > 0,
         "transactions_status filters require a validator");
     failIfInvalid(request.getCommitment() == CommitmentLevel.UNRECOGNIZED, "unknown commitment");
     failIfInvalid(request.getFromSlot() < 0, "from_slot is too large");
     var filters = new Filters();
     filters.validateAndCount(request.getTransactionsMap());
-    request.getTransactionsMap().forEach(filters::addTransactionFilter);
+    request
+        .getTransactionsMap()
+        .forEach((name, filter) -> filters.transactions.put(name, parse(name, filter)));
+    filters.validateAndCountUnindexed("blocks", request.getBlocksMap());
+    request.getBlocksMap().forEach((name, filter) -> filters.blocks.put(name, parse(name, filter)));
     filters.addSlotFilters(request.getSlotsMap(), request.getCommitment());
     filters.validateAndCountUnindexed("entry", request.getEntryMap());
     filters.validateAndCountUnindexed("blocks_meta", request.getBlocksMetaMap());
@@ -110,10 +121,10 @@ final class Filters {
                   .addAllAccountInclude(filter.getAccountIncludeList())
                   .addAllAccountExclude(filter.getAccountExcludeList())
                   .addAllAccountRequired(filter.getAccountRequiredList());
-          filters.addTransactionFilter(
-              name,
-              (filter.hasVote() ? transactionFilter.setVote(filter.getVote()) : transactionFilter)
-                  .build());
+          if (filter.hasVote()) {
+            transactionFilter.setVote(filter.getVote());
+          }
+          filters.transactions.put(name, parse(name, transactionFilter.build()));
         });
     filters.addTopic(
         Topic.UPDATE_PARENT, deshredFilters, filter -> filter.getIncludeUpdateParent());
@@ -121,7 +132,21 @@ final class Filters {
     return filters.checkUnindexedTransactionLimit();
   }
 
-  private void addTransactionFilter(String name, SubscribeRequestFilterTransactions filter) {
+  private static BlockFilter parse(String name, SubscribeRequestFilterBlocks filter) {
+    failIfUnsupported(filter.getIncludeAccounts(), "include_accounts requires a validator");
+    boolean includesTransactions =
+        !filter.hasIncludeTransactions() || filter.getIncludeTransactions();
+    var transactions =
+        SubscribeRequestFilterTransactions.newBuilder()
+            .addAllAccountInclude(filter.getAccountIncludeList());
+    if (filter.hasCuckooAccountInclude()) {
+      transactions.setCuckooAccountInclude(filter.getCuckooAccountInclude());
+    }
+    return new BlockFilter(
+        parse(name, transactions.build()), includesTransactions, filter.getIncludeEntries());
+  }
+
+  private static TransactionFilter parse(String name, SubscribeRequestFilterTransactions filter) {
     failIfUnsupported(
         filter.getFailed(), "failed: true requires a validator; transactions are not executed");
     failIfUnsupported(
@@ -139,14 +164,12 @@ final class Filters {
             .anyMatch(key -> key.length() > MAX_KEY_LENGTH),
         "filter '" + name + "': an account or signature is too long");
     try {
-      transactions.put(
-          name,
-          new TransactionFilter(
-              filter.hasVote() ? Optional.of(filter.getVote()) : Optional.empty(),
-              filter.getAccountIncludeList(),
-              filter.getAccountExcludeList(),
-              filter.getAccountRequiredList(),
-              filter.hasSignature() ? Optional.of(filter.getSignature()) : Optional.empty()));
+      return new TransactionFilter(
+          filter.hasVote() ? Optional.of(filter.getVote()) : Optional.empty(),
+          filter.getAccountIncludeList(),
+          filter.getAccountExcludeList(),
+          filter.getAccountRequiredList(),
+          filter.hasSignature() ? Optional.of(filter.getSignature()) : Optional.empty());
     } catch (IllegalArgumentException e) {
       throw Status.INVALID_ARGUMENT
           .withDescription("filter '" + name + "': " + e.getMessage())
@@ -225,7 +248,7 @@ final class Filters {
     return this;
   }
 
-  private static void requireKnownFields(Message message) {
+  static void requireKnownFields(Message message) {
     for (int field : message.getUnknownFields().asMap().keySet()) {
       failIfUnsupported(
           true,
@@ -269,8 +292,9 @@ final class Filters {
     return filterCount;
   }
 
-  /// The total number of accounts that the transaction filters list.
+  /// The total number of accounts that the transaction and block filters list.
   int accountCount() {
-    return transactions.values().stream().mapToInt(TransactionFilter::accounts).sum();
+    return transactions.values().stream().mapToInt(TransactionFilter::accounts).sum()
+        + blocks.values().stream().mapToInt(filter -> filter.transactions().accounts()).sum();
   }
 }

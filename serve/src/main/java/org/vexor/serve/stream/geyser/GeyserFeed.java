@@ -26,14 +26,15 @@ final class GeyserFeed extends SubscriberFeed {
   private static final System.Logger LOG = System.getLogger(GeyserFeed.class.getName());
 
   private final AtomicBoolean hasWarnedAboutFailedFilter = new AtomicBoolean();
-  private final BlockUpdates updates = new BlockUpdates(router);
+  private final WholeBlocks wholeBlocks;
+  private final BlockUpdates updates;
   private final FinalitySource finality;
 
   /// Creates the feed.
   ///
   /// @param withMeta whether transactions carry a placeholder `meta` field, which holds the
   ///   addresses that they load from lookup tables
-  GeyserFeed(History history, FinalitySource finality, boolean withMeta) {
+  GeyserFeed(History history, FinalitySource finality, BlockHeights heights, boolean withMeta) {
     var writer = new TransactionWriter();
     super(
         history,
@@ -43,6 +44,8 @@ final class GeyserFeed extends SubscriberFeed {
             ? TransactionRouter.LoadedAddresses.AWAITED
             : TransactionRouter.LoadedAddresses.OMITTED);
     this.finality = finality;
+    wholeBlocks = new WholeBlocks(history, router, index, withMeta);
+    updates = new BlockUpdates(router, wholeBlocks, heights);
   }
 
   /// Creates the handler of a new call.
@@ -77,6 +80,7 @@ final class GeyserFeed extends SubscriberFeed {
   @Override
   void tick() {
     super.tick();
+    wholeBlocks.tick();
     long slot = history.live().newestSlot();
     if (slot >= 0) {
       finality.failure(slot).ifPresent(this::endFinalizedCalls);

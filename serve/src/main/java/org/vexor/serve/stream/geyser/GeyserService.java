@@ -1,30 +1,51 @@
 package org.vexor.serve.stream.geyser;
 
 import io.grpc.ServerServiceDefinition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.History;
 import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.turbine.store.FinalityLog;
 
-/// Implements Yellowstone's gRPC service `geyser.Geyser`: the streaming calls `Subscribe` and
-/// `SubscribeDeshred`, and the unary methods.
+/// Implements Yellowstone's gRPC service `geyser.Geyser`: the streaming calls `Subscribe`,
+/// `SubscribeDeshred` and `SubscribeGossip`, and the unary methods.
 public final class GeyserService {
   private final GeyserFeed subscribeFeed;
   private final DeshredFeed deshredFeed;
+  private final GossipFeed gossipFeed;
+  private final BlockHeights heights;
   private final UnaryCalls unaryCalls;
 
   /// Creates the service.
   ///
   /// @param withMeta whether the transactions that `Subscribe` sends carry a placeholder `meta`
   ///   field
+  /// @param chain the ledger's finalized chain; empty without a ledger
+  /// @param contacts supplies the gossip table; empty if the node does not join gossip
+  /// @param background runs tasks that may block
   public GeyserService(
-      History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
-    // Feeds receive each event in the order of their creation, so the more latency-sensitive one is
-    // created first.
+      History history,
+      FinalitySource finality,
+      Optional<ClusterRpc> rpc,
+      Optional<FinalityLog> chain,
+      Optional<Supplier<List<KnownContact>>> contacts,
+      Executor background,
+      boolean withMeta) {
+    // Feeds receive each event in the order of their creation. The most latency-sensitive one comes
+    // first, and a block's height is counted before the block is sent.
     deshredFeed = new DeshredFeed(history);
-    subscribeFeed = new GeyserFeed(history, finality, withMeta);
+    heights = new BlockHeights(rpc.map(BlockHeights.Source::of), chain, finality, background);
+    if (rpc.isPresent()) {
+      history.feed(heights).start(heights);
+    }
+    subscribeFeed = new GeyserFeed(history, finality, heights, withMeta);
+    gossipFeed = new GossipFeed(contacts);
     unaryCalls = new UnaryCalls(history, finality.isConfigured(), rpc);
   }
 
@@ -32,18 +53,24 @@ public final class GeyserService {
   public ServerServiceDefinition bind(StreamingCalls calls) {
     var service =
         calls.bind(unaryCalls.bindService(), GeyserGrpc.getSubscribeMethod(), subscribeFeed::open);
-    return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshredFeed::open);
+    service = calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshredFeed::open);
+    return calls.bind(
+        service, GeyserGrpc.getSubscribeGossipMethod(), (outbox, _) -> gossipFeed.open(outbox));
   }
 
   /// Advances timeouts and retries. Call it every `Feed.TICK_MS` milliseconds on the stream thread.
   public void tick() {
     subscribeFeed.tick();
     deshredFeed.tick();
+    gossipFeed.tick();
+    heights.tick();
   }
 
   /// The number of subscriptions. Thread-safe.
   public int subscriberCount() {
-    return subscribeFeed.subscribers.size() + deshredFeed.subscribers.size();
+    return subscribeFeed.subscribers.size()
+        + deshredFeed.subscribers.size()
+        + gossipFeed.subscribers.size();
   }
 
   /// Adds this service's counters to `metrics`. Thread-safe.

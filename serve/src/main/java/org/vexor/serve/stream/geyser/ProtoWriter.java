@@ -32,6 +32,15 @@ final class ProtoWriter {
   ProtoWriter bytes(int fieldNumber, byte[] source, int offset, int byteCount) {
     varint((long) fieldNumber << 3 | WIRE_TYPE_LEN);
     varint(byteCount);
+    return append(source, offset, byteCount);
+  }
+
+  /// Writes fields that are already serialized.
+  ProtoWriter fields(byte[] serialized) {
+    return append(serialized, 0, serialized.length);
+  }
+
+  private ProtoWriter append(byte[] source, int offset, int byteCount) {
     ensureCapacity(byteCount);
     System.arraycopy(source, offset, bytes, length, byteCount);
     length += byteCount;

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.filter.FilterIndex;
@@ -22,11 +24,15 @@ import org.vexor.serve.stream.grpc.Outbox;
 /// yet. Updates that must follow a deferred transaction are held until that transaction has been
 /// sent. Transactions are identified by the sequence numbers that the [TransactionRouter] assigns.
 class Subscriber {
-  /// A named transaction filter, together with the subscriber and the request that it belongs to.
+  /// A named transaction or block filter, together with the subscriber and the request that it
+  /// belongs to.
   static final class Route {
     final Subscriber subscriber;
     final Filters requestFilters;
     final TransactionFilter filter;
+
+    /// The block filter whose transactions `filter` selects; null for a transaction filter.
+    final Filters.@Nullable BlockFilter block;
 
     /// The filter's name, serialized as the `filters` field of an update.
     final byte[] name;
@@ -35,7 +41,13 @@ class Subscriber {
     /// a transaction from being tested twice.
     long lastTestedSequence;
 
-    Route(Subscriber subscriber, Filters requestFilters, String name, TransactionFilter filter) {
+    Route(
+        Subscriber subscriber,
+        Filters requestFilters,
+        String name,
+        TransactionFilter filter,
+        Filters.@Nullable BlockFilter block) {
+      this.block = block;
       this.subscriber = subscriber;
       this.requestFilters = requestFilters;
       this.filter = filter;
@@ -67,6 +79,14 @@ class Subscriber {
   /// transaction.
   List<Route> unindexed = List.of();
 
+  /// The current block filters.
+  List<Route> blockRoutes = List.of();
+
+  final OpenBlocks openBlocks;
+
+  /// The complete block whose `block` updates wait for lookup tables, if any.
+  WholeBlocks.@Nullable Job awaitedBlock;
+
   /// The number of current transaction filters that list at least one account.
   long accountFilterCount;
 
@@ -96,6 +116,7 @@ class Subscriber {
     this.outbox = outbox;
     this.permit = permit;
     this.index = index;
+    openBlocks = new OpenBlocks(outbox);
     outbox.mapFinalStatus(autoReconnect::finalStatus);
   }
 
@@ -107,8 +128,15 @@ class Subscriber {
     permit.updateUsage(newFilters.filterCount(), newFilters.accountCount());
     List<Route> routes = new ArrayList<>();
     newFilters.transactions.forEach(
-        (name, filter) -> routes.add(new Route(this, newFilters, name, filter)));
-    indexRemovals.add(index.add(routes, route -> route.filter));
+        (name, filter) -> routes.add(new Route(this, newFilters, name, filter, null)));
+    List<Route> newBlockRoutes = new ArrayList<>();
+    newFilters.blocks.forEach(
+        (name, filter) ->
+            newBlockRoutes.add(new Route(this, newFilters, name, filter.transactions(), filter)));
+    indexRemovals.add(
+        index.add(
+            Stream.concat(routes.stream(), newBlockRoutes.stream()).toList(),
+            route -> route.filter));
     List<Route> unindexedRoutes =
         routes.stream().filter(route -> !route.filter.isIndexable()).toList();
     long newAccountFilterCount =
@@ -116,6 +144,10 @@ class Subscriber {
     return () -> {
       filters = newFilters;
       unindexed = unindexedRoutes;
+      blockRoutes = newBlockRoutes;
+      if (blockRoutes.isEmpty()) {
+        openBlocks.clear();
+      }
       accountFilterCount = newAccountFilterCount;
     };
   }
@@ -199,10 +231,13 @@ class Subscriber {
     outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));
   }
 
-  /// Drops the deferred transactions and the held actions, and clears `isPaused`.
+  /// Drops the deferred transactions, the held actions and the unsent blocks, and clears
+  /// `isPaused`.
   final void reset() {
     isPaused = false;
     deferred.clear();
     heldActions.clear();
+    openBlocks.clear();
+    awaitedBlock = null;
   }
 }

@@ -107,12 +107,16 @@ abstract class SubscriberFeed implements Output<Subscriber> {
 
   /// Whether the subscriber can take another event. It cannot while it is paused or its outbox is
   /// full. While it has deferred transactions (which wait for address lookup tables), it also
-  /// cannot if the router's queue of them is full, or if it receives only finalized blocks, whose
-  /// transactions must stay in order.
+  /// cannot if the router's queue of them is full, or if it receives only finalized blocks or whole
+  /// blocks, which must stay in order.
   @Override
   public final boolean hasRoom(Subscriber subscriber) {
     return !subscriber.isPaused
-        && (!subscriber.hasDeferred() || !(subscriber.isFinalizedOnly || router.isFull()))
+        && (!subscriber.hasDeferred()
+            || !(subscriber.isFinalizedOnly
+                || !subscriber.blockRoutes.isEmpty()
+                || subscriber.awaitedBlock != null
+                || router.isFull()))
         && subscriber.outbox.hasRoom();
   }
 

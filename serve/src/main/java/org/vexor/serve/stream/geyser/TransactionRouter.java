@@ -54,11 +54,10 @@ final class TransactionRouter {
       List<Subscriber> recipients,
       long deadlineTick) {}
 
-  private static final int TIMEOUT_TICKS =
-      LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+  static final int TIMEOUT_TICKS = LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
   /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
-  private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
+  static final int RETRY_TICKS = 500 / Feed.TICK_MS;
 
   /// The number of deferred transactions (about 20 MB) at which delivery pauses for the subscribers
   /// that have any.
@@ -108,7 +107,19 @@ final class TransactionRouter {
   boolean needsTables(Subscriber subscriber) {
     return subscriber.accountFilterCount > 0
         || (loadedAddresses == LoadedAddresses.AWAITED
-            && !subscriber.filters.transactions.isEmpty());
+            && !subscriber.filters.transactions.isEmpty())
+        || blocksNeedTables(subscriber);
+  }
+
+  /// Whether the subscriber's `block` updates depend on the addresses in lookup tables.
+  boolean blocksNeedTables(Subscriber subscriber) {
+    for (Filters.BlockFilter filter : subscriber.filters.blocks.values()) {
+      if (filter.includesTransactions()
+          && (loadedAddresses == LoadedAddresses.AWAITED || filter.transactions().accounts() > 0)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Whether the number of deferred transactions has reached [#MAX_DEFERRED].
@@ -174,6 +185,7 @@ final class TransactionRouter {
   private void testRoute(Subscriber.Route route) {
     Subscriber subscriber = route.subscriber;
     if (subscriber.isRecipient
+        && route.block == null
         && subscriber.filters == route.requestFilters
         && route.lastTestedSequence != sequence) {
       route.lastTestedSequence = sequence;

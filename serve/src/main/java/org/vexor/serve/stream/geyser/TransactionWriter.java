@@ -13,6 +13,7 @@ import org.vexor.proto.StorageProto.Transaction;
 import org.vexor.proto.StorageProto.TransactionConfig;
 import org.vexor.proto.StorageProto.TransactionStatusMeta;
 import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateDeshredTransaction;
 import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
@@ -60,7 +61,27 @@ final class TransactionWriter {
       TransactionAccounts accounts,
       boolean withMeta) {
     int updateStart = out.clear().begin(SubscribeUpdate.TRANSACTION_FIELD_NUMBER);
-    int infoStart = out.begin(SubscribeUpdateTransaction.TRANSACTION_FIELD_NUMBER);
+    writeInfoField(
+        SubscribeUpdateTransaction.TRANSACTION_FIELD_NUMBER, index, view, accounts, withMeta);
+    out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
+        .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
+        .end(updateStart);
+    return finishWithTimestamp(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
+  }
+
+  /// Serializes the transaction as a `transactions` field of a `SubscribeUpdateBlock`. The
+  /// parameters are those of [#update].
+  byte[] blockField(
+      int index, TransactionView view, TransactionAccounts accounts, boolean withMeta) {
+    out.clear();
+    writeInfoField(SubscribeUpdateBlock.TRANSACTIONS_FIELD_NUMBER, index, view, accounts, withMeta);
+    return out.toByteArray();
+  }
+
+  /// Writes a field of the type `SubscribeUpdateTransactionInfo`.
+  private void writeInfoField(
+      int field, int index, TransactionView view, TransactionAccounts accounts, boolean withMeta) {
+    int infoStart = out.begin(field);
     writeInfo(view);
     if (withMeta) {
       int metaStart = out.begin(SubscribeUpdateTransactionInfo.META_FIELD_NUMBER);
@@ -75,10 +96,6 @@ final class TransactionWriter {
           .end(metaStart);
     }
     out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index).end(infoStart);
-    out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
-        .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
-        .end(updateStart);
-    return finishWithTimestamp(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
   }
 
   /// Serializes a `SubscribeUpdateDeshred` with the transaction.

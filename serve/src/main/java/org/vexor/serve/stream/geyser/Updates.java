@@ -6,18 +6,21 @@ import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.vexor.proto.BlockFooterFinalCert;
 import org.vexor.proto.BlockFooterVotesAggregate;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlockFooter;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
+import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.FinalCertificate;
 
 /// Static helpers that build and serialize parts of Yellowstone updates: slot statuses, block
@@ -53,6 +56,27 @@ final class Updates {
 
   static SubscribeUpdateSlot.Builder slot(long slot, SlotStatus status) {
     return SubscribeUpdateSlot.newBuilder().setSlot(slot).setStatus(status);
+  }
+
+  /// Passes each entry of a batch to `consumer`. Uses `reader` to parse the batch.
+  static void forEachEntry(
+      EntryBatchReader reader, StreamEvent.Batch batch, Consumer<SubscribeUpdateEntry> consumer) {
+    int entryIndex = batch.firstEntry();
+    int transactionIndex = batch.firstTransaction();
+    var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
+    while (reader.nextEntry()) {
+      consumer.accept(
+          SubscribeUpdateEntry.newBuilder()
+              .setSlot(batch.slot())
+              .setBankId(batch.bankId())
+              .setIndex(entryIndex++)
+              .setNumHashes(reader.numHashes())
+              .setHash(ByteString.copyFrom(batch.bytes(), reader.hashOffset(), Hash.LENGTH))
+              .setExecutedTransactionCount(reader.transactionCount())
+              .setStartingTransactionIndex(transactionIndex)
+              .build());
+      transactionIndex += reader.transactionCount();
+    }
   }
 
   static SubscribeUpdateBlockMeta.Builder meta(StreamEvent.Completed block) {

@@ -3,12 +3,14 @@ package org.vexor.serve.stream.grpc;
 import io.grpc.ServerCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.lang.System.Logger.Level;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,10 @@ final class BatchWriter {
 
   /// The size of the gRPC message prefix: a one-byte compression flag and a four-byte length.
   private static final int PREFIX_BYTES = 5;
+
+  /// The size above which a batch is not copied. Otherwise a whole block would take its size in
+  /// direct memory once for each call.
+  static final int MAX_COPIED_BYTES = 128 << 10;
 
   /// Reflective handles to grpc-java's `ServerCallImpl` class and its `stream` field, the
   /// constructor of `NettyWritableBuffer`, and `AbstractServerStream.deliverFrame`.
@@ -99,16 +105,46 @@ final class BatchWriter {
     for (Encoded message : messages) {
       capacity += PREFIX_BYTES + message.length();
     }
+    if (capacity > MAX_COPIED_BYTES) {
+      return wrapMessages(messages, compressor);
+    }
     ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(capacity, capacity);
     ByteBuffer out = buffer.nioBuffer(0, capacity);
     for (Encoded message : messages) {
-      byte[] compressed = compressor.isPresent() ? compressor.get().compress(message) : null;
-      if (compressed != null && compressed.length < message.length()) {
+      byte[] compressed = compress(message, compressor);
+      if (compressed != null) {
         out.put((byte) 1).putInt(compressed.length).put(compressed);
       } else {
         out.put((byte) 0).putInt(message.length()).put(message.head()).put(message.body().bytes);
       }
     }
     return buffer.writerIndex(out.position());
+  }
+
+  /// Like [#frameMessages], but the buffer refers to the arrays of the messages.
+  private static ByteBuf wrapMessages(
+      List<Encoded> messages, Optional<MessageCompressor> compressor) {
+    List<byte[]> parts = new ArrayList<>();
+    for (Encoded message : messages) {
+      byte[] compressed = compress(message, compressor);
+      ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
+      parts.add(prefix.array());
+      if (compressed != null) {
+        prefix.put((byte) 1).putInt(compressed.length);
+        parts.add(compressed);
+      } else {
+        prefix.put((byte) 0).putInt(message.length());
+        parts.add(message.head());
+        parts.add(message.body().bytes);
+      }
+    }
+    return Unpooled.wrappedBuffer(parts.toArray(byte[][]::new));
+  }
+
+  /// Returns the compressed message; null without a compressor, or if it would not be smaller.
+  private static byte @Nullable [] compress(
+      Encoded message, Optional<MessageCompressor> compressor) {
+    byte[] compressed = compressor.isPresent() ? compressor.get().compress(message) : null;
+    return compressed != null && compressed.length < message.length() ? compressed : null;
   }
 }

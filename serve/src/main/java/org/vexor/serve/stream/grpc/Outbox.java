@@ -4,9 +4,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +50,14 @@ public final class Outbox {
   private volatile BiFunction<Disconnect, Status, Status> statusMapper = (_, status) -> status;
   private List<Encoded> unflushed = new ArrayList<>();
   private int unflushedBytes;
+
+  /// A large chunk that the transport has not sent yet, and that still counts as queued.
+  private volatile @Nullable Chunk inTransport;
+
+  /// The data passed to [#retain] and not yet released.
+  private final Set<Encoded> retained = new HashSet<>();
+
+  private long lingeringBytes;
 
   /// Creates the outbox of a call.
   ///
@@ -109,6 +119,22 @@ public final class Outbox {
     shared.afterFlush().run();
   }
 
+  /// Counts data that is kept for a later message towards the memory budget, until [#release] is
+  /// called or the call ends. Does nothing if the call has ended.
+  public void retain(Encoded data) {
+    if (!isEnded() && retained.add(data)) {
+      shared.budget().add(List.of(data));
+      shared.afterFlush().run();
+    }
+  }
+
+  /// Stops counting data that was passed to [#retain].
+  public void release(Encoded data) {
+    if (retained.remove(data)) {
+      shared.budget().remove(List.of(data));
+    }
+  }
+
   /// Whether the queue has room for more messages; false once the call has ended. The limit is
   /// advisory: [#add] accepts messages regardless. If the queue is full, the [#onRoom(Runnable)]
   /// callback runs when there is room again.
@@ -143,6 +169,8 @@ public final class Outbox {
     if (!isEnded()) {
       permit.recordDisconnect(reason);
     }
+    Chunk unsent = inTransport;
+    lingeringBytes += retainedBytes() + (unsent == null ? 0 : unsent.bytes());
     unflushed.clear();
     finalStatus = statusMapper.apply(reason, status);
     permit.release();
@@ -176,9 +204,10 @@ public final class Outbox {
   }
 
   /// Whether there is something to write now: a chunk while the transport is ready, or the final
-  /// status once the queue is empty.
+  /// status once the queue is empty. The end of a large chunk in the transport counts as a chunk.
   private boolean isWritable() {
-    return !isClosed && (queue.isEmpty() ? finalStatus != null : call.isReady());
+    boolean isDrained = queue.isEmpty() && inTransport == null;
+    return !isClosed && (isDrained ? finalStatus != null : call.isReady());
   }
 
   private void writeAndContinue(Optional<MessageCompressor> compressor) {
@@ -212,22 +241,33 @@ public final class Outbox {
   /// Takes the next chunk. Synchronized with [#discardQueue], so that a writer never gets a chunk
   /// from the middle of a discarded queue.
   private synchronized @Nullable Chunk poll() {
+    Chunk sent = inTransport;
+    if (sent != null) {
+      uncount(sent);
+    }
     Chunk chunk = queue.poll();
-    if (chunk != null) {
-      queuedBytes.addAndGet(-chunk.bytes());
-      shared.budget().remove(chunk.messages());
+    boolean isLarge = chunk != null && chunk.bytes() > BatchWriter.MAX_COPIED_BYTES;
+    inTransport = isLarge ? chunk : null;
+    if (chunk != null && !isLarge) {
+      uncount(chunk);
     }
     return chunk;
   }
 
+  private void uncount(Chunk chunk) {
+    queuedBytes.addAndGet(-chunk.bytes());
+    shared.budget().remove(chunk.messages());
+  }
+
   private synchronized void discardQueue() {
     while (poll() != null) {}
+    List.copyOf(retained).forEach(this::release);
   }
 
   /// Aborts the call if the client has read none of the queued messages for more than
   /// [#STALL_TIMEOUT_SECONDS]. Must be called once per second.
   void checkStallTimeout() {
-    if (!queue.isEmpty() && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
+    if (queuedBytes() > 0 && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
       abortSlowClient(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
     }
   }
@@ -235,6 +275,21 @@ public final class Outbox {
   /// The number of bytes in the queue. Thread-safe.
   long queuedBytes() {
     return queuedBytes.get();
+  }
+
+  /// The number of bytes that the call contributes to the memory budget, including shared ones.
+  long usedBytes() {
+    return queuedBytes() + retainedBytes();
+  }
+
+  private long retainedBytes() {
+    return retained.stream().mapToLong(Encoded::length).sum();
+  }
+
+  /// The bytes that left the memory budget when the call was aborted, but stay in use until the
+  /// client has read the final status or the stream is reset.
+  long lingeringBytes() {
+    return lingeringBytes;
   }
 
   /// Whether the call is closed, by this side or by the transport. Thread-safe.

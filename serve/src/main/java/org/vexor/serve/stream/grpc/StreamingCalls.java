@@ -46,6 +46,9 @@ public final class StreamingCalls implements AutoCloseable {
   /// without waiting.
   private static final int MAX_LINGERING = 256;
 
+  /// The maximum size of the blocks that such calls hold together.
+  private static final int MAX_LINGERING_BYTES = 32 << 20;
+
   private final Executor streamThread;
   private final AccessControl access;
   private final int maxRequestBytes;
@@ -125,8 +128,8 @@ public final class StreamingCalls implements AutoCloseable {
       Optional<Outbox> longest =
           calls.stream()
               .map(call -> call.outbox)
-              .filter(outbox -> outbox.queuedBytes() > 0)
-              .max(Comparator.comparingLong(Outbox::queuedBytes));
+              .filter(outbox -> outbox.usedBytes() > 0)
+              .max(Comparator.comparingLong(Outbox::usedBytes));
       if (longest.isEmpty()) {
         return;
       }
@@ -138,10 +141,14 @@ public final class StreamingCalls implements AutoCloseable {
   /// that linger. Call it once a second on the stream thread.
   public void everySecond() {
     int lingeringCount = 0;
+    long lingeringBytes = 0;
     for (Call<?> call : calls) {
+      lingeringBytes += call.outbox.lingeringBytes();
       if (!call.outbox.isClosed()) {
         call.everySecond();
-      } else if (++call.lingeredSeconds > LINGER_SECONDS || ++lingeringCount > MAX_LINGERING) {
+      } else if (++call.lingeredSeconds > LINGER_SECONDS
+          || ++lingeringCount > MAX_LINGERING
+          || lingeringBytes > MAX_LINGERING_BYTES) {
         call.resetStream.run();
       }
     }

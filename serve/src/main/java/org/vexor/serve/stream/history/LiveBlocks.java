@@ -158,6 +158,7 @@ public final class LiveBlocks implements EntryListener {
         slot,
         bankId(slot),
         block.parent(),
+        block.parentId(),
         block.id(),
         block.blockhash(),
         block.batches().size(),

@@ -36,6 +36,7 @@ final class StreamBlock {
   private final List<Batch> ordered = new ArrayList<>();
   private final NavigableMap<Integer, Batch> outOfOrder = new TreeMap<>();
   private long parent;
+  private Optional<Hash> parentId = Optional.empty();
 
   /// The index of the first shred that does not belong to a batch or marker with a known position.
   private int nextShred;
@@ -109,7 +110,7 @@ final class StreamBlock {
         voidBefore = firstShred;
         entries = 0;
         transactions = 0;
-        setParent(update.parentSlot());
+        setParent(update.parentSlot(), update.parentBlockId());
       }
       case BlockComponent.Refused _ -> {
         // These shreds could not be parsed. The number of entries in them is unknown, so later
@@ -117,16 +118,18 @@ final class StreamBlock {
         lastUnreadableShred = Math.max(lastUnreadableShred, firstShred);
         return;
       }
-      case BlockComponent.Header header -> setParent(header.parentSlot());
+      case BlockComponent.Header header -> setParent(header.parentSlot(), header.parentBlockId());
       case Footer blockFooter -> footer = Optional.of(blockFooter);
       default -> {}
     }
     var _ = add(firstShred, lastShred, MARKER_CONTENTS);
   }
 
-  /// Sets the parent slot, unless the value is invalid.
-  private void setParent(long parentSlot) {
-    parent = parentSlot >= 0 && parentSlot < slot ? parentSlot : parent;
+  /// Sets the parent, unless its slot is invalid.
+  private void setParent(long parentSlot, Hash parentBlockId) {
+    boolean isValidSlot = parentSlot >= 0 && parentSlot < slot;
+    parent = isValidSlot ? parentSlot : parent;
+    parentId = isValidSlot ? Optional.of(parentBlockId) : Optional.empty();
   }
 
   /// Adds a batch that spans the shred indexes `firstShred` to `lastShred`, inclusive. The returned
@@ -197,6 +200,10 @@ final class StreamBlock {
 
   long slot() {
     return slot;
+  }
+
+  Optional<Hash> parentId() {
+    return parentId;
   }
 
   long parent() {

@@ -78,6 +78,7 @@ public sealed interface StreamEvent {
 
   /// The block is complete: all its batches have been emitted.
   ///
+  /// @param parentId the parent's block ID; empty under Tower consensus
   /// @param id the block ID; empty for an unfinalized block read from the ledger, and under Tower
   ///   consensus
   /// @param batches the number of entry batches
@@ -92,6 +93,7 @@ public sealed interface StreamEvent {
       long slot,
       long bankId,
       long parent,
+      Optional<Hash> parentId,
       Optional<Hash> id,
       Hash blockhash,
       int batches,

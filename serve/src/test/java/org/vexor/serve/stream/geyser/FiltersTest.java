@@ -55,7 +55,8 @@ final class FiltersTest {
   @ParameterizedTest
   @CsvSource({
     "accounts {}, UNIMPLEMENTED",
-    "blocks {}, UNIMPLEMENTED",
+    "blocks {value {include_accounts: true}}, UNIMPLEMENTED",
+    "blocks {value {cuckoo_account_include {}}}, UNIMPLEMENTED",
     "transactions_status {}, UNIMPLEMENTED",
     "transactions {value {failed: true}}, UNIMPLEMENTED",
     "transactions {value {token_accounts: 0}}, UNIMPLEMENTED",

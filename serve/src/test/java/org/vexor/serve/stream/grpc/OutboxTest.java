@@ -35,6 +35,9 @@ final class OutboxTest {
   /// Whether the fake transport accepts messages.
   private boolean isReady;
 
+  /// Whether the fake transport stops accepting messages after the next one.
+  private boolean blocksAfterSend;
+
   private Outbox outbox(AccessControl accessControl) {
     return new Outbox(
         new ServerCall<Encoded, Encoded>() {
@@ -47,6 +50,7 @@ final class OutboxTest {
           @Override
           public void sendMessage(Encoded message) {
             sent.add(message);
+            isReady &= !blocksAfterSend;
           }
 
           @Override
@@ -127,6 +131,32 @@ final class OutboxTest {
     assertEquals(List.of(Status.Code.RESOURCE_EXHAUSTED), sent);
     assertEquals(0, budget.usedBytes());
     assertTrue(outbox(accessControl).hasRoom());
+  }
+
+  @Test
+  void aLargeMessageCountsUntilTheTransportHasSentIt() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    isReady = true;
+    blocksAfterSend = true;
+    outbox.send(message(1 << 20));
+    assertEquals(1, sent.size());
+    assertTrue(budget.isExceeded());
+    assertFalse(outbox.hasRoom());
+    isReady = true;
+    outbox.drain();
+    assertEquals(0, budget.usedBytes());
+    assertTrue(outbox.hasRoom());
+  }
+
+  @Test
+  void retainedDataCountsUntilTheCallIsAborted() throws IOException {
+    Outbox outbox = outbox(accessControl(1));
+    outbox.retain(message(1 << 20));
+    assertTrue(budget.isExceeded());
+    assertTrue(outbox.hasRoom(), "the rest of the block must still be delivered");
+    outbox.overrun();
+    assertEquals(0, budget.usedBytes());
+    assertTrue(outbox.lingeringBytes() > 1 << 20);
   }
 
   @Test

@@ -1,0 +1,152 @@
+package org.vexor.serve.stream.geyser;
+
+import com.google.common.collect.MapMaker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.vexor.proto.SubscribeUpdateBlockMeta;
+import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.serve.stream.table.LookupTableResolver;
+
+/// Serves the `blocks` filters of `Subscribe`: collects the batches of each block, and sends one
+/// `block` update for each filter when the block is complete. A call whose updates need an unknown
+/// lookup table pauses until the table arrives. Confined to the stream thread.
+final class WholeBlocks {
+  /// The sequence number under which a whole block is deferred; no transaction has it.
+  private static final long BLOCK_SEQUENCE = -1;
+
+  /// A complete block, and the calls to which it has not been sent yet.
+  static final class Job {
+    private final SubscribeUpdateBlockMeta meta;
+    private final List<StreamEvent.Batch> batches;
+    private final List<Subscriber> recipients;
+    private int waitedTicks;
+
+    private Job(
+        SubscribeUpdateBlockMeta meta,
+        List<StreamEvent.Batch> batches,
+        List<Subscriber> recipients) {
+      this.meta = meta;
+      this.batches = batches;
+      this.recipients = new ArrayList<>(recipients);
+    }
+  }
+
+  private final History history;
+  private final TransactionRouter router;
+  private final BlockWriter writer;
+  private final List<Job> waitingJobs = new ArrayList<>();
+  private long lastTablesRevision;
+
+  /// The wrapper of each batch's bytes, by array identity, for as long as a call keeps the batch.
+  private final Map<byte[], Encoded.Body> contents =
+      new MapMaker().weakKeys().weakValues().makeMap();
+
+  WholeBlocks(
+      History history,
+      TransactionRouter router,
+      FilterIndex<Subscriber.Route> index,
+      boolean withMeta) {
+    this.history = history;
+    this.router = router;
+    writer = new BlockWriter(index, history.tables(), router.unresolvedCount, withMeta);
+  }
+
+  /// Keeps a batch for those of `subscribers` that have a block filter.
+  void addBatch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
+    for (int i = 0; i < subscribers.size(); i++) {
+      Subscriber subscriber = subscribers.get(i);
+      if (!subscriber.blockRoutes.isEmpty()) {
+        subscriber.openBlocks.add(
+            batch, contents.computeIfAbsent(batch.bytes(), Encoded.Body::new));
+      }
+    }
+  }
+
+  /// Sends a complete block to calls that have a block filter, or defers it. A call that has missed
+  /// the beginning of the block, because its filter is newer, gets it only if it is in memory.
+  void send(
+      List<Subscriber> subscribers, StreamEvent.Completed block, SubscribeUpdateBlockMeta meta) {
+    long slot = block.slot();
+    List<StreamEvent.Batch> batches =
+        subscribers.stream()
+            .map(subscriber -> subscriber.openBlocks.batches(slot))
+            .filter(kept -> kept.size() == block.batches())
+            .findAny()
+            .orElseGet(() -> batchesInMemory(block));
+    if (batches.size() != block.batches()) {
+      subscribers.forEach(subscriber -> subscriber.openBlocks.remove(slot, slot));
+      return;
+    }
+    Map<Boolean, List<Subscriber>> byTableUse =
+        subscribers.stream().collect(Collectors.partitioningBy(router::blocksNeedTables));
+    for (List<Subscriber> recipients : byTableUse.values()) {
+      var job = new Job(meta, batches, recipients);
+      if (!recipients.isEmpty() && !trySend(job)) {
+        waitingJobs.add(job);
+        for (Subscriber subscriber : recipients) {
+          subscriber.awaitedBlock = job;
+          subscriber.defer(slot, BLOCK_SEQUENCE);
+        }
+      }
+    }
+  }
+
+  private List<StreamEvent.Batch> batchesInMemory(StreamEvent.Completed block) {
+    return block.id().stream()
+        .flatMap(id -> history.live().events(block.slot(), id).stream())
+        .filter(StreamEvent.Batch.class::isInstance)
+        .map(StreamEvent.Batch.class::cast)
+        .toList();
+  }
+
+  /// Sends the job's updates, unless a lookup table is pending, and returns whether it did.
+  private boolean trySend(Job job) {
+    boolean shouldResolve = job.recipients.stream().anyMatch(router::blocksNeedTables);
+    if (!writer.send(job.meta, job.batches, job.recipients, shouldResolve)) {
+      return false;
+    }
+    long slot = job.meta.getSlot();
+    job.recipients.forEach(subscriber -> subscriber.openBlocks.remove(slot, slot));
+    return true;
+  }
+
+  /// Sends the blocks whose lookup tables have arrived, and ends the calls that have waited too
+  /// long. Call it every `Feed.TICK_MS` milliseconds.
+  void tick() {
+    long tablesRevision = history.tables().revision();
+    boolean haveTablesChanged = tablesRevision != lastTablesRevision;
+    lastTablesRevision = tablesRevision;
+    waitingJobs.removeIf(
+        job ->
+            (++job.waitedTicks % TransactionRouter.RETRY_TICKS == 0 || haveTablesChanged)
+                && retry(job));
+  }
+
+  /// Tries to send a deferred block, and returns whether the job is finished.
+  private boolean retry(Job job) {
+    long slot = job.meta.getSlot();
+    job.recipients.removeIf(subscriber -> !job.equals(subscriber.awaitedBlock));
+    if (job.recipients.isEmpty()) {
+      return true;
+    }
+    if (trySend(job)) {
+      for (Subscriber subscriber : job.recipients) {
+        subscriber.awaitedBlock = null;
+        subscriber.removeDeferred(slot, BLOCK_SEQUENCE);
+        subscriber.runHeldActions();
+        subscriber.outbox.flush();
+      }
+      return true;
+    }
+    boolean isExpired = job.waitedTicks >= TransactionRouter.TIMEOUT_TICKS;
+    if (isExpired) {
+      job.recipients.forEach(each -> each.fail(LookupTableResolver.timeoutMessage(slot)));
+    }
+    return isExpired;
+  }
+}

@@ -1,0 +1,173 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.await;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.TestBlock.key;
+import static org.vexor.serve.stream.TestBlock.transfers;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterBlocks;
+import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateBlock;
+import org.vexor.proto.SubscribeUpdateTransactionInfo;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.transaction.AddressTable;
+
+/// Tests Yellowstone's `blocks` filter.
+final class BlocksFilterTest {
+  @TempDir private Path directory;
+
+  private static SubscribeRequestFilterBlocks.Builder filter() {
+    return SubscribeRequestFilterBlocks.newBuilder();
+  }
+
+  private static SubscribeRequest.Builder blocks(SubscribeRequestFilterBlocks.Builder filter) {
+    return all().clearTransactions().putBlocks("b", filter.build());
+  }
+
+  private static List<Long> indexes(SubscribeUpdateBlock block) {
+    return block.getTransactionsList().stream()
+        .map(SubscribeUpdateTransactionInfo::getIndex)
+        .toList();
+  }
+
+  private static SubscribeUpdateBlock nextBlock(StreamRig.Call<SubscribeUpdate> call)
+      throws InterruptedException {
+    SubscribeUpdate update = call.until(each -> each.hasBlock() || each.hasBlockMeta()).getLast();
+    assertTrue(update.hasBlock(), "a block precedes its block meta");
+    call.until(SubscribeUpdate::hasBlockMeta);
+    return update.getBlock();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "UNRECOGNIZED")
+  void eachFilterGetsWhatItSelectsLiveAndReplayed(CommitmentLevel commitment) throws Exception {
+    var request =
+        all()
+            .setCommitment(commitment)
+            .putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance())
+            .putBlocks("all", filter().build())
+            .putBlocks("some", filter().addAccountInclude(key(2).toString()).build())
+            .putBlocks("none", filter().addAccountInclude(key(9).toString()).build())
+            .putBlocks(
+                "entries", filter().setIncludeTransactions(false).setIncludeEntries(true).build());
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(request);
+      rig.receiveAndFinalize(TestBlock.of(10, 9, List.of(), transfers(1, 2, 3)));
+      checkBlocks(call.until(status(10, SLOT_FINALIZED)));
+    }
+    try (var rig = new StreamRig(directory)) {
+      checkBlocks(rig.subscribe(request.setFromSlot(10)).until(status(10, SLOT_FINALIZED)));
+    }
+  }
+
+  /// Compares the blocks with the separate updates of the same call.
+  private static void checkBlocks(List<SubscribeUpdate> updates) {
+    Map<String, SubscribeUpdateBlock> blocks =
+        updates.stream()
+            .filter(SubscribeUpdate::hasBlock)
+            .collect(Collectors.toMap(each -> each.getFilters(0), SubscribeUpdate::getBlock));
+    var meta =
+        updates.stream().filter(SubscribeUpdate::hasBlockMeta).toList().getFirst().getBlockMeta();
+    var transactions =
+        updates.stream()
+            .filter(SubscribeUpdate::hasTransaction)
+            .map(each -> each.getTransaction().getTransaction())
+            .toList();
+    var entries =
+        updates.stream().filter(SubscribeUpdate::hasEntry).map(SubscribeUpdate::getEntry).toList();
+    var empty =
+        SubscribeUpdateBlock.newBuilder()
+            .setSlot(10)
+            .setParentSlot(9)
+            .setBankId(meta.getBankId())
+            .setBlockhash(meta.getBlockhash())
+            .setBlockTime(meta.getBlockTime())
+            .setExecutedTransactionCount(3)
+            .setEntriesCount12(4)
+            .build();
+    assertEquals(
+        Map.of(
+            "all", empty.toBuilder().addAllTransactions(transactions).build(),
+            "some", empty.toBuilder().addTransactions(transactions.get(1)).build(),
+            "none", empty,
+            "entries", empty.toBuilder().addAllEntries13(entries).build()),
+        blocks);
+  }
+
+  @Test
+  void aBlockIsWholeForALateSubscriberAndOmitsWhatWasRetracted() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var early = rig.subscribe(all());
+      List<byte[]> shreds = TestBlock.of(10, 9).shreds();
+      rig.receive(shreds.subList(0, 64));
+      early.until(SubscribeUpdate::hasTransaction);
+      var call = rig.subscribe(blocks(filter()));
+      rig.receive(shreds.subList(64, shreds.size()));
+      rig.receive(TestBlock.aborted(11, 10));
+      rig.receive(TestBlock.of(12, 10, transfers(1, 2), transfers(3)).shreds());
+      assertEquals(List.of(0L, 1L), indexes(nextBlock(call)));
+      SubscribeUpdateBlock reparented = nextBlock(call);
+      assertEquals(List.of(12L, 10L), List.of(reparented.getSlot(), reparented.getParentSlot()));
+      assertEquals(List.of(0L), indexes(reparented));
+      await(() -> rig.metric("queue_memory_bytes") == 0);
+    }
+  }
+
+  @Test
+  void onlyCallsThatNeedALookupTableWaitForIt() throws Exception {
+    var table = new AddressTable(key(1), List.of(key(2)));
+    var response = new CompletableFuture<List<AddressTable>>();
+    var tables = new LookupTableResolver((_, _) -> new ClusterRpc.Tables(11, response.join()));
+    try (var rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            tables,
+            Optional.empty())) {
+      var filtered = rig.subscribe(blocks(filter().addAccountInclude(key(2).toString())));
+      var unfiltered = rig.subscribe(blocks(filter()));
+      var batches = List.of(transfers(5).getFirst(), List.of(TestBlock.transferVia(table)));
+      rig.receive(TestBlock.of(10, 9, List.of(), batches).shreds());
+      rig.receive(TestBlock.of(11, 10).shreds());
+      unfiltered.until(status(11, SLOT_PROCESSED));
+      response.complete(List.of(table));
+      assertEquals(List.of(1L), indexes(nextBlock(filtered)));
+      assertEquals(11, nextBlock(filtered).getSlot());
+    }
+  }
+
+  @Test
+  void aBlockLargerThanTheQueueOfACallArrives() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(blocks(filter()));
+      rig.receive(TestBlock.large(10, 35, 200).shreds());
+      rig.receive(TestBlock.of(11, 10).shreds());
+      SubscribeUpdateBlock block = nextBlock(call);
+      assertTrue(block.getSerializedSize() > StreamBuffers.DEFAULT.callBytes());
+      assertEquals(7_000, block.getTransactionsCount());
+      assertEquals(11, nextBlock(call).getSlot());
+      await(() -> rig.metric("queue_memory_bytes") == 0);
+    }
+  }
+}
