@@ -30,8 +30,7 @@ record FaultSchedule(List<Fault> faults) {
     PREMATURE_BLOCK(1),
     /// Neither turbine nor repair can supply the blocks.
     WITHHELD(6),
-    /// The RPC node's account data is 25 slots behind. This kind and all later kinds in this enum
-    /// affect only the stream consumers.
+    /// The RPC node's account data is 25 slots behind.
     RPC_LAG(45),
     /// The thread that produces the streams stalls. A stall near the maximum duration overflows
     /// that thread's queue of shreds.
@@ -48,8 +47,14 @@ record FaultSchedule(List<Fault> faults) {
     NATS_OUTAGE(45),
     /// The NATS server loses acknowledged messages.
     NATS_ROLLBACK(2),
-    /// Another node publishes blocks to NATS that will not be finalized.
-    NATS_RIVAL(48);
+    /// A round trip to the NATS server takes 50 ms.
+    NATS_LATENCY(48),
+    /// One in three reads of the ledger fails.
+    DISK_READ_ERRORS(30),
+    /// All writes to the ledger fail.
+    DISK_WRITE_ERRORS(8),
+    /// In each slot, one byte of a segment of the ledger changes.
+    DISK_CORRUPTION(3);
 
     private final int maxSlots;
 
@@ -59,19 +64,58 @@ record FaultSchedule(List<Fault> faults) {
   }
 
   /// A fault that is active in a range of slots, including both ends.
-  record Fault(Kind kind, long firstSlot, long lastSlot) {}
+  record Fault(Kind kind, long firstSlot, long lastSlot) {
+    @Override
+    public String toString() {
+      return kind + " " + firstSlot + "-" + lastSlot;
+    }
+  }
 
-  /// Picks random faults: two to six that affect the node, and two to six that affect its
-  /// consumers.
+  /// Picks random faults: two to six of the network and the node, two to six of its streams and
+  /// their consumers, and up to two of its disk. Half of all schedules get another crash.
   static FaultSchedule generate(RandomGenerator random) {
     List<Fault> faults = new ArrayList<>();
-    generate(random, EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);
-    generate(random, EnumSet.range(Kind.RPC_LAG, Kind.NATS_RIVAL), faults);
+    generate(random, random.nextInt(2, 7), EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);
+    generate(random, random.nextInt(2, 7), EnumSet.range(Kind.RPC_LAG, Kind.NATS_LATENCY), faults);
+    generate(
+        random,
+        random.nextInt(3),
+        EnumSet.range(Kind.DISK_READ_ERRORS, Kind.DISK_CORRUPTION),
+        faults);
+    if (random.nextBoolean()) {
+      long slot = ScriptedChain.FIRST_SLOT + random.nextInt(8, 56);
+      faults.add(new Fault(Kind.CRASH, slot, slot + random.nextInt(2)));
+    }
     return new FaultSchedule(faults);
   }
 
-  private static void generate(RandomGenerator random, Set<Kind> kinds, List<Fault> faults) {
-    for (int i = random.nextInt(2, 7); i > 0; i--) {
+  /// Picks the faults of a second node. It shares the faults of the cluster and of the NATS server
+  /// with the first, and starts up to 30 slots later.
+  FaultSchedule generateForSecondNode(RandomGenerator random) {
+    Set<Kind> shared =
+        EnumSet.of(Kind.PARTITION, Kind.RPC_OUTAGE, Kind.WITHHELD, Kind.NATS_ROLLBACK);
+    List<Fault> second = new ArrayList<>(faults);
+    second.removeIf(fault -> !shared.contains(fault.kind()));
+    long startSlot = ScriptedChain.FIRST_SLOT + random.nextInt(30);
+    second.add(new Fault(Kind.CRASH, ScriptedChain.FIRST_SLOT, startSlot));
+    generate(
+        random,
+        random.nextInt(1, 5),
+        EnumSet.of(
+            Kind.TURBINE_OUTAGE,
+            Kind.CRASH,
+            Kind.EQUIVOCATION,
+            Kind.MIXED_EQUIVOCATION,
+            Kind.STREAM_THREAD_STALL,
+            Kind.NATS_OUTAGE,
+            Kind.NATS_LATENCY),
+        second);
+    return new FaultSchedule(second);
+  }
+
+  private static void generate(
+      RandomGenerator random, int count, Set<Kind> kinds, List<Fault> faults) {
+    for (int i = 0; i < count; i++) {
       Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
       int minSlots = kind == Kind.STREAM_THREAD_STALL ? kind.maxSlots / 2 : 1;
       int durationSlots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
@@ -81,9 +125,19 @@ record FaultSchedule(List<Fault> faults) {
     }
   }
 
+  /// The last slot in which a fault is active.
+  long lastSlot() {
+    return faults.stream().mapToLong(Fault::lastSlot).max().orElse(ScriptedChain.FIRST_SLOT);
+  }
+
   boolean isActive(Kind kind, long slot) {
+    return isActive(kind, slot, slot);
+  }
+
+  /// Whether the fault is active in any slot of a range, including both ends.
+  boolean isActive(Kind kind, long firstSlot, long lastSlot) {
     for (Fault fault : faults) {
-      if (fault.kind() == kind && fault.firstSlot() <= slot && slot <= fault.lastSlot()) {
+      if (fault.kind() == kind && fault.firstSlot() <= lastSlot && firstSlot <= fault.lastSlot()) {
         return true;
       }
     }

@@ -1,16 +1,11 @@
 package org.vexor.serve.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Metadata;
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,51 +13,76 @@ import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
-import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
 import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateSlot;
-import org.vexor.serve.stream.SimulatedStreams;
-import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.simulation.ReceivedData.Order;
 import org.vexor.solana.Signature;
-import org.vexor.turbine.store.ChainEntry;
 
-/// A simulated client of one of the gRPC streams. It calls the stream's handler directly, without a
-/// transport.
+/// A client of one of the gRPC streams, written from docs/streams.md.
 final class GrpcSubscriber implements SimulatedClient {
+  /// The subscriptions. Those that need a ledger resume with `from_slot` after a reconnection; the
+  /// others receive only what arrives while they are connected.
   enum Kind {
-    /// `Subscribe` at commitment `FINALIZED`; resumes with `from_slot` after a reconnect.
-    FINALIZED,
-    /// `Subscribe` at commitment `PROCESSED`; resumes with `from_slot` after a reconnect.
-    RESUMING,
-    /// `Subscribe` at commitment `PROCESSED`; receives only what arrives while it is connected.
-    LIVE,
+    /// `Subscribe` at `FINALIZED`, with an account filter.
+    FINALIZED(Order.CHAIN, true, true),
+    /// `Subscribe` at `FINALIZED` without a `slots` filter; it commits at each block meta.
+    INDEXER(Order.CHAIN, false, true),
+    /// `Subscribe` at `PROCESSED`, with an account filter and `include_update_parent`.
+    RESUMING(Order.BLOCK, true, true),
+    /// `Subscribe` whose filter and commitment change during the call.
+    CHANGING(Order.BLOCK, true, true),
+    /// `Subscribe` at `PROCESSED`, with an account filter.
+    LIVE(Order.BLOCK, true, false),
+    /// `Subscribe` at `PROCESSED` with only a `transactions` filter.
+    TRANSACTIONS_ONLY(Order.BLOCK, false, false),
+    /// `SubscribeDeshred`, with an account filter and `include_update_parent`.
+    DESHRED(Order.ARRIVAL, true, false),
+    /// ShredStream's `SubscribeEntries`, which has neither filters nor slot statuses.
+    ENTRIES(Order.ARRIVAL, false, false);
 
-    /// `SubscribeDeshred`, which delivers transactions before they are executed.
-    DESHRED,
+    private final Order order;
+    private final boolean isFiltered;
+    final boolean needsLedger;
 
-    /// ShredStream's `SubscribeEntries`, which delivers unfiltered entries and no slot statuses.
-    ENTRIES
+    Kind(Order order, boolean isFiltered, boolean needsLedger) {
+      this.order = order;
+      this.isFiltered = isFiltered;
+      this.needsLedger = needsLedger;
+    }
   }
 
   private static final Pattern GAP_MESSAGE = Pattern.compile("gap in slots (\\d+) to (\\d+)");
 
   private final Kind kind;
-  private final ReceivedData receivedData;
-  private @Nullable Call call;
+  private final NodeObserver node;
+  private final ReceivedData data;
+  private StreamTransport.@Nullable Call call;
 
-  GrpcSubscriber(Kind kind, ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
+  // The latest request. It takes effect with the pong that answers it.
+  private Order order;
+  private boolean isFiltered;
+  private boolean isPongPending;
+
+  /// The cluster's slot when the current call began.
+  private long connectionSlot;
+
+  private boolean hasStalled;
+
+  GrpcSubscriber(Kind kind, NodeObserver node) {
     this.kind = kind;
-    receivedData = new ReceivedData(kind.name(), chain, kind != Kind.ENTRIES, checkUnavoidable);
-  }
-
-  private boolean resumesAfterReconnect() {
-    return kind == Kind.FINALIZED || kind == Kind.RESUMING;
+    this.node = node;
+    order = kind.order;
+    isFiltered = kind.isFiltered;
+    data = new ReceivedData(kind.name(), node.chain, order, isFiltered, node::mayLack);
   }
 
   @Override
@@ -71,15 +91,34 @@ final class GrpcSubscriber implements SimulatedClient {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the stream service registers every handler with these types
-  public void connect(SimulatedStreams streams, long slot) {
-    receivedData.onConnected(resumesAfterReconnect() ? receivedData.nextSlot() : slot + 1);
-    var newCall = new Call();
-    call = newCall;
-    var handler = (ServerCallHandler<Supplier<?>, Encoded>) streams.handler(method());
-    ServerCall.Listener<Supplier<?>> listener = handler.startCall(newCall, new Metadata());
-    newCall.listener = listener;
-    streams.runBlocking(() -> listener.onMessage(this::request));
+  public void connect(StreamTransport transport) {
+    connectionSlot = node.clusterSlot();
+    hasStalled = false;
+    data.onRequestChanged(order, isFiltered, -1);
+    if (kind.needsLedger) {
+      data.resumeAt(data.nextSlot());
+    } else {
+      data.joinAt(connectionSlot + 1);
+    }
+    isPongPending = true;
+    call = transport.call(method(), this::receive);
+    call.send(request(kind.needsLedger));
+  }
+
+  /// Disconnects, so that the next call replays the chain from its first slot.
+  void rewind() {
+    disconnect();
+    data.resumeAt(ScriptedChain.FIRST_SLOT);
+  }
+
+  /// Changes the request of the open call, unless the previous change has not taken effect yet.
+  void changeRequest(boolean isFinalizedOnly, boolean hasAccountFilter) {
+    if (call != null && !isPongPending) {
+      order = isFinalizedOnly ? Order.CHAIN : Order.BLOCK;
+      isFiltered = hasAccountFilter;
+      isPongPending = true;
+      call.send(request(false));
+    }
   }
 
   private MethodDescriptor<?, ?> method() {
@@ -90,168 +129,188 @@ final class GrpcSubscriber implements SimulatedClient {
     };
   }
 
-  private Object request() {
-    String watchedAccount = ScriptedChain.WATCHED.toString();
-    var slotsFilter = SubscribeRequestFilterSlots.getDefaultInstance();
+  private Message request(boolean hasFromSlot) {
+    String watched = ScriptedChain.WATCHED.toString();
+    var slots = SubscribeRequestFilterSlots.getDefaultInstance();
+    var ping = SubscribeRequestPing.getDefaultInstance();
     if (kind == Kind.ENTRIES) {
       return ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance();
     }
     if (kind == Kind.DESHRED) {
+      var transactions =
+          SubscribeRequestFilterDeshredTransactions.newBuilder()
+              .addAccountInclude(watched)
+              .setIncludeUpdateParent(true);
       return SubscribeDeshredRequest.newBuilder()
-          .putSlots("s", slotsFilter)
-          .putDeshredTransactions(
-              "t",
-              SubscribeRequestFilterDeshredTransactions.newBuilder()
-                  .addAccountInclude(watchedAccount)
-                  .build())
+          .setPing(ping)
+          .putSlots("s", slots)
+          .putDeshredTransactions("t", transactions.build())
           .build();
     }
+    var transactions = SubscribeRequestFilterTransactions.newBuilder();
     var request =
         SubscribeRequest.newBuilder()
-            .putSlots("s", slotsFilter)
+            .setPing(ping)
             .putTransactions(
-                "t",
-                SubscribeRequestFilterTransactions.newBuilder()
-                    .addAccountInclude(watchedAccount)
-                    .build())
+                "t", (isFiltered ? transactions.addAccountInclude(watched) : transactions).build())
             .setCommitment(
-                kind == Kind.FINALIZED ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
-    return (resumesAfterReconnect() ? request.setFromSlot(receivedData.nextSlot()) : request)
-        .build();
+                order == Order.CHAIN ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
+    switch (kind) {
+      case TRANSACTIONS_ONLY -> {}
+      case INDEXER ->
+          request.putBlocksMeta("b", SubscribeRequestFilterBlocksMeta.getDefaultInstance());
+      case RESUMING ->
+          request
+              .putSlots("s", slots)
+              .putEntry(
+                  "e",
+                  SubscribeRequestFilterEntry.newBuilder().setIncludeUpdateParent(true).build());
+      default -> request.putSlots("s", slots);
+    }
+    return (hasFromSlot ? request.setFromSlot(data.nextSlot()) : request).build();
   }
 
   @Override
   public void disconnect() {
     if (call != null) {
-      call.isCancelled = true;
-      call.listener.onCancel();
+      call.close();
       call = null;
     }
   }
 
   @Override
   public void step(boolean isStalled) {
-    Call currentCall = call;
-    if (currentCall == null) {
-      return;
-    }
-    boolean hasStallEnded = currentCall.isStalled && !isStalled;
-    currentCall.isStalled = isStalled;
-    if (hasStallEnded) {
-      currentCall.listener.onReady();
-    }
-    if (currentCall.status != null) {
-      onCallEnded(currentCall.status);
-      disconnect();
+    hasStalled |= isStalled;
+    if (call != null) {
+      call.poll(isStalled).ifPresent(this::onCallEnded);
     }
   }
 
   private void onCallEnded(Status status) {
+    data.note(status.getCode() + " " + status.getDescription());
     Matcher gap = GAP_MESSAGE.matcher(String.valueOf(status.getDescription()));
+    boolean hasGap = gap.find();
+    if (hasGap) {
+      onGap(gap);
+    }
     boolean isExpected =
-        gap.find()
-            || (status.getCode() == Status.Code.FAILED_PRECONDITION && kind == Kind.FINALIZED);
-    assertTrue(isExpected, () -> kind + " ended with the unexpected status " + status);
+        switch (status.getCode()) {
+          case OUT_OF_RANGE -> hasGap && kind.needsLedger;
+          case UNAVAILABLE -> hasGap || node.hadReadErrorsSince(connectionSlot);
+          case FAILED_PRECONDITION -> kind == Kind.CHANGING || order == Order.CHAIN;
+          case RESOURCE_EXHAUSTED -> hasStalled && !node.hasLedger();
+          default -> false;
+        };
+    data.check(isExpected, () -> "the call ended without cause");
     if (status.getCode() == Status.Code.OUT_OF_RANGE) {
-      recordGap(gap);
-      receivedData.skipTo(Long.parseLong(gap.group(2)) + 1);
+      data.skipTo(Long.parseLong(gap.group(2)) + 1);
+    }
+    disconnect();
+  }
+
+  private void onGap(Matcher range) {
+    data.onGap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+  }
+
+  private void receive(byte[] message) {
+    // A live call begins with the first slot of the node's chain at the earliest.
+    if (!kind.needsLedger && node.firstSlotOfRun() != Long.MAX_VALUE) {
+      data.startNoEarlierThan(node.firstSlotOfRun());
+    }
+    try {
+      switch (kind) {
+        case ENTRIES -> receive(ShredstreamProto.Entry.parseFrom(message));
+        case DESHRED -> receive(SubscribeUpdateDeshred.parseFrom(message));
+        default -> receive(SubscribeUpdate.parseFrom(message));
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
     }
   }
 
-  private void recordGap(Matcher range) {
-    receivedData.onGap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+  private void receive(ShredstreamProto.Entry entry) {
+    ReceivedData.signatures(entry.getEntries().toByteArray())
+        .forEach(signature -> add(entry.getSlot(), signature, 0));
   }
 
-  private void receive(byte[] message) throws InvalidProtocolBufferException {
-    switch (kind) {
-      case ENTRIES -> {
-        var entry = ShredstreamProto.Entry.parseFrom(message);
-        ReceivedData.signatures(entry.getEntries().toByteArray())
-            .forEach(signature -> receivedData.add(entry.getSlot(), signature));
-      }
-      case DESHRED -> {
-        var update = SubscribeUpdateDeshred.parseFrom(message);
-        var transaction = update.getDeshredTransaction();
-        recordTransaction(transaction.getSlot(), transaction.getTransaction().getSignature());
-        onSlotUpdate(update.getSlot());
-      }
-      default -> {
-        var update = SubscribeUpdate.parseFrom(message);
-        var transaction = update.getTransaction();
-        recordTransaction(transaction.getSlot(), transaction.getTransaction().getSignature());
-        onSlotUpdate(update.getSlot());
-      }
+  private void receive(SubscribeUpdateDeshred update) {
+    if (update.hasDeshredTransaction()) {
+      var transaction = update.getDeshredTransaction().getTransaction();
+      add(
+          update.getDeshredTransaction().getSlot(),
+          signature(transaction.getSignature()),
+          transaction.getCompletedDataSetStartingShredIndex());
+    } else if (update.hasDeshredUpdateParent()) {
+      var change = update.getDeshredUpdateParent();
+      data.discardBefore(change.getSlot(), change.getUpdateParentFecSetIndex());
+    } else if (update.hasSlot()) {
+      receive(update.getSlot());
     }
   }
 
-  private void recordTransaction(long slot, ByteString signature) {
-    if (!signature.isEmpty()) {
-      receivedData.add(slot, Signature.of(signature.toByteArray()));
+  private void receive(SubscribeUpdate update) {
+    if (update.hasTransaction()) {
+      var transaction = update.getTransaction().getTransaction();
+      add(
+          update.getTransaction().getSlot(),
+          signature(transaction.getSignature()),
+          transaction.getIndex());
+    } else if (update.hasEntryUpdateParent()) {
+      data.discard(update.getEntryUpdateParent().getSlot());
+    } else if (update.hasBlockMeta()) {
+      data.onFinalized(update.getBlockMeta().getSlot());
+    } else if (update.hasSlot()) {
+      receive(update.getSlot());
+    } else if (update.hasPong()) {
+      isPongPending = false;
+      data.onRequestChanged(order, isFiltered, node.clusterSlot());
     }
   }
 
-  private void onSlotUpdate(SubscribeUpdateSlot update) {
+  private void receive(SubscribeUpdateSlot update) {
+    switch (update.getStatus()) {
+      case SLOT_DEAD -> onDead(update);
+      case SLOT_COMPLETED, SLOT_PROCESSED -> data.onComplete(update.getSlot());
+      case SLOT_FINALIZED -> data.onFinalized(update.getSlot());
+      default -> {}
+    }
+  }
+
+  private void onDead(SubscribeUpdateSlot update) {
     Matcher gap = GAP_MESSAGE.matcher(update.getDeadError());
     if (gap.find()) {
-      recordGap(gap);
-    } else if (update.getStatus() == SlotStatus.SLOT_DEAD) {
-      receivedData.discard(update.getSlot());
-    } else if (update.getStatus() == SlotStatus.SLOT_FINALIZED) {
-      receivedData.onFinalized(update.getSlot());
+      onGap(gap);
+    } else if (kind != Kind.DESHRED || !update.getDeadError().contains("another parent")) {
+      data.discard(update.getSlot());
     }
+  }
+
+  private static Signature signature(ByteString bytes) {
+    return Signature.of(bytes.toByteArray());
+  }
+
+  private void add(long slot, Signature signature, long position) {
+    data.add(slot, signature, position);
+    // A consumer is a position in one log, so a block follows all that the node had finalized
+    // before the block was produced.
+    if (!hasStatuses() && slot <= ScriptedChain.LAST_SLOT) {
+      long finalizedBefore = node.nextSlotBefore(slot);
+      data.settleWithoutStatuses(finalizedBefore);
+      data.check(
+          data.firstMissingSlot(finalizedBefore).isEmpty(),
+          () -> "the call continues without slot " + data.nextSlot());
+    }
+  }
+
+  private boolean hasStatuses() {
+    return kind != Kind.ENTRIES && kind != Kind.TRANSACTIONS_ONLY;
   }
 
   @Override
-  public void checkCaughtUp(long slot) {
-    if (kind == Kind.ENTRIES) {
-      receivedData.checkAllTransactionsReceivedBefore(slot);
-    } else {
-      receivedData.checkNoUnreportedGapBefore(slot);
+  public Optional<String> backlog(long slot) {
+    if (!hasStatuses()) {
+      data.settleWithoutStatuses(slot);
     }
-  }
-
-  private final class Call extends ServerCall<Supplier<?>, Encoded> {
-    ServerCall.Listener<Supplier<?>> listener = new ServerCall.Listener<>() {};
-    @Nullable Status status;
-    boolean isStalled;
-    boolean isCancelled;
-
-    @Override
-    public void request(int count) {}
-
-    @Override
-    public void sendHeaders(Metadata headers) {}
-
-    @Override
-    public void sendMessage(Encoded message) {
-      try {
-        if (!isCancelled) {
-          receive(message.toByteArray());
-        }
-      } catch (InvalidProtocolBufferException e) {
-        throw new AssertionError(e);
-      }
-    }
-
-    @Override
-    public void close(Status finalStatus, Metadata trailers) {
-      status = finalStatus;
-    }
-
-    @Override
-    public boolean isReady() {
-      return !isStalled;
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return isCancelled;
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // only the method's name is read
-    public MethodDescriptor<Supplier<?>, Encoded> getMethodDescriptor() {
-      return (MethodDescriptor<Supplier<?>, Encoded>) method();
-    }
+    return data.backlog(slot);
   }
 }

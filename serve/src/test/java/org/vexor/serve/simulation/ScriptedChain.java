@@ -3,144 +3,136 @@ package org.vexor.serve.simulation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.vexor.solana.Epochs;
-import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.Signature;
 import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.bls.BlsSignature;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Signers;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
-import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlsAggregate;
-import org.vexor.solana.entry.Entry;
-import org.vexor.solana.entry.EntryBatches;
-import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.entry.FinalCertificate;
 import org.vexor.solana.rpc.RpcException;
-import org.vexor.solana.transaction.AddressLookup;
-import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Octets;
-import org.vexor.solana.transaction.Transaction;
-import org.vexor.solana.transaction.TransactionConfig;
-import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
-import org.vexor.turbine.shredder.BlockShredder;
-import org.vexor.turbine.shredder.ShredOutput;
 
-/// The blocks that a simulated cluster produces, with skipped slots and equivocation, and the
-/// responses of its RPC node. Immutable once built.
+/// The blocks that a simulated cluster produces, and the responses of its RPC node. Immutable once
+/// built.
 final class ScriptedChain {
   static final int SHRED_VERSION = 7;
 
   /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
-  static final long FIRST_SLOT = 8_192 - 30;
+  static final long FIRST_SLOT = 23 * 4_096 - 30;
 
-  static final long LAST_SLOT = FIRST_SLOT + 110;
+  static final long LAST_SLOT = FIRST_SLOT + 130;
 
   /// The account that the subscribers' filters select. Every lookup table contains it.
   static final Pubkey WATCHED = key(4).publicKey();
 
-  private static final int SLOTS_PER_TABLE = 4;
+  static final int SLOTS_PER_TABLE = 4;
+  private static final Map<Integer, ScriptedChain> IRREGULAR_CHAINS = new ConcurrentHashMap<>();
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// A block with its shreds, and what consumers should receive for it.
-  ///
-  /// @param parentSlot the slot of the parent block; the slots between that one and this block's
-  ///   are skipped
-  /// @param lastEntry the hash of the block's last entry
-  /// @param lastRoot the Merkle root of the block's last FEC set
-  /// @param watched the transactions that list [#WATCHED] or load it from a lookup table
-  /// @param firstBatch the block's first entry batch, serialized
-  /// @param isReadable false if the block has a transaction of an unknown version, which the node
-  ///   cannot parse
-  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-  record Block(
-      BlockRef ref,
-      long parentSlot,
-      Hash lastEntry,
-      Hash lastRoot,
-      List<byte[]> shreds,
-      List<Signature> transactions,
-      List<Signature> watched,
-      byte[] firstBatch,
-      boolean isReadable) {}
-
   /// The finalized chain.
-  final NavigableMap<Long, Block> blocks = new TreeMap<>();
+  final NavigableMap<Long, ScriptedBlock> blocks = new TreeMap<>();
 
-  /// Blocks that leaders signed and validators did not finalize.
-  final Map<Long, Block> losingBlocks = new HashMap<>();
-
-  /// A block that its leader sends long before its slot.
-  final Block prematureBlock;
+  /// Blocks that leaders signed and validators did not finalize: dead forks, aborted blocks, and
+  /// the other blocks of equivocating leaders.
+  final NavigableMap<Long, ScriptedBlock> losingBlocks = new TreeMap<>();
 
   private final Epochs epochs;
-  private final long unreadableSlot;
   private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
 
-  /// Builds the chain.
+  private ScriptedChain(int slotsPerEpoch) {
+    epochs = new Epochs(slotsPerEpoch, false);
+  }
+
+  /// Returns a chain with skipped slots, dead forks, aborted blocks, changes of parent,
+  /// equivocation and a block that its leader sends long before its slot.
   ///
   /// @param variant the random seed; it also selects the epoch length, and whether one block is
   ///   unreadable
-  ScriptedChain(int variant) {
+  static ScriptedChain irregular(int variant) {
+    return IRREGULAR_CHAINS.computeIfAbsent(variant, ScriptedChain::buildIrregular);
+  }
+
+  private static ScriptedChain buildIrregular(int variant) {
+    var chain = new ScriptedChain(variant % 2 == 0 ? 32 : 4_096);
     var random = new SplittableRandom(variant);
-    epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
-    unreadableSlot = variant % 4 == 1 ? FIRST_SLOT + 20 + variant : -1;
-    Block parent =
-        new Block(
-            new BlockRef(FIRST_SLOT - 1, Hash.ZERO),
-            0,
-            Hash.ZERO,
-            Hash.ZERO,
-            List.of(),
-            List.of(),
-            List.of(),
-            new byte[0],
-            true);
+    long unreadableSlot = variant % 4 == 1 ? FIRST_SLOT + 20 + variant : -1;
     for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
-      // Skipped slots, equivocation and missing certificates occur only away from both ends.
-      boolean allowsIrregularities = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
-      if (allowsIrregularities && random.nextInt(6) == 0) {
-        losingBlocks.put(slot, block(slot, parent, false, 1));
+      // Irregularities occur only away from both ends.
+      boolean mayBeIrregular = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
+      boolean hasLosingBlock = mayBeIrregular && random.nextInt(5) == 0;
+      boolean isSkipped = mayBeIrregular && random.nextInt(hasLosingBlock ? 2 : 12) == 0;
+      if (hasLosingBlock) {
+        ScriptedBlock.Builder losing = chain.builder(slot, 1);
+        chain.losingBlocks.put(
+            slot, isSkipped && random.nextBoolean() ? losing.buildAborted() : losing.build());
       }
-      if (!allowsIrregularities || random.nextInt(losingBlocks.containsKey(slot) ? 2 : 12) != 0) {
-        parent = block(slot, parent, !allowsIrregularities || slot % 7 != 0, 0);
-        blocks.put(slot, parent);
+      if (!isSkipped) {
+        ScriptedBlock.Builder block = chain.builder(slot, 0);
+        block.isReadable = slot != unreadableSlot;
+        block.firstParent = chain.deadFork(slot - 1);
+        if (!mayBeIrregular || slot % 7 != 0) {
+          block.certificate = Optional.of(chain.certificate(chain.tip().ref()));
+        }
+        chain.blocks.put(slot, block.build());
       }
     }
-    prematureBlock = block(LAST_SLOT + 2_000, parent, false, 1);
+    chain.losingBlocks.put(LAST_SLOT + 2_000, chain.builder(LAST_SLOT + 2_000, 1).build());
+    return chain;
+  }
+
+  /// Builds a chain with one block in each slot.
+  ///
+  /// @param tableUses the number of transactions that use a new lookup table in its first block
+  static ScriptedChain regular(int tableUses) {
+    var chain = new ScriptedChain(4_096);
+    for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
+      ScriptedBlock.Builder block = chain.builder(slot, 0);
+      block.tableUses = slot % SLOTS_PER_TABLE == 0 ? tableUses : 1;
+      block.certificate = Optional.of(chain.certificate(chain.tip().ref()));
+      chain.blocks.put(slot, block.build());
+    }
+    return chain;
+  }
+
+  private ScriptedBlock tip() {
+    return blocks.isEmpty() ? ScriptedBlock.root(FIRST_SLOT - 1) : blocks.lastEntry().getValue();
+  }
+
+  private ScriptedBlock.Builder builder(long slot, int version) {
+    return new ScriptedBlock.Builder(slot, version, leader(slot), tip());
+  }
+
+  /// The complete block of a slot that the chain skips, if there is one.
+  Optional<ScriptedBlock> deadFork(long slot) {
+    return Optional.ofNullable(losingBlocks.get(slot))
+        .filter(block -> block.isValid() && !blocks.containsKey(slot));
+  }
+
+  /// The block that its leader sends long before its slot. Only an irregular chain has one.
+  ScriptedBlock prematureBlock() {
+    return losingBlocks.lastEntry().getValue();
   }
 
   /// Returns a deterministic keypair for this number.
   static Keypair key(int number) {
     return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array());
-  }
-
-  private static Signature signature(long slot, int blockVariant, int index) {
-    return Signature.of(
-        ByteBuffer.allocate(Signature.LENGTH)
-            .putLong(slot)
-            .putInt(blockVariant)
-            .putInt(index)
-            .array());
   }
 
   private Keypair leader(long slot) {
@@ -153,83 +145,10 @@ final class ScriptedChain {
     return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
   }
 
-  /// Builds and shreds a block with three transactions.
-  ///
-  /// @param blockVariant 0 for a finalized block, 1 for any other; it makes their signatures differ
-  private Block block(long slot, Block parent, boolean hasParentCertificate, int blockVariant) {
-    List<byte[]> shreds = new ArrayList<>();
-    ShredOutput output =
-        (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
-    var shredder = new BlockShredder(new Ed25519Signer(leader(slot))::sign, SHRED_VERSION);
-    var entries = new EntryChain(parent.lastEntry());
-    Pubkey payer = leader(slot).publicKey();
-    var lookup =
-        new AddressLookup(
-            tableAddress(slot / SLOTS_PER_TABLE), Octets.of(new byte[1]), Octets.of(new byte[0]));
-    List<Transaction> transactions =
-        List.of(
-            transaction(signature(slot, blockVariant, 0), 1, List.of(payer), List.of()),
-            transaction(signature(slot, blockVariant, 1), 1, List.of(payer), List.of(lookup)),
-            transaction(
-                signature(slot, blockVariant, 2),
-                // This count is the first byte of the message, where 0x82 reads as the prefix of
-                // the unknown message version 2.
-                slot == unreadableSlot ? 0x82 : 1,
-                List.of(payer, WATCHED),
-                List.of()));
-    List<Signature> signatures =
-        transactions.stream().map(transaction -> transaction.signatures().getFirst()).toList();
-    List<Entry> firstBatch = List.of(entries.record(1, transactions.subList(0, 2)));
-    shredder.begin(
-        slot,
-        new BlockComponent.Header(parent.ref().slot(), parent.ref().id()),
-        parent.lastRoot().bytes(),
-        output);
-    shredder.entries(firstBatch, output);
-    shredder.entries(List.of(entries.record(1, transactions.subList(2, 3))), output);
-    Optional<FinalCertificate> parentCertificate =
-        hasParentCertificate ? Optional.of(certificate(parent.ref())) : Optional.empty();
-    Hash id =
-        shredder.end(
-            new BlockComponent.Footer(
-                Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
-            entries.tick(1),
-            output);
-    return new Block(
-        new BlockRef(slot, id),
-        parent.ref().slot(),
-        entries.current(),
-        Hash.of(shredder.lastRoot()),
-        shreds,
-        signatures,
-        signatures.subList(1, 3),
-        EntryBatches.serialize(firstBatch),
-        slot != unreadableSlot);
-  }
-
-  private static Transaction transaction(
-      Signature signature,
-      int requiredSignatures,
-      List<Pubkey> accounts,
-      List<AddressLookup> lookups) {
-    return new Transaction(
-        List.of(signature),
-        new Message(
-            lookups.isEmpty() ? TransactionView.LEGACY : 0,
-            requiredSignatures,
-            0,
-            0,
-            accounts,
-            Hash.ZERO,
-            List.of(),
-            lookups,
-            TransactionConfig.NONE));
-  }
-
-  /// The address of the lookup table with this number. Each table is used by [#SLOTS_PER_TABLE]
+  /// The address of the lookup table that a slot uses. Each table is used by [#SLOTS_PER_TABLE]
   /// consecutive slots, and is created one slot before the first of them.
-  private static Pubkey tableAddress(long number) {
-    return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
+  static Pubkey tableAddress(long slot) {
+    return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(slot / SLOTS_PER_TABLE).array());
   }
 
   /// Responds to `getMultipleAccounts` for lookup tables, as an RPC node at `currentSlot` would.

@@ -1,7 +1,5 @@
 package org.vexor.serve.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -20,8 +17,6 @@ import org.vexor.serve.stream.nats.Broker;
 /// restarts, and can lose its newest messages. Each publisher has a [Connection].
 public final class SimulatedBroker {
   private record Stored(Broker.Message message, long timeNs) {}
-
-  private static final JsonMapper JSON = new JsonMapper();
 
   private final LongSupplier clock;
   private final List<Connection> connections = new ArrayList<>();
@@ -60,18 +55,6 @@ public final class SimulatedBroker {
     int keptCount = Math.max(Math.max(durableCount, removedCount), log.size() - maxLostMessages);
     log.subList(keptCount, log.size()).clear();
     sequencesById.values().removeIf(sequence -> sequence > keptCount);
-  }
-
-  /// Simulates another node that publishes a batch of a block which will not be finalized.
-  void publishFromOtherNode(ScriptedChain.Block losingBlock) {
-    long slot = losingBlock.ref().slot();
-    var _ =
-        store(
-            new Broker.Message(
-                "vexor.entries",
-                slot + ":32:rival",
-                Map.of("Vexor-Slot", Long.toString(slot)),
-                losingBlock.firstBatch()));
   }
 
   /// Adds a message to the stream, unless it is a duplicate.
@@ -136,52 +119,6 @@ public final class SimulatedBroker {
       }
     }
     return lastSequence() + 1;
-  }
-
-  /// Reads the whole stream into `receivedData` with the reference consumer.
-  void consume(ReceivedData receivedData) throws IOException {
-    var listener =
-        new FinalizedBlockReader.Listener() {
-          @Override
-          public void onBlock(FinalizedBlockReader.Block block) {
-            block.batches().stream()
-                .flatMap(batch -> ReceivedData.signatures(batch).stream())
-                .forEach(signature -> receivedData.add(block.slot(), signature));
-            receivedData.onFinalized(block.slot());
-          }
-
-          @Override
-          public void onGap(long firstSlot, long lastSlot) {
-            receivedData.onGap(firstSlot, lastSlot);
-          }
-        };
-    long _ = readFrom(1, reader(ScriptedChain.FIRST_SLOT, listener));
-  }
-
-  /// Reads the whole stream into `receivedData`, as a consumer that applies the statuses in order.
-  void consumeAsReleased(ReceivedData receivedData) throws IOException {
-    Map<Long, String> replacements = new HashMap<>();
-    for (Broker.Message message : messagesFrom(1).values()) {
-      if (message.subject().equals("vexor.entries")) {
-        long slot = Long.parseLong(message.headers().getOrDefault("Vexor-Slot", ""));
-        if (Objects.equals(replacements.get(slot), message.headers().get("Vexor-Block"))) {
-          ReceivedData.signatures(message.data())
-              .forEach(signature -> receivedData.add(slot, signature));
-        }
-        continue;
-      }
-      JsonNode status = JSON.readTree(message.data());
-      long slot = status.path("slot").asLong();
-      switch (status.path("status").asText()) {
-        case "replaced" -> {
-          replacements.put(slot, status.path("block_id").asText());
-          receivedData.discard(slot);
-        }
-        case "gap" -> receivedData.onGap(status.path("first_slot").asLong(), slot);
-        case "final" -> receivedData.onFinalized(slot);
-        default -> {}
-      }
-    }
   }
 
   /// Creates the connection of one publisher.

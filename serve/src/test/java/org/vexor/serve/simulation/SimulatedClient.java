@@ -1,24 +1,23 @@
 package org.vexor.serve.simulation;
 
-import org.vexor.serve.stream.SimulatedStreams;
+import java.util.Optional;
 
-/// A simulated stream subscriber. The simulation reconnects it whenever its connection ends.
+/// A stream subscriber that checks what it receives. The test reconnects it whenever its connection
+/// ends.
 interface SimulatedClient {
   boolean isConnected();
 
   /// Connects and subscribes.
-  ///
-  /// @param slot the cluster's current slot
-  void connect(SimulatedStreams streams, long slot);
+  void connect(StreamTransport transport);
 
   void disconnect();
 
-  /// Runs this client for one simulation step.
+  /// Processes the responses that have arrived.
   ///
   /// @param isStalled whether the client applies backpressure, so that the node stops sending to it
   void step(boolean isStalled);
 
-  /// Asserts that this client has received every block before `slot` that its subscription covers,
-  /// except for blocks that were reported as a gap.
-  void checkCaughtUp(long slot);
+  /// Describes the first block before `slot` that the subscription covers, and that this client has
+  /// received neither as data nor as a gap. Empty if the client has caught up.
+  Optional<String> backlog(long slot);
 }

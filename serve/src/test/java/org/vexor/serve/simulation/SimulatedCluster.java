@@ -3,14 +3,20 @@ package org.vexor.serve.simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.vexor.gossip.bootstrap.EchoAnswer;
 import org.vexor.gossip.bootstrap.IpEchoClient;
@@ -27,32 +33,47 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.testkit.fs.FaultyFileSystem;
 import org.vexor.turbine.repair.RepairServer;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
 /// A simulated cluster on an in-memory network with a simulated clock. It is also the
-/// [NodeEnvironment] of the node under test. Its validators run the real gossip and repair server
-/// code.
+/// [NodeEnvironment] of the nodes under test. Its validators run the real gossip and repair server
+/// code. One thread drives it; the methods of the environment are thread-safe.
 final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   static final Endpoint ENTRYPOINT = Endpoint.loopback(8_000);
   static final Endpoint TVU = Endpoint.loopback(9_004);
-  private static final long STEP_NS = 20_000_000;
+  static final Duration SLOT_TIME = Duration.ofMillis(400);
   private static final int STEPS_PER_SLOT = 20;
+  private static final long STEP_NS = SLOT_TIME.toNanos() / STEPS_PER_SLOT;
+  private static final int STEPS_PER_GOSSIP_CYCLE = 4;
   private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
 
-  private final ScriptedChain chain;
+  /// The result of each signature check of a Merkle root, by root, signature and key. All runs
+  /// receive the same shreds, so this saves much of their time.
+  private static final Map<ByteBuffer, Boolean> VERIFIED_ROOTS = new ConcurrentHashMap<>();
+
+  final ScriptedChain chain;
   private final FaultSchedule faults;
   private final SplittableRandom random;
+  private final SplittableRandom lossRandom;
   private final MemoryNetwork network;
 
   /// The data shreds from which the validators serve repair requests.
@@ -61,7 +82,12 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   private final PacketPort turbinePort;
   private final List<GossipService> gossipServices = new ArrayList<>();
   private final List<RepairServer> repairServers = new ArrayList<>();
-  private long stepCount;
+
+  /// The faults of each node, by the address of its TVU port.
+  private final Map<Endpoint, FaultSchedule> receivers = new LinkedHashMap<>();
+
+  private final AtomicLong nowNs = new AtomicLong();
+  private final AtomicLong stepCount = new AtomicLong();
 
   SimulatedCluster(
       ScriptedChain chain, FaultSchedule faults, SplittableRandom random, Path directory)
@@ -69,8 +95,9 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     this.chain = chain;
     this.faults = faults;
     this.random = random;
+    lossRandom = random.split();
     network = new MemoryNetwork(random.nextLong(), this::nanoTime);
-    store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30));
+    store = ShredStore.open(new FaultyFileSystem().wrap(directory), StoreOptions.ofBytes(1 << 30));
     turbinePort = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
     for (Keypair identity : chain.validators()) {
       Endpoint address = ENTRYPOINT.withPort(ENTRYPOINT.port() + gossipServices.size());
@@ -108,8 +135,39 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     }
   }
 
+  /// Adds a node to turbine, and returns the part of its configuration that joins this cluster.
+  ///
+  /// @param number 0 for the first node
+  /// @param nodeFaults the faults that affect turbine on the way to this node
+  NodeConfig.Builder join(int number, FaultSchedule nodeFaults) {
+    Endpoint tvu = tvu(number);
+    receivers.put(tvu, nodeFaults);
+    return NodeConfig.builder()
+        .environment(this)
+        .identity(ScriptedChain.key(9 + number))
+        .entrypoint(ENTRYPOINT.toString())
+        .rpc("localhost")
+        .ports(new PortConfig(Optional.empty(), Optional.empty(), Optional.empty(), true))
+        .tvuBind(tvu.toString());
+  }
+
+  private static Endpoint tvu(int nodeNumber) {
+    return TVU.withPort(TVU.port() + 100 * nodeNumber);
+  }
+
   long slot() {
-    return ScriptedChain.FIRST_SLOT + stepCount / STEPS_PER_SLOT;
+    return ScriptedChain.FIRST_SLOT + stepCount.get() / STEPS_PER_SLOT;
+  }
+
+  /// The number of steps since the current slot began. Its block is sent in the first step, and has
+  /// arrived after the third.
+  long stepsInSlot() {
+    return stepCount.get() % STEPS_PER_SLOT;
+  }
+
+  /// Whether the nodes cannot reach their RPC node.
+  boolean isRpcDown() {
+    return hasFault(FaultSchedule.Kind.RPC_OUTAGE) || hasFault(FaultSchedule.Kind.PARTITION);
   }
 
   /// The number of repair requests that the validators have received.
@@ -124,7 +182,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   /// Produces a block if a slot begins, runs the validators' gossip and repair servers once, and
   /// advances the clock by one step.
   void step() {
-    if (stepCount % STEPS_PER_SLOT == 0) {
+    if (stepsInSlot() == 0) {
       double lossRate = hasFault(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
       network.impair(
           Impairment.NONE
@@ -133,35 +191,48 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
               .withLoss(hasFault(FaultSchedule.Kind.PARTITION) ? 1 : lossRate));
       produceBlock();
     }
-    gossipServices.forEach(
-        peer -> {
-          peer.doWork();
-          peer.verify();
-        });
+    stepWithinSlot();
+    stepCount.incrementAndGet();
+  }
+
+  /// Like [#step], but the slot makes no progress.
+  void stepWithinSlot() {
+    if (nanoTime() / STEP_NS % STEPS_PER_GOSSIP_CYCLE == 0) {
+      for (GossipService peer : gossipServices) {
+        peer.doWork();
+        peer.verify();
+      }
+    }
     repairServers.forEach(RepairServer::doWork);
-    stepCount++;
+    nowNs.addAndGet(STEP_NS);
   }
 
   /// Broadcasts the current slot's blocks as the active faults allow, and stores the block that
   /// will be finalized for repair, unless it is withheld.
   private void produceBlock() {
-    ScriptedChain.Block block = chain.blocks.get(slot());
-    ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot());
-    if (hasFault(FaultSchedule.Kind.PREMATURE_BLOCK)) {
-      broadcast(chain.prematureBlock);
+    ScriptedBlock block = chain.blocks.get(slot());
+    ScriptedBlock losingBlock = chain.losingBlocks.get(slot());
+    boolean isAvailable = block != null && !hasFault(FaultSchedule.Kind.WITHHELD);
+    receivers.forEach(
+        (tvu, nodeFaults) -> {
+          boolean seesOnlyLoser = nodeFaults.isActive(FaultSchedule.Kind.EQUIVOCATION, slot());
+          boolean seesBoth = nodeFaults.isActive(FaultSchedule.Kind.MIXED_EQUIVOCATION, slot());
+          if (nodeFaults.isActive(FaultSchedule.Kind.PREMATURE_BLOCK, slot())) {
+            broadcast(chain.prematureBlock(), tvu, nodeFaults);
+          }
+          if (losingBlock != null && (block == null || seesOnlyLoser || seesBoth)) {
+            broadcast(losingBlock, tvu, nodeFaults);
+          }
+          if (block != null && isAvailable && (losingBlock == null || !seesOnlyLoser)) {
+            broadcast(block, tvu, nodeFaults);
+          }
+        });
+    if (block != null && isAvailable) {
+      storeForRepair(block);
     }
-    if (losingBlock != null
-        && (block == null
-            || hasFault(FaultSchedule.Kind.EQUIVOCATION)
-            || hasFault(FaultSchedule.Kind.MIXED_EQUIVOCATION))) {
-      broadcast(losingBlock);
-    }
-    if (block == null || hasFault(FaultSchedule.Kind.WITHHELD)) {
-      return;
-    }
-    if (losingBlock == null || !hasFault(FaultSchedule.Kind.EQUIVOCATION)) {
-      broadcast(block);
-    }
+  }
+
+  private void storeForRepair(ScriptedBlock block) {
     try {
       for (byte[] shred : block.shreds()) {
         if (shred.length == ShredLayout.DATA_SHRED_BYTES) {
@@ -174,19 +245,26 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     }
   }
 
-  private void broadcast(ScriptedChain.Block block) {
+  /// Sends blocks of past slots to a node again, as a delayed feed or an equivocating leader does.
+  void resend(Collection<ScriptedBlock> blocks, int nodeNumber) {
+    Endpoint tvu = tvu(nodeNumber);
+    blocks.forEach(block -> broadcast(block, tvu, new FaultSchedule(List.of())));
+  }
+
+  private void broadcast(ScriptedBlock block, Endpoint tvu, FaultSchedule nodeFaults) {
+    if (nodeFaults.isActive(FaultSchedule.Kind.TURBINE_OUTAGE, slot())) {
+      return;
+    }
     double lossRate =
-        hasFault(FaultSchedule.Kind.HEAVY_LOSS)
+        nodeFaults.isActive(FaultSchedule.Kind.HEAVY_LOSS, slot())
             ? 0.67
-            : hasFault(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
+            : nodeFaults.isActive(FaultSchedule.Kind.LOSS, slot()) ? 0.37 : 0;
     for (byte[] shred : block.shreds()) {
       // Send coding shreds only when there is loss, because FEC recovery would dominate the run
       // time.
       boolean isNeeded = lossRate > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES;
-      if (isNeeded
-          && !hasFault(FaultSchedule.Kind.TURBINE_OUTAGE)
-          && random.nextDouble() >= lossRate) {
-        turbinePort.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
+      if (isNeeded && lossRandom.nextDouble() >= lossRate) {
+        turbinePort.send(MemorySegment.ofArray(shred), 0, shred.length, tvu);
       }
     }
     turbinePort.flush();
@@ -194,7 +272,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   @Override
   public long nanoTime() {
-    return stepCount * STEP_NS;
+    return nowNs.get();
   }
 
   @Override
@@ -203,8 +281,26 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   }
 
   @Override
-  public RandomGenerator random() {
+  public synchronized RandomGenerator random() {
     return random.split();
+  }
+
+  @Override
+  public SignatureVerifier verifier() {
+    var verifier = new Ed25519Verifier();
+    return (message, offset, length, signature, signatureOffset, key, keyOffset) -> {
+      ByteBuffer signed =
+          ByteBuffer.allocate(length + Signature.LENGTH + Pubkey.LENGTH)
+              .put(message, offset, length)
+              .put(signature, signatureOffset, Signature.LENGTH)
+              .put(key, keyOffset, Pubkey.LENGTH)
+              .flip();
+      Function<ByteBuffer, Boolean> verify =
+          _ -> verifier.verify(message, offset, length, signature, signatureOffset, key, keyOffset);
+      return length == Hash.LENGTH
+          ? VERIFIED_ROOTS.computeIfAbsent(signed, verify)
+          : verify.apply(signed);
+    };
   }
 
   @Override
@@ -246,7 +342,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     return RpcClient.inProcess(
         RpcUrl.parse("localhost"),
         (method, parameters) -> {
-          if (hasFault(FaultSchedule.Kind.RPC_OUTAGE) || hasFault(FaultSchedule.Kind.PARTITION)) {
+          if (isRpcDown()) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
           if (method.equals("getMultipleAccounts")) {

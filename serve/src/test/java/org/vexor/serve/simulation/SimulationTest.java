@@ -3,18 +3,21 @@ package org.vexor.serve.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.serve.simulation.FaultSchedule.Fault;
+import org.vexor.serve.simulation.FaultSchedule.Kind;
 
-/// Runs the deterministic simulation of a node and its stream consumers.
+/// Runs the deterministic simulation of nodes and their stream consumers.
 /// `-Dvexor.seeds=FIRST-LAST,…` selects other seeds than the default ones.
 final class SimulationTest {
   static LongStream seeds() {
-    return Stream.of(System.getProperty("vexor.seeds", "1-16,208,639,817").split(",", -1))
+    return Stream.of(System.getProperty("vexor.seeds", "1-16").split(",", -1))
         .map(range -> range.split("-", -1))
         .flatMapToLong(
             range ->
@@ -31,13 +34,25 @@ final class SimulationTest {
 
   @Test
   void aDeadForkInAnOutageDoesNotHideOlderBlocks(@TempDir Path directory) throws Exception {
-    // The faults of seed 917 produce the situation that the test's name describes.
-    Simulation.run(917, directory);
+    int variant = 4;
+    ScriptedChain chain = ScriptedChain.irregular(variant);
+    long deadFork =
+        LongStream.range(ScriptedChain.FIRST_SLOT + 20, ScriptedChain.LAST_SLOT)
+            .filter(slot -> chain.deadFork(slot).isPresent())
+            .findFirst()
+            .orElseThrow();
+    var faults =
+        new FaultSchedule(
+            List.of(
+                new Fault(Kind.TURBINE_OUTAGE, deadFork - 10, deadFork - 1),
+                new Fault(Kind.WITHHELD, deadFork - 2, deadFork + 2)));
+    var node = new Scenario.Node(Scenario.SEGMENTED_LEDGER, faults);
+    Simulation.run(1, new Scenario(variant, List.of(node), Scenario.NatsLimits.NONE), directory);
   }
 
   @Test
   void theSameSeedProducesTheSameTrace(@TempDir Path firstDirectory, @TempDir Path secondDirectory)
       throws Exception {
-    assertEquals(Simulation.run(3, firstDirectory), Simulation.run(3, secondDirectory));
+    assertEquals(Simulation.run(9, firstDirectory), Simulation.run(9, secondDirectory));
   }
 }

@@ -1,23 +1,13 @@
 package org.vexor.serve.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.vexor.serve.stream.SimulatedStreams;
 import org.vexor.solana.Signature;
-import org.vexor.turbine.store.ChainEntry;
 
 /// A client of server-sent events that resumes with `Last-Event-ID`, as a browser does.
 final class SseReader implements SimulatedClient {
@@ -25,86 +15,108 @@ final class SseReader implements SimulatedClient {
       Pattern.compile("event: (\\w+)\ndata: (.*)(?:\nid: (\\d+))?");
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final ReceivedData receivedData;
-  private @Nullable EmbeddedChannel channel;
+  private final NodeObserver node;
+  private final ReceivedData data;
+  private StreamTransport.@Nullable Connection connection;
   private long lastEventId = ScriptedChain.FIRST_SLOT;
 
-  SseReader(ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
-    receivedData = new ReceivedData("SSE", chain, false, checkUnavoidable);
+  /// The cluster's slot when the current connection began.
+  private long connectionSlot;
+
+  private boolean hasStalled;
+
+  SseReader(NodeObserver node) {
+    this.node = node;
+    data =
+        new ReceivedData(
+            "SSE",
+            node.chain,
+            ReceivedData.Order.ARRIVAL,
+            false,
+            slot -> node.mayLack(slot) || (!node.hasLedger() && slot <= connectionSlot));
   }
 
   @Override
   public boolean isConnected() {
-    return channel != null;
+    return connection != null;
   }
 
   @Override
-  public void connect(SimulatedStreams streams, long slot) {
-    receivedData.onConnected(lastEventId);
-    var newChannel = new EmbeddedChannel();
-    newChannel.pipeline().addLast(streams.sse().connection(newChannel));
-    var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/entries");
-    request.headers().set("Last-Event-ID", lastEventId);
-    newChannel.writeInbound(request);
-    channel = newChannel;
+  public void connect(StreamTransport transport) {
+    data.resumeAt(lastEventId);
+    connectionSlot = node.clusterSlot();
+    hasStalled = false;
+    connection = transport.events(lastEventId, this::receive);
   }
 
   @Override
   public void disconnect() {
-    if (channel != null) {
-      channel.finishAndReleaseAll();
-      channel = null;
+    if (connection != null) {
+      connection.close();
+      connection = null;
     }
   }
 
   @Override
   public void step(boolean isStalled) {
-    EmbeddedChannel currentChannel = channel;
-    if (currentChannel == null) {
-      return;
-    }
-    assertTrue(currentChannel.isActive(), "the SSE connection must stay open");
-    // Simulate a client that does not read by making the channel unwritable.
-    currentChannel.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
-    currentChannel.runPendingTasks();
-    for (Object message = currentChannel.readOutbound();
-        message != null;
-        message = currentChannel.readOutbound()) {
-      if (message instanceof HttpContent content) {
-        Matcher event = EVENT.matcher(content.content().toString(StandardCharsets.US_ASCII));
-        content.release();
-        if (event.find()) {
-          receive(event);
-        }
-      }
+    hasStalled |= isStalled;
+    if (connection != null && connection.poll(isStalled).isPresent()) {
+      data.check(
+          node.hasLedger() ? node.hadReadErrorsSince(connectionSlot) : hasStalled,
+          () -> "the node closed the connection without cause");
+      disconnect();
     }
   }
 
-  private void receive(Matcher event) {
-    JsonNode data;
-    try {
-      data = JSON.readTree(event.group(2));
-    } catch (IOException e) {
-      throw new AssertionError(e);
+  private void receive(String text) {
+    Matcher event = EVENT.matcher(text);
+    if (!event.find()) {
+      data.note(text.strip());
+      return;
     }
-    long slot = data.path("slot").asLong();
-    for (JsonNode transaction : data.path("transactions")) {
-      receivedData.add(slot, Signature.fromBase58(transaction.path("signature").asText()));
-    }
-    if (event.group(1).equals("taken_back")) {
-      receivedData.discard(slot);
-    } else if (event.group(1).equals("gap")) {
-      receivedData.onGap(data.path("first_slot").asLong(), data.path("last_slot").asLong());
-    } else if (data.path("status").asText().equals("final")) {
-      receivedData.onFinalized(slot);
+    JsonNode json = parse(event.group(2));
+    long slot = json.path("slot").asLong();
+    switch (event.group(1)) {
+      case "entries" -> {
+        for (JsonNode transaction : json.path("transactions")) {
+          Signature signature = Signature.fromBase58(transaction.path("signature").asText());
+          data.add(slot, signature, json.path("first_shred").asLong());
+        }
+      }
+      case "taken_back" -> {
+        if (json.has("before_shred")) {
+          data.discardBefore(slot, json.path("before_shred").asLong());
+        } else {
+          data.discard(slot);
+        }
+      }
+      case "gap" -> data.onGap(json.path("first_slot").asLong(), json.path("last_slot").asLong());
+      default -> {
+        if (json.path("status").asText().equals("final")) {
+          data.onFinalized(slot);
+        } else {
+          data.onComplete(slot);
+        }
+      }
     }
     if (event.group(3) != null) {
+      // A client that reconnects now will never receive the slots before this ID.
       lastEventId = Long.parseLong(event.group(3));
+      data.note("id " + lastEventId);
+      data.checkHoldsBlocksBefore(lastEventId);
+    }
+  }
+
+  private static JsonNode parse(String json) {
+    try {
+      return JSON.readTree(json);
+    } catch (IOException e) {
+      throw new AssertionError(e);
     }
   }
 
   @Override
-  public void checkCaughtUp(long slot) {
-    receivedData.checkNoUnreportedGapBefore(slot);
+  public Optional<String> backlog(long slot) {
+    return data.backlog(slot);
   }
 }

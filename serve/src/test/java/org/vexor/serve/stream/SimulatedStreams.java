@@ -22,7 +22,6 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.nats.Broker;
 import org.vexor.serve.stream.nats.NatsConfig;
-import org.vexor.serve.stream.nats.NatsFeed;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
 import org.vexor.serve.stream.table.LookupTableResolver;
@@ -79,10 +78,10 @@ public final class SimulatedStreams implements Service {
               inputs,
               new Outputs.Threads(this::execute, Runnable::run, tasks::add, tasks::add),
               Optional.of(broker));
-      outputs().nats.orElseThrow().saveCheckpoint();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    saveCheckpoint();
     outputs().subscribe(node.subscribe());
   }
 
@@ -114,10 +113,9 @@ public final class SimulatedStreams implements Service {
     runsTasksInline = false;
   }
 
-  /// Does the work of the outputs' threads that is due at `nowNs`: fetches lookup tables, runs the
-  /// timers and the queued tasks, and publishes to NATS.
-  public void step(long nowNs) throws IOException, InterruptedException {
-    NatsFeed nats = outputs().nats.orElseThrow();
+  /// Does the work of the outputs' threads that is due at `nowNs`: fetches lookup tables, and runs
+  /// the timers and the queued tasks.
+  public void step(long nowNs) {
     if (nowNs >= nextTableFetchNs) {
       nextTableFetchNs = nowNs + tables.fetch().toNanos();
     }
@@ -127,12 +125,24 @@ public final class SimulatedStreams implements Service {
       if (++ticks % TICKS_PER_SECOND == 0) {
         outputs().everySecond();
       }
-      if (ticks % (20 * TICKS_PER_SECOND) == 0) {
-        nats.saveCheckpoint();
+      if (ticks % (5 * TICKS_PER_SECOND) == 0) {
+        saveCheckpoint();
       }
     }
     runTasks();
-    boolean _ = nats.publish(0);
+  }
+
+  /// Does the work of the thread that publishes to NATS.
+  public void publish() throws InterruptedException {
+    boolean _ = outputs().nats.orElseThrow().publish(0);
+  }
+
+  private void saveCheckpoint() {
+    try {
+      outputs().nats.orElseThrow().saveCheckpoint();
+    } catch (IOException _) {
+      // An injected disk error. As in a node, the next save tries again.
+    }
   }
 
   /// The handler of a gRPC method.

@@ -1,0 +1,250 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.serve.simulation.FaultSchedule.Kind;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Checks the finalized chain that one node reports, across its restarts, and decides which gaps
+/// that node could not avoid. Thread-safe.
+final class NodeObserver implements NodeListener, Service {
+  /// How long a shred may wait in memory for its write, including the backoff after an error.
+  private static final int WRITE_DELAY_SLOTS = 3;
+
+  /// The number of bytes that the ledger had received before the first shred of a slot.
+  private record FirstShred(long slot, long bytesBefore) {}
+
+  final ScriptedChain chain;
+  private final SimulatedCluster cluster;
+  private final FaultSchedule faults;
+  private final long ledgerBytes;
+  private final Consumer<String> trace;
+  private final Set<BlockRef> completedBlocks = new HashSet<>();
+
+  /// The slots of which the node could not keep shreds, or gave up fetching them.
+  private final Set<Long> droppedSlots = new HashSet<>();
+
+  private final Set<Long> receivedSlots = new HashSet<>();
+  private final ArrayDeque<FirstShred> unpurgedSlots = new ArrayDeque<>();
+
+  /// The value of [#nextSlot] at the end of each slot of the cluster in which it changed.
+  private final NavigableMap<Long, Long> nextSlotHistory = new TreeMap<>();
+
+  private long receivedBytes;
+
+  /// The highest slot that the ledger may have purged.
+  private long purgedSlot = -1;
+
+  /// The slot at which the chain of the running process begins; `Long.MAX_VALUE` until it reports
+  /// its first finalized block or gap.
+  private long firstSlotOfRun = Long.MAX_VALUE;
+
+  /// The slot after the last finalized block or gap; negative before the first.
+  private long nextSlot = -1;
+
+  /// The slot at which the chain of the node's first run began.
+  private long firstSlotEver = Long.MAX_VALUE;
+
+  private long lastProgressNs;
+  private boolean isRunning;
+
+  /// Creates the observer of a node that has not started yet.
+  ///
+  /// @param ledgerBytes the size limit of the node's ledger; 0 if it has none
+  NodeObserver(
+      SimulatedCluster cluster, FaultSchedule faults, long ledgerBytes, Consumer<String> trace) {
+    chain = cluster.chain;
+    this.cluster = cluster;
+    this.faults = faults;
+    this.ledgerBytes = ledgerBytes;
+    this.trace = trace;
+  }
+
+  @Override
+  public synchronized void prepare(NodeContext node) {
+    isRunning = true;
+    firstSlotOfRun = Long.MAX_VALUE;
+    node.subscribe().shreds(this::onShred);
+  }
+
+  /// Ignores what the node reports from now until its restart.
+  synchronized void onCrash() {
+    isRunning = false;
+  }
+
+  private synchronized void onShred(byte[] bytes, int offset, int length) {
+    long slot =
+        ByteBuffer.wrap(bytes)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .getLong(offset + ShredLayout.SLOT_OFFSET);
+    long now = cluster.slot();
+    if (hasLedger()
+        ? faults.isActive(Kind.DISK_WRITE_ERRORS, now, now + WRITE_DELAY_SLOTS)
+        : faults.isActive(Kind.STREAM_THREAD_STALL, now - 1, now)) {
+      droppedSlots.add(slot);
+    }
+    if (!hasLedger() || length != ShredLayout.DATA_SHRED_BYTES) {
+      return;
+    }
+    if (chain.blocks.containsKey(slot) && receivedSlots.add(slot)) {
+      unpurgedSlots.add(new FirstShred(slot, receivedBytes));
+    }
+    receivedBytes += length;
+    // A ledger purges whole segments of an eighth of its size, and keeps room for the next one.
+    while (!unpurgedSlots.isEmpty()
+        && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes * 2 / 3) {
+      purgedSlot = Math.max(purgedSlot, unpurgedSlots.remove().slot());
+    }
+  }
+
+  boolean hasLedger() {
+    return ledgerBytes > 0;
+  }
+
+  long clusterSlot() {
+    return cluster.slot();
+  }
+
+  /// Whether reads of the ledger may have failed since the cluster was at `slot`.
+  boolean hadReadErrorsSince(long slot) {
+    return faults.isActive(Kind.DISK_READ_ERRORS, slot - 1, cluster.slot());
+  }
+
+  /// Whether the node may report the finalized block of this slot to a consumer as a gap.
+  synchronized boolean mayLack(long slot) {
+    return wasWithheld(slot)
+        || !Objects.requireNonNull(chain.blocks.get(slot)).isValid()
+        || droppedSlots.contains(slot)
+        || slot <= purgedSlot
+        || slot < (hasLedger() ? firstSlotEver : firstSlotOfRun);
+  }
+
+  /// Whether the node may be unable to get the finalized block of this slot into the NATS stream.
+  /// Without a ledger, that includes what it had to hold in memory while the server was unreachable
+  /// or slow, what it lost in a crash, what the server lost, and what expired before it was
+  /// finalized.
+  synchronized boolean mayNotPublish(long slot, Duration maxAge) {
+    long expirySlot = slot + maxAge.dividedBy(SimulatedCluster.SLOT_TIME);
+    boolean mayHaveExpired =
+        expirySlot <= cluster.slot()
+            && (nextSlotBefore(expirySlot - 1) <= slot
+                || faults.isActive(Kind.STREAM_THREAD_STALL, slot, expirySlot));
+    return mayLack(slot)
+        || (!hasLedger() && mayHaveExpired)
+        || (!hasLedger()
+            && faults.faults().stream()
+                .filter(fault -> fault.firstSlot() <= cluster.slot())
+                .filter(fault -> slot <= fault.lastSlot() + 1)
+                .anyMatch(
+                    fault ->
+                        switch (fault.kind()) {
+                          case NATS_ROLLBACK, CRASH -> true;
+                          case NATS_OUTAGE, NATS_LATENCY ->
+                              slot >= nextSlotBefore(fault.firstSlot());
+                          default -> false;
+                        }));
+  }
+
+  /// Whether the cluster withheld the block of this slot, or one of the next two blocks, which may
+  /// carry its finality certificate.
+  private boolean wasWithheld(long slot) {
+    return chain.blocks.tailMap(slot).keySet().stream()
+        .limit(3)
+        .anyMatch(laterSlot -> faults.isActive(Kind.WITHHELD, laterSlot));
+  }
+
+  synchronized long firstSlotEver() {
+    return firstSlotEver;
+  }
+
+  synchronized long firstSlotOfRun() {
+    return firstSlotOfRun;
+  }
+
+  /// The slot after the last finalized block or gap that the node has reported.
+  synchronized long nextSlot() {
+    return nextSlot;
+  }
+
+  /// The value of [#nextSlot] before the cluster produced the block of `slot`.
+  synchronized long nextSlotBefore(long slot) {
+    Map.Entry<Long, Long> entry = nextSlotHistory.lowerEntry(slot);
+    return entry == null ? -1 : entry.getValue();
+  }
+
+  /// Whether the finalized chain has stalled or is far behind the cluster.
+  synchronized boolean isLagging() {
+    return cluster.nanoTime() - lastProgressNs >= 7_000_000_000L
+        || cluster.slot() - Math.max(nextSlot, ScriptedChain.FIRST_SLOT) >= 48;
+  }
+
+  @Override
+  public synchronized void finished(BlockSummary block) {
+    trace.accept("complete " + block.slot());
+    completedBlocks.add(new BlockRef(block.slot(), block.blockId().orElseThrow()));
+  }
+
+  @Override
+  public synchronized void finalized(FinalBlock block) {
+    if (isRunning) {
+      ScriptedBlock expected = Objects.requireNonNull(chain.blocks.get(block.block().slot()));
+      assertEquals(expected.ref(), block.block());
+      assertEquals(expected.parentSlot(), block.parentSlot());
+      assertTrue(
+          completedBlocks.contains(expected.ref()),
+          "a block must be complete before it is finalized");
+      onChainEntry(new ChainEntry.Block(block.block(), block.parentSlot()));
+    }
+  }
+
+  @Override
+  public synchronized void gap(ChainEntry.Gap gap) {
+    if (isRunning) {
+      for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
+        // A node without a ledger pauses repair while its streams are overloaded.
+        boolean mayHavePaused =
+            !hasLedger() && faults.isActive(Kind.STREAM_THREAD_STALL, slot, cluster.slot());
+        assertTrue(
+            wasWithheld(slot) || mayHavePaused,
+            () -> "the node could have avoided the " + gap.describe());
+        droppedSlots.add(slot);
+      }
+      onChainEntry(gap);
+    }
+  }
+
+  /// Checks that a finalized block or gap continues the chain reported so far, and records it.
+  private void onChainEntry(ChainEntry entry) {
+    trace.accept(
+        entry instanceof ChainEntry.Gap gap ? gap.describe() : "finalized " + entry.lastSlot());
+    // After a crash a node may repeat its last chain entries. With a ledger it must not skip one.
+    boolean isFirstOfRun = firstSlotOfRun == Long.MAX_VALUE;
+    if (!isFirstOfRun || (hasLedger() && nextSlot >= 0 && entry.firstSlot() > nextSlot)) {
+      assertEquals(nextSlot, entry.firstSlot(), "finalized blocks and gaps must be consecutive");
+    }
+    firstSlotOfRun = Math.min(firstSlotOfRun, entry.firstSlot());
+    firstSlotEver = Math.min(firstSlotEver, entry.firstSlot());
+    nextSlot = entry.lastSlot() + 1;
+    nextSlotHistory.put(cluster.slot(), nextSlot);
+    lastProgressNs = cluster.nanoTime();
+  }
+}

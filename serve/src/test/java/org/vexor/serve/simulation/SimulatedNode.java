@@ -1,0 +1,236 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.agrona.concurrent.Agent;
+import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.simulation.FaultSchedule.Kind;
+import org.vexor.serve.stream.SimulatedStreams;
+import org.vexor.turbine.block.SlotProgress;
+
+/// One node of a [Simulation] with its disk and its consumers, across crashes and restarts.
+final class SimulatedNode implements AutoCloseable {
+  private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
+
+  /// A running node.
+  private record Instance(VexorNode node, SimulatedStreams streams) {}
+
+  final NodeObserver observer;
+  private final int number;
+  private final long ledgerBytes;
+  private final FaultSchedule faults;
+  private final SimulatedCluster cluster;
+  private final SimulatedBroker.Connection broker;
+  private final SplittableRandom random;
+  private final Consumer<String> trace;
+  private final SimulatedDisk disk;
+  private final Optional<Subscribers> subscribers;
+  private final Optional<LibraryConsumer> library;
+  private @Nullable Instance instance;
+
+  /// The step of a slot in which the node crashes or starts: before, during or after the arrival of
+  /// the slot's block.
+  private int faultStep;
+
+  /// Creates a node that is not running yet.
+  ///
+  /// @param number 0 for the first node, the only one with subscribers
+  SimulatedNode(
+      int number,
+      Scenario.Node setup,
+      SimulatedCluster cluster,
+      SimulatedBroker.Connection broker,
+      Path directory,
+      SplittableRandom random,
+      Consumer<String> trace)
+      throws IOException {
+    this.number = number;
+    this.cluster = cluster;
+    this.broker = broker;
+    this.random = random;
+    this.trace = trace;
+    ledgerBytes = setup.ledgerBytes();
+    faults = setup.faults();
+    observer = new NodeObserver(cluster, faults, ledgerBytes, trace);
+    disk = new SimulatedDisk(directory, faults, cluster::slot, random.nextLong());
+    var allKinds = EnumSet.allOf(GrpcSubscriber.Kind.class);
+    subscribers =
+        Optional.of(new Subscribers(observer, allKinds, faults, random.split()))
+            .filter(_ -> number == 0);
+    library =
+        Optional.of(new LibraryConsumer(observer)).filter(_ -> number == 0 && observer.hasLedger());
+    if (number == 0 && observer.hasLedger() && random.nextInt(4) == 0) {
+      trace.accept("the log of the finalized chain is nearly full");
+      disk.fillFinalityLog(random.nextInt(1, 40));
+    }
+  }
+
+  /// Applies the faults of the current slot, and runs the node and its consumers for one step.
+  ///
+  /// @param mayStart whether the node may start if it is down
+  void step(boolean mayStart) throws IOException, InterruptedException {
+    long slot = cluster.slot();
+    boolean isFaultStep = cluster.stepsInSlot() == faultStep;
+    if (isFaultStep && faults.isActive(Kind.CRASH, slot)) {
+      crash();
+    } else if (isFaultStep && instance == null && mayStart) {
+      start();
+    }
+    if (instance == null) {
+      return;
+    }
+    if (isFaultStep && observer.hasLedger() && faults.isActive(Kind.DISK_CORRUPTION, slot)) {
+      disk.corruptSegment();
+    }
+    VexorNode node = instance.node();
+    for (int cycles = 0; node.doWork() > 0; cycles++) {
+      assertTrue(cycles < 1_000, "the node must become idle within 1,000 cycles");
+    }
+    // Throws if the node has failed.
+    node.termination().getNow(null);
+    if (!faults.isActive(Kind.STREAM_THREAD_STALL, cluster.slot())) {
+      var transport = new InProcessTransport(instance.streams());
+      subscribers.ifPresent(clients -> clients.step(transport));
+      instance.streams().step(cluster.nanoTime());
+    }
+    broker.setDown(faults.isActive(Kind.NATS_OUTAGE, slot));
+    broker.setRoundTrip(Duration.ofMillis(faults.isActive(Kind.NATS_LATENCY, slot) ? 50 : 0));
+    if (!broker.isBlocked()) {
+      instance.streams().publish();
+    }
+    assertFalse(
+        observer.isLagging() && node.notReadyReason().isEmpty(),
+        "the node must not report ready while it lags the cluster");
+  }
+
+  private void start() throws InterruptedException {
+    var streams = new SimulatedStreams(broker);
+    NodeConfig.Builder config =
+        cluster
+            .join(number, faults)
+            .repair(LIMITS)
+            .listener(observer)
+            .service(observer)
+            .service(streams)
+            .log(this::log);
+    if (observer.hasLedger()) {
+      config.ledger(disk.mount()).ledgerBytes(ledgerBytes);
+    }
+    library.ifPresent(consumer -> config.service(consumer.resume()));
+    try {
+      VexorNode node = VexorNode.startEmbedded(config.build());
+      node.context().supervisor().decorate(this::withStalls);
+      instance = new Instance(node, streams);
+    } catch (ConfigException e) {
+      assertTrue(disk.isFailing(), () -> "the node does not start: " + e.getMessage());
+      trace.accept("cannot start: " + e.getMessage());
+      return;
+    }
+    faultStep = random.nextInt(5);
+    if (observer.nextSlot() >= 0) {
+      resendOldBlocks();
+    }
+  }
+
+  private void log(System.Logger.Level level, String message) {
+    assertTrue(
+        level != System.Logger.Level.ERROR || message.contains(SimulatedDisk.ERROR), message);
+    trace.accept(message.lines().findFirst().orElse(""));
+  }
+
+  /// Makes the consumer of the library stall together with the other clients.
+  private Agent withStalls(Agent agent) {
+    if (!agent.roleName().equals("transactions")) {
+      return agent;
+    }
+    return new Agent() {
+      @Override
+      public int doWork() throws Exception {
+        return faults.isActive(Kind.STALLED_CLIENTS, cluster.slot()) ? 0 : agent.doWork();
+      }
+
+      @Override
+      public String roleName() {
+        return agent.roleName();
+      }
+    };
+  }
+
+  /// After some restarts, the first shreds are those of the chain's first blocks, or of the losing
+  /// blocks of slots that have been finalized.
+  private void resendOldBlocks() {
+    ScriptedChain chain = cluster.chain;
+    if (random.nextInt(3) == 0) {
+      trace.accept("old blocks arrive");
+      cluster.resend(chain.blocks.headMap(ScriptedChain.FIRST_SLOT + 3).values(), number);
+    }
+    if (random.nextInt(3) == 0) {
+      trace.accept("old losing blocks arrive");
+      cluster.resend(chain.losingBlocks.headMap(observer.nextSlot()).values(), number);
+    }
+  }
+
+  private void crash() throws IOException {
+    if (instance == null) {
+      return;
+    }
+    trace.accept("crash");
+    close();
+    if (observer.hasLedger() && random.nextInt(4) == 0) {
+      trace.accept("the index files are lost");
+      disk.deleteIndexFiles();
+    }
+  }
+
+  /// Describes what keeps the node or one of its consumers from having caught up to `slot`.
+  Optional<String> backlog(long slot) {
+    if (instance == null || observer.nextSlot() < cluster.slot() - 3) {
+      return Optional.of("node " + number + " has finalized only up to " + observer.nextSlot());
+    }
+    return instance
+        .node()
+        .notReadyReason()
+        .or(() -> subscribers.flatMap(clients -> clients.backlog(slot)))
+        .or(() -> library.flatMap(consumer -> consumer.backlog(slot)));
+  }
+
+  /// Asserts that the node holds no incomplete block that the finalized chain has passed.
+  void checkMemory() {
+    if (instance != null) {
+      assertEquals(
+          List.of(),
+          instance.node().context().receiver().progress().slots().stream()
+              .filter(slot -> slot.state() == SlotProgress.State.FILLING)
+              .filter(slot -> slot.slot() < observer.nextSlot())
+              .toList(),
+          "no incomplete slot may remain in memory");
+    }
+  }
+
+  /// Kills the node, which writes and delivers nothing more.
+  @Override
+  public void close() {
+    if (instance != null) {
+      observer.onCrash();
+      disk.crash();
+      subscribers.ifPresent(Subscribers::disconnect);
+      broker.disconnect();
+      instance.node().close();
+      instance = null;
+    }
+  }
+}

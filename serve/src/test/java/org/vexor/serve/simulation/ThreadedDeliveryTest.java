@@ -1,0 +1,169 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.serve.simulation.FaultSchedule.Fault;
+import org.vexor.serve.simulation.FaultSchedule.Kind;
+import org.vexor.serve.stream.StreamBuffers;
+import org.vexor.serve.stream.StreamConfig;
+import org.vexor.serve.stream.StreamService;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.sse.SseConfig;
+
+/// Checks the delivery guarantee of [SimulationTest] on a node that runs on its own threads, with
+/// real gRPC and HTTP clients. The cluster produces a block only when the node has finalized the
+/// previous ones, so a loaded machine makes the test slower but causes no gap.
+final class ThreadedDeliveryTest {
+  private static final long START = ScriptedChain.FIRST_SLOT;
+
+  @Test
+  void lookupTablesThatArriveDuringABatchLoseNoTransaction(@TempDir Path directory)
+      throws Exception {
+    try (var rig =
+        new Rig(ScriptedChain.regular(1_500), List.of(), StreamBuffers.DEFAULT, directory)) {
+      // The node pauses for 400 ms between requests for tables. Only after that pause does it fetch
+      // a table while it is still delivering the batch that first uses it.
+      rig.run(START + 48, Duration.ofMillis(500 / ScriptedChain.SLOTS_PER_TABLE));
+    }
+  }
+
+  @Test
+  void diskErrorsLoseOnlyTheBlocksThatCouldNotBeWritten(@TempDir Path directory) throws Exception {
+    List<Fault> faults =
+        List.of(
+            new Fault(Kind.DISK_READ_ERRORS, START + 10, START + 25),
+            new Fault(Kind.DISCONNECTS, START + 10, START + 60),
+            new Fault(Kind.DISK_READ_ERRORS, START + 42, START + 70),
+            new Fault(Kind.DISK_WRITE_ERRORS, START + 74, START + 75));
+    // The event log is so small that a consumer that is behind must read the ledger.
+    var buffers = new StreamBuffers(2 << 10, 1 << 20, 128 << 20);
+    try (var rig = new Rig(ScriptedChain.regular(1), faults, buffers, directory)) {
+      rig.disk.fillFinalityLog(20);
+      rig.run(START + 40, Duration.ZERO);
+      // After a restart, the indexes and the rotated part of the finalized chain are only on disk.
+      rig.run(START + 85, Duration.ZERO);
+    }
+  }
+
+  /// A cluster, a ledger and subscribers, which outlive the runs of a node.
+  private static final class Rig implements AutoCloseable {
+    /// Repair never gives up.
+    private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofDays(1));
+
+    private static final InetSocketAddress ANY_PORT =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    final SimulatedDisk disk;
+    private final FaultSchedule faults;
+    private final StreamConfig streamConfig;
+    private final SimulatedCluster cluster;
+    private final NodeObserver observer;
+    private final Subscribers subscribers;
+
+    Rig(ScriptedChain chain, List<Fault> faultList, StreamBuffers buffers, Path directory)
+        throws IOException {
+      var random = new SplittableRandom(1);
+      faults = new FaultSchedule(faultList);
+      streamConfig =
+          new StreamConfig(
+              Optional.of(GrpcConfig.of(ANY_PORT)),
+              Optional.of(new SseConfig(ANY_PORT, List.of())),
+              Optional.empty(),
+              Optional.empty(),
+              StreamLimits.DEFAULT,
+              1 << 20,
+              buffers);
+      cluster = new SimulatedCluster(chain, faults, random.split(), directory.resolve("cluster"));
+      disk = new SimulatedDisk(directory.resolve("ledger"), faults, cluster::slot, 1);
+      observer = new NodeObserver(cluster, faults, Scenario.SEGMENTED_LEDGER, _ -> {});
+      // `SubscribeEntries` is left out: it has no ping to show where its stream begins.
+      var kinds = EnumSet.range(GrpcSubscriber.Kind.FINALIZED, GrpcSubscriber.Kind.DESHRED);
+      subscribers = new Subscribers(observer, kinds, faults, random);
+    }
+
+    /// Starts a node, produces the blocks before `endSlot`, waits until all subscribers have caught
+    /// up, and stops the node.
+    void run(long endSlot, Duration minSlotTime) throws Exception {
+      var streams = new StreamService(streamConfig);
+      var eventsUri = new CompletableFuture<URI>();
+      var config =
+          cluster
+              .join(0, faults)
+              .ledger(disk.mount())
+              .ledgerBytes(Scenario.SEGMENTED_LEDGER)
+              .repair(LIMITS)
+              .warmUp(Optional.empty())
+              .listener(observer)
+              .service(observer)
+              .service(streams)
+              .log(
+                  (_, message) -> {
+                    if (message.endsWith("/entries")) {
+                      eventsUri.complete(URI.create(message.substring(message.indexOf("http"))));
+                    }
+                  });
+      try (VexorNode node = VexorNode.start(config.build());
+          var transport =
+              new SocketTransport(streams.grpcAddress().orElseThrow(), eventsUri.getNow(null))) {
+        while (cluster.slot() < endSlot) {
+          long slotEndNs = System.nanoTime() + minSlotTime.toNanos();
+          do {
+            cluster.step();
+            subscribers.step(transport);
+          } while (cluster.stepsInSlot() > 0);
+          await(
+              node,
+              transport,
+              () ->
+                  Optional.of("the node has finalized only up to " + observer.nextSlot())
+                      .filter(_ -> !isFinalized() || System.nanoTime() - slotEndNs < 0));
+        }
+        await(node, transport, () -> subscribers.backlog(endSlot - 1));
+        subscribers.disconnect();
+      }
+    }
+
+    /// Whether the node has finalized all it can: each block carries its parent's certificate.
+    private boolean isFinalized() {
+      return Math.max(START, observer.nextSlot()) >= cluster.slot() - 1;
+    }
+
+    /// Runs the validators and the subscribers until `obstacle` is empty.
+    private void await(
+        VexorNode node, StreamTransport transport, Supplier<Optional<String>> obstacle)
+        throws InterruptedException {
+      long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+      for (var reason = obstacle.get(); reason.isPresent(); reason = obstacle.get()) {
+        // Throws if the node has failed.
+        node.termination().getNow(null);
+        assertTrue(System.nanoTime() - deadlineNs < 0, reason.get());
+        cluster.stepWithinSlot();
+        subscribers.step(transport);
+        Thread.sleep(5);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      cluster.close();
+    }
+  }
+}
