@@ -1,5 +1,6 @@
 package org.vexor.runtime.finality;
 
+import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -33,6 +34,10 @@ final class CompletedBlocks {
   /// The lowest slot at or after `slot` that has a block; `Long.MAX_VALUE` if no such slot exists.
   long lowestFrom(long slot) {
     return Objects.requireNonNullElse(bySlot.ceilingKey(slot), Long.MAX_VALUE);
+  }
+
+  Collection<Completed> from(long slot) {
+    return bySlot.tailMap(slot, true).values();
   }
 
   void removeBefore(long slot) {

@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -66,7 +67,10 @@ public final class FinalityTracker implements Agent, BlockListener {
   private final ChainLimits limits;
   private Evidence evidence = Evidence.NONE;
 
-  /// Present until a verified certificate starts the chain.
+  /// Creates a claimed chain that continues after a slot.
+  private Optional<LongFunction<ClaimedChain>> newClaims = Optional.empty();
+
+  /// Present until the verified chain starts, and again when the validator set becomes unavailable.
   private Optional<ClaimedChain> claims = Optional.empty();
 
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
@@ -113,18 +117,21 @@ public final class FinalityTracker implements Agent, BlockListener {
     onProgress = consumer;
   }
 
-  /// Lets the leaders' unverified claims direct repair while the validator set is unavailable and
-  /// no certificate has been verified. Call it before the agent runs.
+  /// Lets the leaders' unverified claims direct repair while the validator set is unavailable. Call
+  /// it before the agent runs.
   ///
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
   /// @param head the cluster's current slot according to turbine
   /// @param output receives the claimed chain, which must not be taken as finalized
   public void followClaims(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
     // An unverified claim never causes the ledger to be moved aside.
-    var resumption =
-        new ResumePolicy(
-            resumeAfter, () -> new Evidence(evidence.log(), evidence.rpcSlot(), _ -> {}));
-    claims = Optional.of(new ClaimedChain(limits, resumption, head, output, clockNs.getAsLong()));
+    Supplier<Evidence> readOnly = () -> new Evidence(evidence.log(), evidence.rpcSlot(), _ -> {});
+    newClaims =
+        Optional.of(
+            after ->
+                new ClaimedChain(
+                    limits, new ResumePolicy(after, readOnly), head, output, clockNs.getAsLong()));
+    claims = newClaims.map(factory -> factory.apply(resumeAfter));
   }
 
   /// Sets the consumer of verified footer certificates.
@@ -223,8 +230,25 @@ public final class FinalityTracker implements Agent, BlockListener {
         reportUnverified(claim);
         var block = new BlockRef(claim.certificate().slot(), claim.certificate().blockId());
         claims.ifPresent(claimed -> claimed.claim(block, claim.carrier(), clockNs.getAsLong()));
+        if (claims.isEmpty()) {
+          claims = resumeClaims(block, claim.carrier());
+        }
       }
     }
+  }
+
+  /// Returns a claimed chain that continues the verified one, as in an epoch whose validator set is
+  /// unavailable. Returns empty while verified blocks are pending, or if the claim is implausible.
+  private Optional<ClaimedChain> resumeClaims(BlockRef block, long carrier) {
+    ChainProgress verified = chain.progress();
+    if (newClaims.isEmpty() || verified.nextSlot() <= verified.finalizedSlot()) {
+      return Optional.empty();
+    }
+    long nowNs = clockNs.getAsLong();
+    ClaimedChain claimed = newClaims.get().apply(verified.nextSlot() - 1);
+    completed.from(verified.nextSlot()).forEach(each -> claimed.complete(each, nowNs));
+    claimed.claim(block, carrier, nowNs);
+    return Optional.of(claimed).filter(_ -> claimed.progress().finalizedSlot() >= 0);
   }
 
   /// Returns false if the claim has to wait for its validator set.

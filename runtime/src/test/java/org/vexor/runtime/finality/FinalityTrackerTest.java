@@ -242,6 +242,24 @@ final class FinalityTrackerTest {
   }
 
   @Test
+  void claimsRevealALostBlockAfterTheValidatorSetHasBecomeUnavailable() {
+    List<ChainEntry> claimed = new ArrayList<>();
+    tracker.followClaims(-1, () -> head, claimed::add);
+    receive(10, 12);
+    knownRanks = Optional.empty();
+    receive(13, 14);
+    receive(16, 17);
+    for (int slot = 18; slot < 40; slot++) {
+      receive(slot, slot);
+      advanceMs(1_000);
+    }
+    assertEquals(List.of(10L, 11L), verified.stream().map(each -> each.block().slot()).toList());
+    assertEquals(List.of(12L, 13L), claimed.stream().limit(2).map(ChainEntry::lastSlot).toList());
+    assertEquals(new ChainEntry.Gap(14, 15, ChainEntry.Reason.UNAVAILABLE), claimed.get(2));
+    assertEquals(38, claimed.getLast().lastSlot());
+  }
+
+  @Test
   void laterBlocksWaitForAMissingOne() {
     receive(10, 11);
     receive(13, 15);
