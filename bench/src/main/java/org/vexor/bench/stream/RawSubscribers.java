@@ -9,9 +9,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 
@@ -28,6 +30,8 @@ final class RawSubscribers implements AutoCloseable {
   private static final int WINDOW_BYTES = 1 << 30;
   private static final long KEEPALIVE_NS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long SEEK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /// A subscriber's received bytes since its last window update; a stalled one never sends any.
   private static final class Window {
     final boolean isStalled;
@@ -40,22 +44,39 @@ final class RawSubscribers implements AutoCloseable {
 
   private final Selector selector = Selector.open();
   private final AtomicLong bytes = new AtomicLong();
+  private final Optional<LongSupplier> replaySlots;
   private final Thread thread;
 
   /// @param gzip subscribers that request compression and read everything
   /// @param stalled subscribers whose flow control window stays closed
   RawSubscribers(InetSocketAddress server, int gzip, int stalled) throws IOException {
-    for (int i = 0; i < gzip + stalled; i++) {
+    this(server, gzip, stalled, Optional.empty());
+  }
+
+  /// Creates uncompressed subscribers that replay as fast as the node allows. Twice a second, each
+  /// jumps to a slot from `slots`, so that none catches up.
+  RawSubscribers(InetSocketAddress server, int count, LongSupplier slots) throws IOException {
+    this(server, count, 0, Optional.of(slots));
+  }
+
+  private RawSubscribers(
+      InetSocketAddress server, int reading, int stalled, Optional<LongSupplier> replaySlots)
+      throws IOException {
+    this.replaySlots = replaySlots;
+    for (int i = 0; i < reading + stalled; i++) {
       SocketChannel socket = SocketChannel.open(server);
-      subscribe(socket, i < gzip);
+      subscribe(socket, i < reading && replaySlots.isEmpty());
+      if (i < reading) {
+        grant(socket, WINDOW_BYTES);
+      }
       socket
           .configureBlocking(false)
-          .register(selector, SelectionKey.OP_READ, new Window(i >= gzip));
+          .register(selector, SelectionKey.OP_READ, new Window(i >= reading));
     }
     thread = Thread.ofPlatform().daemon().start(this::drain);
   }
 
-  private static void subscribe(SocketChannel socket, boolean isGzip) throws IOException {
+  private void subscribe(SocketChannel socket, boolean isGzip) throws IOException {
     socket.write(StandardCharsets.US_ASCII.encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
     write(socket, SETTINGS, 0, 0, new byte[0]);
     write(socket, SETTINGS, ACK, 0, new byte[0]);
@@ -72,16 +93,17 @@ final class RawSubscribers implements AutoCloseable {
       }
     }
     write(socket, HEADERS, END_HEADERS, 1, headers.toByteArray());
-    byte[] request =
+    request(socket);
+  }
+
+  private void request(SocketChannel socket) throws IOException {
+    var builder =
         SubscribeRequest.newBuilder()
-            .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
-            .build()
-            .toByteArray();
+            .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance());
+    replaySlots.ifPresent(slots -> builder.setFromSlot(slots.getAsLong()));
+    byte[] request = builder.build().toByteArray();
     var message = ByteBuffer.allocate(1 + Integer.BYTES + request.length);
     write(socket, DATA, 0, 1, message.put((byte) 0).putInt(request.length).put(request).array());
-    if (isGzip) {
-      grant(socket, WINDOW_BYTES);
-    }
   }
 
   private static void grant(SocketChannel socket, int window) throws IOException {
@@ -100,6 +122,7 @@ final class RawSubscribers implements AutoCloseable {
   private void drain() {
     ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
     long nextPingNs = System.nanoTime();
+    long nextSeekNs = nextPingNs + SEEK_INTERVAL_NS;
     try {
       while (!Thread.currentThread().isInterrupted()) {
         selector.select(100);
@@ -115,6 +138,12 @@ final class RawSubscribers implements AutoCloseable {
         if (System.nanoTime() - nextPingNs >= 0) {
           nextPingNs += KEEPALIVE_NS;
           keepAlive();
+        }
+        if (replaySlots.isPresent() && System.nanoTime() - nextSeekNs >= 0) {
+          nextSeekNs += SEEK_INTERVAL_NS;
+          for (SelectionKey key : selector.keys()) {
+            request((SocketChannel) key.channel());
+          }
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       }

@@ -34,9 +34,10 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
 /// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
-/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED`. Prints a JSON line with the latency from the
-/// shred that makes a batch recoverable to the subscriber, the node's CPU use and peak memory, and
-/// the speed of replaying everything with `from_slot`.
+/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED REPLAYS`. Prints a JSON line with the latency
+/// from the shred that makes a batch recoverable to the subscriber, the node's CPU use and peak
+/// memory, and the speed of replaying everything with `from_slot`. With replays, it measures a
+/// second period beside them, and prints another line.
 public final class StreamLatency {
   private static final int MAX_DATA_SHREDS = 1_024;
   private static final int FORWARD_PORT = 9104;
@@ -46,16 +47,24 @@ public final class StreamLatency {
   private final int rate;
   private final long firstMeasuredSlot;
   private final int warmUpShreds;
+  private final int measuredShredsEnd;
+  private final int measuredTransactions;
+  private final int replays;
   private final AtomicLongArray sentNs;
   private final long[] latencyNs;
+  private final CountDownLatch subscribed = new CountDownLatch(1);
   private final CountDownLatch outstanding;
   private final AtomicLong filteredMissing = new AtomicLong();
 
-  private StreamLatency(int rate, int warmUpSeconds, int seconds) {
+  private StreamLatency(int rate, int warmUpSeconds, int seconds, int replays) {
+    this.replays = replays;
     this.rate = rate;
     firstMeasuredSlot = blocks.extend(rate * warmUpSeconds);
     warmUpShreds = blocks.shreds.size();
     long endSlot = blocks.extend(rate * seconds);
+    measuredShredsEnd = blocks.shreds.size();
+    measuredTransactions = (int) (endSlot - firstMeasuredSlot) * MixedBlocks.TRANSACTIONS;
+    endSlot = blocks.extend(replays > 0 ? rate * seconds : 0);
     blocks.shuffleSets();
     sentNs = new AtomicLongArray(place(endSlot, 0));
     latencyNs = new long[(int) (endSlot - firstMeasuredSlot) * MixedBlocks.TRANSACTIONS];
@@ -65,7 +74,7 @@ public final class StreamLatency {
   /// Runs once.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     int[] given = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
-    var bench = new StreamLatency(given[3], given[4], given[5]);
+    var bench = new StreamLatency(given[3], given[4], given[5], given[11]);
     InetSocketAddress grpc = Endpoint.loopback(given[1]).toSocketAddress();
     List<GrpcClient> others = new ArrayList<>();
     try (var client = new GrpcClient(grpc);
@@ -77,7 +86,7 @@ public final class StreamLatency {
         others.add(new GrpcClient(grpc));
         bench.subscribe(others.getLast(), i, given[6], given[7], given[8]);
       }
-      bench.run(client, tvu, raw, given[2]);
+      bench.run(grpc, client, tvu, raw, given[2]);
     } finally {
       others.forEach(GrpcClient::close);
     }
@@ -117,29 +126,36 @@ public final class StreamLatency {
     }
   }
 
-  private void run(GrpcClient client, DatagramChannel tvu, RawSubscribers raw, int pid)
+  private void run(
+      InetSocketAddress grpc, GrpcClient client, DatagramChannel tvu, RawSubscribers raw, int pid)
       throws IOException, InterruptedException {
     var node = new MeasuredProcess(pid);
     var request =
         SubscribeDeshredRequest.newBuilder()
+            .setPing(SubscribeRequestPing.getDefaultInstance())
             .putDeshredTransactions(
                 "all", SubscribeRequestFilterDeshredTransactions.getDefaultInstance());
     var end =
         client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request.build(), this::received);
+    // On a busy host, connecting can take longer than a short warm-up.
+    if (!subscribed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IOException("cannot subscribe: " + end.getNow(Status.DEADLINE_EXCEEDED));
+    }
     send(tvu, 0, warmUpShreds);
     long cpuNs = node.cpuNs();
     long beganNs = System.nanoTime();
-    send(tvu, warmUpShreds, blocks.shreds.size());
+    send(tvu, warmUpShreds, measuredShredsEnd);
     double elapsedNs = (double) (System.nanoTime() - beganNs);
     double cores = (node.cpuNs() - cpuNs) / elapsedNs;
+    long replayedBytes = replays > 0 ? sendBesideReplays(grpc, tvu) : 0;
     boolean _ = outstanding.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    long[] sorted = Arrays.stream(latencyNs).filter(ns -> ns > 0).sorted().toArray();
+    long[] sorted = sortedLatencies(0, measuredTransactions);
     System.out.printf(
         Locale.ROOT,
         "{\"shreds_per_second\":%.0f,\"transactions\":%d,\"missing\":%d,\"p50_us\":%.0f,"
             + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.3f,\"replay_speed\":%.1f,"
             + "\"filtered_missing\":%d,\"call\":\"%s\",\"others_mb\":%d,\"peak_rss_mb\":%d}%n",
-        (blocks.shreds.size() - warmUpShreds) * 1e9 / elapsedNs,
+        (measuredShredsEnd - warmUpShreds) * 1e9 / elapsedNs,
         sorted.length,
         outstanding.getCount(),
         at(sorted, 0.5),
@@ -151,6 +167,36 @@ public final class StreamLatency {
         end.isDone() ? end.join().getCode() : "open",
         raw.bytes() >> 20,
         peakResidentMb(pid));
+    if (replays > 0) {
+      long[] beside = sortedLatencies(measuredTransactions, latencyNs.length);
+      System.out.printf(
+          Locale.ROOT,
+          "{\"replays\":%d,\"replayed_mb\":%d,\"p99_alone_us\":%.0f,\"p50_us\":%.0f,"
+              + "\"p99_us\":%.0f,\"p99_ratio\":%.2f}%n",
+          replays,
+          replayedBytes >> 20,
+          at(sorted, 0.99),
+          at(beside, 0.5),
+          at(beside, 0.99),
+          at(beside, 0.99) / at(sorted, 0.99));
+    }
+  }
+
+  /// Sends the second period while subscribers replay from random slots in the first half of the
+  /// warm-up, which are only in the ledger. Returns the bytes that they received.
+  private long sendBesideReplays(InetSocketAddress grpc, DatagramChannel tvu) throws IOException {
+    var random = new SplittableRandom(3);
+    long endSlot = (SyntheticSlots.FIRST_SLOT + firstMeasuredSlot + 1) / 2;
+    try (var replaying =
+        new RawSubscribers(
+            grpc, replays, () -> random.nextLong(SyntheticSlots.FIRST_SLOT, endSlot))) {
+      send(tvu, measuredShredsEnd, blocks.shreds.size());
+      return replaying.bytes();
+    }
+  }
+
+  private long[] sortedLatencies(int from, int end) {
+    return Arrays.stream(latencyNs, from, end).filter(ns -> ns > 0).sorted().toArray();
   }
 
   private static long peakResidentMb(int pid) throws IOException {
@@ -206,10 +252,11 @@ public final class StreamLatency {
   }
 
   private void received(SubscribeUpdateDeshred update) {
+    subscribed.countDown();
     var one = update.getDeshredTransaction();
     if (one.getSlot() >= firstMeasuredSlot) {
       int lastShred = one.getTransaction().getCompletedDataSetEndingShredIndexExclusive() - 1;
-      latencyNs[(int) outstanding.getCount() - 1] =
+      latencyNs[latencyNs.length - (int) outstanding.getCount()] =
           System.nanoTime() - sentNs.get(place(one.getSlot(), lastShred));
       outstanding.countDown();
     }
