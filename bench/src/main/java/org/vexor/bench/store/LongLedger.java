@@ -92,8 +92,8 @@ public final class LongLedger {
           medianUs(
               _ -> {
                 long slot = FIRST_SLOT + random.nextInt(slots);
-                if (content.shreds(slot) != 1
-                    || !(content.finality().from(slot).orElseThrow() instanceof ChainEntry.Block)) {
+                if (content.shredCount(slot) != 1
+                    || !(content.finality().read(slot).orElseThrow() instanceof ChainEntry.Block)) {
                   throw new IOException("slot " + slot + " is not in the ledger");
                 }
               });

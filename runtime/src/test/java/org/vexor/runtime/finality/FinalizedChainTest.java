@@ -200,6 +200,15 @@ final class FinalizedChainTest {
   }
 
   @Test
+  void aRepairedBlockRevealsItsMissingParent() {
+    receive(SAME, 10);
+    receive(SAME, 15);
+    complete(SAME, 14, 12);
+    assertEquals(List.of(new ChainProgress.Hole(11, ref(SAME, 12))), chain.progress().holes());
+    assertEquals(0, chain.emit(9, nowNs));
+  }
+
+  @Test
   void holesBeginAfterTheProvedBlockBeforeThem() {
     receive(SAME, 10);
     prove(SAME, 13);

@@ -194,6 +194,9 @@ public final class FinalityLog {
   }
 
   /// Like [#read], but returns a gap for an unreadable record.
+  ///
+  /// @deprecated use [#read], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public Optional<ChainEntry> from(long slot) {
     return readOrGap(slot);
   }
@@ -315,6 +318,9 @@ public final class FinalityLog {
   }
 
   /// Like [#readGaps], but returns gaps for unreadable records.
+  ///
+  /// @deprecated use [#readGaps], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public List<ChainEntry.Gap> gaps() {
     return gaps(this::readOrGap);
   }

@@ -154,26 +154,41 @@ public final class StoreContent {
   }
 
   /// Like [#shredCounts] for all slots, but returns an empty map if an index is unreadable.
+  ///
+  /// @deprecated use [#shredCounts], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public NavigableMap<Long, Integer> slots() {
     return slots(Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
   /// Like [#shredCounts], but returns an empty map if an index is unreadable.
+  ///
+  /// @deprecated use [#shredCounts], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public NavigableMap<Long, Integer> slots(long first, long last) {
     return orElse(() -> shredCounts(first, last), new TreeMap<>());
   }
 
   /// Like [#lowestSlotFrom], but returns empty if an index is unreadable.
+  ///
+  /// @deprecated use [#lowestSlotFrom], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public OptionalLong ceilingSlot(long slot) {
     return orElse(() -> lowestSlotFrom(slot), OptionalLong.empty());
   }
 
   /// Like [#highestSlot], but returns empty if an index is unreadable.
+  ///
+  /// @deprecated use [#highestSlot], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public OptionalLong lastSlot() {
     return orElse(this::highestSlot, OptionalLong.empty());
   }
 
   /// Like [#shredCount], but returns 0 if an index is unreadable.
+  ///
+  /// @deprecated use [#shredCount], which tells unreadable from absent
+  @Deprecated(since = "0.3.0")
   public int shreds(long slot) {
     return orElse(() -> shredCount(slot), 0);
   }

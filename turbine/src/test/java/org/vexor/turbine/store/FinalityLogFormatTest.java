@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -47,13 +46,7 @@ final class FinalityLogFormatTest {
     Path file = Files.write(directory.resolve(FinalityLog.FILE), bytes);
     try {
       FinalityLog log = FinalityLog.open(directory, Assertions::fail);
-      return Stream.iterate(
-              log.from(0),
-              Optional::isPresent,
-              entry -> log.from(entry.orElseThrow().lastSlot() + 1))
-          .limit(bytes.length)
-          .map(Optional::orElseThrow)
-          .toList();
+      return log.between(0, Long.MAX_VALUE);
     } finally {
       Files.delete(file);
       Files.delete(directory);
@@ -112,6 +105,6 @@ final class FinalityLogFormatTest {
     recorder.onClose();
     assertEquals(
         List.of(new ChainEntry.Gap(10, 10, ChainEntry.Reason.NOT_STORED)),
-        StoreContent.open(directory).finality().gaps());
+        StoreContent.open(directory).finality().readGaps());
   }
 }

@@ -322,6 +322,44 @@ final class FinalityLogTest {
   }
 
   @Test
+  void aFullFileIsRotatedAndAReaderFollowsIt() throws IOException {
+    int full = FinalityFiles.RECORDS_PER_FILE;
+    FinalityLog writer = open();
+    writer.append(chain(1, full));
+    FinalityLog reader = open();
+    writer.append(chain(full + 1, full + 2));
+
+    assertEquals(HEADER_BYTES + 2 * RECORD_BYTES, Files.size(current()));
+    assertEquals(Optional.of(block(5)), reader.read(5));
+    assertEquals(chain(full, full + 2), open().between(full, Long.MAX_VALUE));
+    fail(FaultyFileSystem.Operation.READ);
+    assertThrows(IOException.class, () -> writer.read(5), "only recent entries stay in memory");
+    assertEquals(Optional.of(block(full - 1_000)), writer.read(full - 1_000));
+
+    disk.inject(FaultyFileSystem.Fault.NONE);
+    writer.purge(full);
+    writer.deletePurgedFiles();
+    assertEquals(List.of(current()), FinalityFiles.list(directory));
+  }
+
+  @Test
+  void omittedSlotsAreRecordedAsAGap() throws IOException {
+    FinalityLog log = open();
+    log.append(List.of(block(1), block(2), block(5)));
+    assertEquals(List.of(), open().corruptionMessages());
+    assertEquals(List.of(notStored(3, 4)), open().readGaps());
+  }
+
+  @Test
+  void corruptRecordsAtTheStartAreRebuiltUpToTheirNumber() throws IOException {
+    open().append(chain(10, 13));
+    byte[] bytes = Files.readAllBytes(current());
+    bytes[HEADER_BYTES] ^= 1;
+    Files.write(current(), bytes);
+    assertRebuilds(chain(10, 13), current() + ": 1 corrupt record after slot 0");
+  }
+
+  @Test
   void refusesANewerFormat() throws IOException {
     open().append(List.of());
     byte[] header = Files.readAllBytes(current());

@@ -46,7 +46,7 @@ final class FullDisk {
     StoreContent.Check check = StoreContent.open(directory).verify();
     System.out.println(
         "newest kept: "
-            + (StoreContent.open(directory).shreds(slot) == EndlessWriter.shredCount(slot))
+            + (StoreContent.open(directory).shredCount(slot) == EndlessWriter.shredCount(slot))
             + check.faults());
   }
 

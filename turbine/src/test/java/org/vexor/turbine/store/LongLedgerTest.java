@@ -98,10 +98,11 @@ final class LongLedgerTest {
       for (long slot = 0; slot <= next; slot++) {
         assertEquals(
             Optional.ofNullable(model.ceilingEntry(slot)).map(Map.Entry::getValue),
-            each.from(slot));
+            each.read(slot));
       }
       assertEquals(
-          model.values().stream().filter(ChainEntry.Gap.class::isInstance).toList(), each.gaps());
+          model.values().stream().filter(ChainEntry.Gap.class::isInstance).toList(),
+          each.readGaps());
     }
   }
 
@@ -111,15 +112,15 @@ final class LongLedgerTest {
     writer.append(chain(1, 20_000));
     FinalityLog reader = log();
     writer.append(chain(20_001, 21_000));
-    assertEquals(Optional.of(chain(5, 5).getFirst()), reader.from(5));
+    assertEquals(Optional.of(chain(5, 5).getFirst()), reader.read(5));
     writer.purge(19_000);
     writer.deletePurgedFiles();
-    assertEquals(19_001, writer.from(0).orElseThrow().firstSlot());
+    assertEquals(19_001, writer.read(0).orElseThrow().firstSlot());
     assertEquals(2, FinalityFiles.list(directory).size());
     writer.purge(20_000);
     writer.deletePurgedFiles();
     assertEquals(List.of(directory.resolve(FinalityLog.FILE)), FinalityFiles.list(directory));
-    assertEquals(20_001, log().from(0).orElseThrow().firstSlot());
+    assertEquals(20_001, log().read(0).orElseThrow().firstSlot());
   }
 
   @Test
@@ -134,7 +135,7 @@ final class LongLedgerTest {
     FinalityLog log = log();
     assertEquals(5, log.corruptionMessages().size());
     assertEquals(
-        List.of(notStored(10, 11), notStored(500, 500), notStored(20_000, 20_001)), log.gaps());
+        List.of(notStored(10, 11), notStored(500, 500), notStored(20_000, 20_001)), log.readGaps());
 
     log.rebuild(block -> Optional.of(ref(block.slot() - 1)).filter(_ -> block.slot() != 500));
 
@@ -156,7 +157,7 @@ final class LongLedgerTest {
     corrupt(FinalityLog.FILE, 9);
     assertEquals(List.of(assertThrows(IOException.class, () -> log.read(10))), failures);
     assertTrue(failures.getFirst().toString().contains("slot 10 is corrupt"), failures::toString);
-    assertEquals(Optional.of(chain(11, 11).getFirst()), log.from(11));
+    assertEquals(Optional.of(chain(11, 11).getFirst()), log.read(11));
   }
 
   @Test
@@ -187,15 +188,16 @@ final class LongLedgerTest {
     assertTrue(StoreContent.open(directory).table().all().getFirst().hasCorruptHeader);
   }
 
-  private static void assertMatches(NavigableMap<Long, Integer> model, StoreContent content) {
-    assertEquals(model, content.slots());
-    assertEquals(model.subMap(5_100L, true, 7_000L, true), content.slots(5_100, 7_000));
-    assertEquals(OptionalLong.of(model.lastKey()), content.lastSlot());
-    assertEquals(OptionalLong.empty(), content.ceilingSlot(model.lastKey() + 1));
+  private static void assertMatches(NavigableMap<Long, Integer> model, StoreContent content)
+      throws IOException {
+    assertEquals(model, content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE));
+    assertEquals(model.subMap(5_100L, true, 7_000L, true), content.shredCounts(5_100, 7_000));
+    assertEquals(OptionalLong.of(model.lastKey()), content.highestSlot());
+    assertEquals(OptionalLong.empty(), content.lowestSlotFrom(model.lastKey() + 1));
     long previous = -1;
     for (var each : model.entrySet()) {
-      assertEquals(OptionalLong.of(each.getKey()), content.ceilingSlot(previous + 1));
-      assertEquals(each.getValue(), content.shreds(each.getKey()));
+      assertEquals(OptionalLong.of(each.getKey()), content.lowestSlotFrom(previous + 1));
+      assertEquals(each.getValue(), content.shredCount(each.getKey()));
       previous = each.getKey();
     }
   }
@@ -209,7 +211,7 @@ final class LongLedgerTest {
       Files.copy(sample, Files.createDirectory(directory.resolve("index")).resolve("checkpoint"));
     }
     StoreContent content = StoreContent.open(directory);
-    assertEquals(21, content.finality().from(0).orElseThrow().firstSlot());
+    assertEquals(21, content.finality().read(0).orElseThrow().firstSlot());
     assertEquals(77, content.checkpoint().unverifiedSlot());
   }
 }

@@ -67,9 +67,9 @@ final class ShredStoreTest {
       }
     }
     StoreContent content = StoreContent.open(directory);
-    assertEquals(9, content.slots().size());
+    assertEquals(9, content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).size());
     assertTrue(content.files() > 3, "files " + content.files());
-    for (long slot : content.slots().keySet()) {
+    for (long slot : content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet()) {
       assertShredsEqual(slot(slot), read(content, slot));
     }
     assertEquals(new StoreContent.Check(9 * 64, 0, List.of()), content.verify());
@@ -99,8 +99,8 @@ final class ShredStoreTest {
         store.commit();
       }
       assertTrue(store.content().bytes() <= SMALL.maxBytes());
-      assertEquals(39, store.content().slots().lastKey());
-      long first = store.content().slots().firstKey();
+      assertEquals(39, store.content().shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).lastKey());
+      long first = store.content().shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).firstKey();
       assertTrue(first > 20 && first < 35, "first " + first);
       assertShredsEqual(slot(39), read(store.content(), 39));
     }
@@ -136,10 +136,10 @@ final class ShredStoreTest {
       append(store, slot(100));
     }
     StoreContent content = StoreContent.open(directory);
-    for (long slot : content.slots().keySet()) {
+    for (long slot : content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet()) {
       assertShredsEqual(slot(slot), read(content, slot));
     }
-    assertTrue(content.slots().size() > 10);
+    assertTrue(content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).size() > 10);
     assertEquals(List.of(), content.verify().faults());
   }
 

@@ -56,9 +56,9 @@ final class StoreProcessTest {
       StoreContent content = StoreContent.open(directory);
       assertEquals(List.of(), content.verify().faults());
       for (long slot : committed) {
-        assertEquals(EndlessWriter.shredCount(slot), content.shreds(slot), "slot " + slot);
+        assertEquals(EndlessWriter.shredCount(slot), content.shredCount(slot), "slot " + slot);
       }
-      nextSlot = content.slots().lastKey() + 1;
+      nextSlot = content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).lastKey() + 1;
     }
     StoreContent content = StoreContent.open(directory);
     long last = committed.getLast();

@@ -52,11 +52,21 @@ final class StoreRecoveryTest {
     FinalityLog.open(directory, Assertions::fail)
         .append(List.of(new ChainEntry.Gap(1, 999, ChainEntry.Reason.UNAVAILABLE)));
     write(2, 100, 2);
-    assertEquals(Set.of(100L, 101L), StoreContent.open(directory).slots().keySet());
+    assertEquals(
+        Set.of(100L, 101L),
+        StoreContent.open(directory).shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet());
     assertEquals(Optional.empty(), StoreContent.open(directory).finality().last());
-    assertEquals(10, StoreContent.open(otherClusterDirectory).slots().size());
+    assertEquals(
+        10,
+        StoreContent.open(otherClusterDirectory)
+            .shredCounts(Long.MIN_VALUE, Long.MAX_VALUE)
+            .size());
     write(3, 200, 1);
-    assertEquals(Set.of(100L, 101L), StoreContent.open(otherClusterDirectory).slots().keySet());
+    assertEquals(
+        Set.of(100L, 101L),
+        StoreContent.open(otherClusterDirectory)
+            .shredCounts(Long.MIN_VALUE, Long.MAX_VALUE)
+            .keySet());
     write(3, 201, 100);
     assertEquals(0, StoreContent.open(otherClusterDirectory).files());
     assertTrue(ShredStore.sizeOf(directory) <= SMALL.maxBytes());
@@ -93,7 +103,7 @@ final class StoreRecoveryTest {
     StoreContent content = StoreContent.open(directory);
     long shreds = content.verify().shreds();
     assertTrue(shreds >= 1);
-    for (long slot : content.slots().keySet()) {
+    for (long slot : content.shredCounts(Long.MIN_VALUE, Long.MAX_VALUE).keySet()) {
       assertTrue(content.standing(slot).size() <= shreds);
     }
     Files.delete(path);
