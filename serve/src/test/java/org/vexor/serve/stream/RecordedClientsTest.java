@@ -108,12 +108,18 @@ final class RecordedClientsTest {
     finalizeBlocks(10, 14);
     rig.receive(TestBlock.of(20, 19).shreds());
     rust.until(status(20, SLOT_PROCESSED));
+    var withoutFinality = replayOne("rust,reconnect,processed,transactions");
+    for (long slot = 21; slot <= 25; slot++) {
+      rig.receive(TestBlock.of(slot, slot - 1).shreds());
+    }
+    withoutFinality.until(status(25, SLOT_PROCESSED));
     var withoutPosition = replayOne(TYPESCRIPT);
     rig.close();
     rig = new StreamRig(directory);
     rust.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     typescript.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     pastAHole.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
+    withoutFinality.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
     withoutPosition.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
   }
 

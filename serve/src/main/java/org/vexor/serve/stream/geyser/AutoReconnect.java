@@ -55,6 +55,7 @@ final class AutoReconnect {
   private volatile Mode mode = Mode.OFF;
   private BlockMetaOrder blockMetaOrder = new BlockMetaOrder();
   private long blockMetaCount;
+  private boolean hasFinalizedSlot;
 
   /// Whether a filter was added by a client library rather than by its application.
   static boolean isInternal(String filterName) {
@@ -101,6 +102,7 @@ final class AutoReconnect {
   }
 
   void onFinalized(long slot) {
+    hasFinalizedSlot = true;
     blockMetaOrder.onFinalized(slot);
   }
 
@@ -127,11 +129,16 @@ final class AutoReconnect {
   /// no library retries, if a retry could skip data or be repeated for ever: at a gap, before the
   /// call has advanced the library's position, and while that position is past a missing block.
   Status finalStatus(Disconnect reason, Status status) {
-    return reason == Disconnect.GAP
-            || blockMetaCount <= REPEATED_BLOCKS
-            || (mode == Mode.UNKNOWN && blockMetaOrder.isWaiting())
-        ? withoutRetry(status)
-        : status;
+    return reason == Disconnect.GAP || !canResume() ? withoutRetry(status) : status;
+  }
+
+  private boolean canResume() {
+    return blockMetaCount > REPEATED_BLOCKS
+        && switch (mode) {
+          case OFF, TYPESCRIPT -> true;
+          case UNKNOWN -> !blockMetaOrder.isWaiting();
+          case OTHER -> hasFinalizedSlot;
+        };
   }
 
   /// Returns `status`, with a code that the library passes to its application.
