@@ -75,13 +75,13 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     this.config = config;
     this.broker = broker;
     this.history = history;
-    queue = new NatsQueue(history, streamThread);
+    queue = new NatsQueue(history, verifiesFinality, streamThread);
     checkpointFile =
         history
             .stored()
             .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
     OptionalLong saved = checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty());
-    publisher = new NatsPublisher(broker, config.stream(), history, verifiesFinality, queue, saved);
+    publisher = new NatsPublisher(broker, config.stream(), history, queue, saved);
   }
 
   /// Starts a thread that calls [#publish] until the feed is closed and its queue is drained.

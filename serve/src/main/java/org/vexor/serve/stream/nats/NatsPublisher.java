@@ -35,7 +35,6 @@ final class NatsPublisher {
   private final History history;
   private final NatsQueue queue;
   private final boolean hasLedger;
-  private final boolean verifiesFinality;
 
   /// Negative until the first finalized block or gap.
   private volatile long checkpoint;
@@ -68,11 +67,9 @@ final class NatsPublisher {
       Broker broker,
       String subjectPrefix,
       History history,
-      boolean verifiesFinality,
       NatsQueue queue,
       OptionalLong savedSlot) {
     this.history = history;
-    this.verifiesFinality = verifiesFinality;
     this.queue = queue;
     hasLedger = history.stored().isPresent();
     long finalizedSlot = history.finalizedSlot();
@@ -142,8 +139,7 @@ final class NatsPublisher {
         Math.min(
             lastSlot < 0 ? Long.MAX_VALUE : lastSlot + 1,
             stream.firstOpenSlotAfter(stream.position(Long.MAX_VALUE)));
-    boolean hasChain = hasLedger && verifiesFinality && history.finalizedSlot() >= 0;
-    firstMissingSlot = hasChain || firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
+    firstMissingSlot = queue.hasChain() || firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
     awaitsFirstBlock = firstMissingSlot >= 0;
     if (awaitsFirstBlock && hasLedger && history.newestSlot() > 0) {
       awaitsFirstBlock = false;
@@ -168,7 +164,7 @@ final class NatsPublisher {
         }
       }
       case NatsEvent.ReplayGap(ChainEntry.Gap gap) -> {
-        if (firstMissingSlot >= 0) {
+        if (firstMissingSlot >= 0 || !queue.hasChain()) {
           publishMissing(Math.max(firstMissingSlot, gap.firstSlot()), gap.lastSlot());
         }
       }
@@ -176,6 +172,7 @@ final class NatsPublisher {
         checkpoint = -1;
         initialCheckpoint = -1;
         firstMissingSlot = -1;
+        awaitsFirstBlock = false;
         stream.clear();
         blocks.clear();
       }

@@ -39,6 +39,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private static final int RETRY_DELAY_TICKS = 5_000 / Feed.TICK_MS;
 
   private final History history;
+  private final boolean verifiesFinality;
   private final Executor streamThread;
   private final Feed<Lane> feed;
   private final LinkedBlockingQueue<Queued> events = new LinkedBlockingQueue<>();
@@ -51,11 +52,16 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   /// The slot at which the ledger replay resumes after a failure.
   private long nextReplaySlot;
 
+  /// The slot at which the `LIVE` lane resumes after a failure; negative before its first block.
+  private long nextLiveSlot = -1;
+
   private int ticksUntilRetry;
+  private int ticksUntilLiveRetry;
   private volatile Optional<String> failure = Optional.empty();
 
   /// Creates the queue. It must be created before `history` receives its first live event.
-  NatsQueue(History history, Executor streamThread) {
+  NatsQueue(History history, boolean verifiesFinality, Executor streamThread) {
+    this.verifiesFinality = verifiesFinality;
     this.history = history;
     this.streamThread = streamThread;
     feed = history.feed(this);
@@ -71,7 +77,18 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   /// Moves the `LIVE` lane back to `slot`, to replay blocks that are stored without finality.
   /// Thread-safe.
   void rewindLive(long slot) {
-    streamThread.execute(() -> feed.start(Lane.LIVE, OptionalLong.of(slot), false));
+    streamThread.execute(() -> startLive(slot));
+  }
+
+  private void startLive(long slot) {
+    nextLiveSlot = slot;
+    ticksUntilLiveRetry = 0;
+    feed.start(Lane.LIVE, OptionalLong.of(slot), false);
+  }
+
+  /// Whether the `CHAIN` lane supplies the blocks that the `LIVE` lane misses. Thread-safe.
+  boolean hasChain() {
+    return verifiesFinality && history.stored().isPresent() && history.finalizedSlot() >= 0;
   }
 
   private void startReplay(long slot) {
@@ -85,6 +102,9 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   void tick() {
     if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
       startReplay(nextReplaySlot);
+    }
+    if (ticksUntilLiveRetry > 0 && --ticksUntilLiveRetry == 0) {
+      startLive(nextLiveSlot);
     }
   }
 
@@ -117,6 +137,12 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   }
 
   private void deliverLive(StreamEvent event) {
+    if (event instanceof StreamEvent.Started && nextLiveSlot < 0) {
+      nextLiveSlot = event.slot();
+    } else if (event instanceof StreamEvent.Completed block) {
+      nextLiveSlot = block.resumeSlot();
+      failure = ticksUntilRetry > 0 || hasChain() ? failure : Optional.empty();
+    }
     switch (event) {
       case StreamEvent.Finalized block ->
           add(
@@ -169,6 +195,9 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     if (lane == Lane.CHAIN) {
       failure = Optional.of(reason);
       ticksUntilRetry = RETRY_DELAY_TICKS;
+    } else if (!hasChain() && nextLiveSlot >= 0) {
+      failure = Optional.of(reason);
+      ticksUntilLiveRetry = RETRY_DELAY_TICKS;
     } else {
       // Restart the live lane at the next event. The publisher marks the slots that this leaves
       // incomplete as abandoned, and publishes their missing batches once they are finalized.
@@ -178,8 +207,13 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   @Override
   public void onChainReset(Lane lane) {
-    add(new NatsEvent.Reset());
-    startReplay(-1);
+    nextLiveSlot = -1;
+    if (lane == Lane.LIVE) {
+      feed.start(lane);
+    } else {
+      add(new NatsEvent.Reset());
+      startReplay(-1);
+    }
   }
 
   /// By how many slots the live events lag: the time that the oldest has spent in this queue or, if

@@ -37,7 +37,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   final ShredStore store;
   public final History history;
   final Feed<Consumer> feed;
-  boolean isDiskFailing;
+  public boolean isDiskFailing;
   private final StoreRecorder recorder;
   private final ArrayDeque<Runnable> streamTasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();

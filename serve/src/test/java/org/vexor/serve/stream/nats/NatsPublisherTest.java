@@ -118,6 +118,19 @@ final class NatsPublisherTest {
   }
 
   @Test
+  void withoutFinalityAReadErrorDelaysTheReplay() throws Exception {
+    rig.start("a", LEDGER_WITHOUT_FINALITY).receive(10, 10).publish().receive(11, 12).stop();
+    var node = rig.start("a", LEDGER_WITHOUT_FINALITY);
+    node.streams.isDiskFailing = true;
+    assertEquals(ComponentStatus.State.DEGRADED, node.publish().status().state());
+    node.streams.isDiskFailing = false;
+    node.receive(13, 13).publish();
+    assertEquals(
+        "complete:10 complete:11 complete:12 complete:13", rig.statuses("complete", "gap"));
+    assertEquals(ComponentStatus.State.READY, node.status().state());
+  }
+
+  @Test
   void lostMessagesAreAGapWithoutALedgerAndAnotherNodeFillsIt() throws Exception {
     var withLedger = rig.start("a", LEDGER).chain(10, 13).publish();
     var without = rig.start("b", NO_LEDGER).chain(10, 13).publish();
