@@ -18,6 +18,7 @@ final class LibrariesPageTest {
     try (Stream<Path> files = Files.list(sources)) {
       List<String> missing =
           files
+              .filter(Files::isRegularFile)
               .filter(file -> !file.endsWith("package-info.java"))
               .filter(file -> !page.contains(program(file)) && !page.contains(file + ")"))
               .map(file -> file.getFileName().toString())
