@@ -151,7 +151,9 @@ public final class FinalityLog {
     }
   }
 
-  long purgedSlot() {
+  /// Returns the slot up to which entries were purged; negative if none were. Does not read from
+  /// disk.
+  public long purgedSlot() {
     return purgedSlot;
   }
 

@@ -22,6 +22,7 @@ final class Coverage {
   /// before its first.
   private final NavigableMap<Long, Long> unlinked = new TreeMap<>();
 
+  private final LiveBlocks live;
   private long firstUnsettledSlot;
 
   /// The lowest slot that no complete block or gap accounts for; negative if there is no check.
@@ -34,7 +35,8 @@ final class Coverage {
   ///
   /// @param firstSlot the first slot of interest; negative if it is unknown
   /// @param isNamed whether the consumer asked for everything from `firstSlot` on
-  Coverage(long firstSlot, boolean isNamed) {
+  Coverage(LiveBlocks live, long firstSlot, boolean isNamed) {
+    this.live = live;
     firstUnsettledSlot = firstSlot;
     nextSlot = isNamed ? firstSlot : -1;
   }
@@ -46,7 +48,7 @@ final class Coverage {
 
   /// Returns the gap that must be delivered before `event`, or null if there is none.
   StreamEvent.@Nullable Gap gapBefore(StreamEvent event) {
-    if (nextSlot < 0) {
+    if (nextSlot < 0 || isOfPrematureBlock(event)) {
       return null;
     }
     long lastSlot =
@@ -66,6 +68,11 @@ final class Coverage {
     return notStored(nextSlot, lastSlot);
   }
 
+  private boolean isOfPrematureBlock(StreamEvent event) {
+    return (event instanceof StreamEvent.Started || event instanceof StreamEvent.Completed)
+        && live.isPremature(event.slot());
+  }
+
   /// Returns the gap from the named slot to `lastSlot`, or null if that range is empty.
   StreamEvent.@Nullable Gap gapUpTo(long lastSlot) {
     return nextSlot < 0 || lastSlot < nextSlot ? null : notStored(nextSlot, lastSlot);
@@ -78,6 +85,9 @@ final class Coverage {
 
   /// Records that the consumer has received `event`.
   void record(StreamEvent event) {
+    if (isOfPrematureBlock(event)) {
+      return;
+    }
     switch (event) {
       case StreamEvent.Started _ -> hasStartedBlock = true;
       case StreamEvent.Completed block -> {

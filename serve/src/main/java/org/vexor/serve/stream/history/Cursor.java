@@ -121,8 +121,9 @@ final class Cursor<S> {
     }
     if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
       // The recorded chain starts after `nextSlot`: the earlier slots were purged, or were stored
-      // before finality was recorded.
-      if (isFinalizedOnly) {
+      // before finality was recorded. Shreds can outlive their purged entries, but nothing tells
+      // any longer which of those blocks were finalized.
+      if (isFinalizedOnly || nextSlot <= stored.ledger().finality().purgedSlot()) {
         return notStored(nextSlot, entry.firstSlot() - 1, false);
       }
       if (!delivered.containsKey(entry.firstSlot() - 1)) {

@@ -52,7 +52,9 @@ public final class Feed<S> {
   public void start(S consumer) {
     long finalizedSlot = history.finalizedSlot();
     Position<S> position =
-        add(consumer, new Coverage(finalizedSlot < 0 ? -1 : finalizedSlot + 1, false));
+        add(
+            consumer,
+            new Coverage(history.live(), finalizedSlot < 0 ? -1 : finalizedSlot + 1, false));
     position.sequence = log.end();
     position.joinedSlot = history.live().newestSlot();
   }
@@ -66,7 +68,7 @@ public final class Feed<S> {
   ///   to continue with unfinalized blocks and then live events
   public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
     long firstSlot = fromSlot.orElseGet(history::chainEnd);
-    Position<S> position = add(consumer, new Coverage(firstSlot, true));
+    Position<S> position = add(consumer, new Coverage(history.live(), firstSlot, true));
     if (replays.isPresent() || isFinalizedOnly) {
       replays.orElseThrow().start(position, firstSlot, isFinalizedOnly);
       return;

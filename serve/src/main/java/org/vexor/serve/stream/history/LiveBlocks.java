@@ -33,6 +33,9 @@ public final class LiveBlocks implements EntryListener {
   /// The maximum size of each of `complete`, `generations` and `invalidSlots`.
   private static final int MAX_SLOTS = 1_024;
 
+  /// How far a block may be ahead of the estimate of the cluster's slot.
+  private static final int MAX_SLOTS_AHEAD = 32;
+
   private static final int GENERATION_BITS = 8;
 
   private static final System.Logger LOG = System.getLogger(LiveBlocks.class.getName());
@@ -154,6 +157,7 @@ public final class LiveBlocks implements EntryListener {
 
   private StreamEvent completedEvent(StreamBlock block) {
     long slot = block.slot();
+    long nextSlot = isPremature(slot) ? newestSlot() : slot + 1;
     return new StreamEvent.Completed(
         slot,
         bankId(slot),
@@ -167,7 +171,7 @@ public final class LiveBlocks implements EntryListener {
         block.voidBefore(),
         block.footer(),
         block.isValid(),
-        open.isEmpty() ? slot + 1 : Math.min(slot + 1, open.firstKey()));
+        open.isEmpty() ? nextSlot : Math.min(nextSlot, open.firstKey()));
   }
 
   /// Returns the events that replay a block. For an open block, they cover the batches that have
@@ -303,6 +307,12 @@ public final class LiveBlocks implements EntryListener {
   public long newestSlot() {
     long highest = highestSlot;
     return highest < 0 ? highest : Math.min(highest, clusterSlot.getAsLong());
+  }
+
+  /// Whether a leader has sent the block of this slot long before the slot. Such a block says
+  /// nothing about the slots before it.
+  boolean isPremature(long slot) {
+    return highestSlot >= slot && slot - newestSlot() > MAX_SLOTS_AHEAD;
   }
 
   /// The last slot of the finalized chain as reported since start-up; negative before the first

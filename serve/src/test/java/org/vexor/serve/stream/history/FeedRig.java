@@ -38,6 +38,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   public final History history;
   final Feed<Consumer> feed;
   public boolean isDiskFailing;
+  long clusterSlot = Long.MAX_VALUE;
   private final StoreRecorder recorder;
   private final ArrayDeque<Runnable> streamTasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();
@@ -48,8 +49,14 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   /// @param blockBytes the limit for the blocks that consumers hold
   public FeedRig(Path directory, boolean usesLedger, long memoryBytes, long blockBytes)
       throws IOException {
+    this(directory, StoreOptions.ofBytes(1 << 30), usesLedger, memoryBytes, blockBytes);
+  }
+
+  FeedRig(
+      Path directory, StoreOptions options, boolean usesLedger, long memoryBytes, long blockBytes)
+      throws IOException {
     var disk = new FaultyFileSystem();
-    store = ShredStore.open(disk.wrap(directory), StoreOptions.ofBytes(1 << 30));
+    store = ShredStore.open(disk.wrap(directory), options);
     recorder = new StoreRecorder(store, () -> 0, () -> 1);
     disk.inject(
         (_, file) -> {
@@ -65,7 +72,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
         new History(
             Optional.of(stored).filter(_ -> usesLedger),
             new LookupTableResolver(),
-            () -> Long.MAX_VALUE,
+            () -> clusterSlot,
             memoryBytes,
             streamTasks::add);
     feed = history.feed(this);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.serve.stream.TestBlock;
 import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreOptions;
 
 /// Tests that a consumer gets data or a gap from exactly the slot that it names. See
 /// [FeedRig.Consumer] for the notation of traces.
@@ -33,6 +35,45 @@ final class StartTest {
       assertEquals(29, rig.feed.firstUnsettledSlot(consumer));
       rig.complete(TestBlock.of(30, 28));
       assertEquals("G5-28 C30", consumer.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 1_999})
+  void aBlockFarAheadOfTheClusterNeitherCausesNorHidesAGap(int parent) throws IOException {
+    try (var rig = open(false)) {
+      rig.clusterSlot = 8;
+      var consumer = rig.start(5, false);
+      rig.receive(2_000, parent);
+      rig.receive(8, 7);
+      assertEquals("C2000 G5-7 C8", consumer.trace());
+    }
+  }
+
+  @Test
+  void aBlockFarAheadOfTheClusterDoesNotAdvanceTheResumeSlot() throws IOException {
+    try (var rig = open(false)) {
+      rig.clusterSlot = 8;
+      TestBlock block = rig.receive(2_000, 4);
+      var events = rig.history.live().events(2_000, block.chainEntry().block().id());
+      assertEquals(8, ((StreamEvent.Completed) events.getLast()).resumeSlot());
+    }
+  }
+
+  @Test
+  void blocksWhoseChainEntriesWerePurgedAreAGap() throws IOException {
+    // The ledger holds four blocks, each in its own segment.
+    var options = new StoreOptions(900 << 10, Duration.ofDays(36_500), 4 << 10);
+    try (var rig = new FeedRig(directory, options, true, 1 << 20, 1 << 20)) {
+      // As in a backfill, a later slot is stored first, and so is purged first.
+      for (long slot : new long[] {7, 5, 6}) {
+        rig.store(TestBlock.of(slot, slot - 1).shreds());
+      }
+      for (long slot = 5; slot <= 7; slot++) {
+        rig.record(TestBlock.of(slot, slot - 1).chainEntry());
+      }
+      rig.storeChain(8, 9);
+      assertEquals("G5-7 C8 F8 C9 F9", rig.start(5, false).trace());
     }
   }
 
