@@ -15,6 +15,7 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
 import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
 import org.vexor.proto.SubscribeRequestFilterEntry;
@@ -38,6 +39,8 @@ final class GrpcSubscriber implements SimulatedClient {
     INDEXER(Order.CHAIN, false, true),
     /// `Subscribe` at `PROCESSED`, with an account filter and `include_update_parent`.
     RESUMING(Order.BLOCK, true, true),
+    /// `Subscribe` at `PROCESSED`, with a `blocks` filter that selects by account.
+    BLOCKS(Order.BLOCK, true, true),
     /// `Subscribe` whose filter and commitment change during the call.
     CHANGING(Order.BLOCK, true, true),
     /// `Subscribe` at `PROCESSED`, with an account filter.
@@ -157,6 +160,13 @@ final class GrpcSubscriber implements SimulatedClient {
                 order == Order.CHAIN ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
     switch (kind) {
       case TRANSACTIONS_ONLY -> {}
+      case BLOCKS ->
+          request
+              .clearTransactions()
+              .putSlots("s", slots)
+              .putBlocks(
+                  "b",
+                  SubscribeRequestFilterBlocks.newBuilder().addAccountInclude(watched).build());
       case INDEXER ->
           request.putBlocksMeta("b", SubscribeRequestFilterBlocksMeta.getDefaultInstance());
       case RESUMING ->
@@ -198,7 +208,8 @@ final class GrpcSubscriber implements SimulatedClient {
           case OUT_OF_RANGE -> hasGap && kind.needsLedger;
           case UNAVAILABLE -> hasGap || node.hadReadErrorsSince(connectionSlot);
           case FAILED_PRECONDITION -> kind == Kind.CHANGING || order == Order.CHAIN;
-          case RESOURCE_EXHAUSTED -> hasStalled && !node.hasLedger();
+          // A call with an account filter also falls behind while it waits for lookup tables.
+          case RESOURCE_EXHAUSTED -> !node.hasLedger() && (hasStalled || isFiltered);
           default -> false;
         };
     data.check(isExpected, () -> "the call ended without cause");
@@ -213,9 +224,8 @@ final class GrpcSubscriber implements SimulatedClient {
   }
 
   private void receive(byte[] message) {
-    // A live call begins with the first slot of the node's chain at the earliest.
     if (!kind.needsLedger && node.firstSlotOfRun() != Long.MAX_VALUE) {
-      data.startNoEarlierThan(node.firstSlotOfRun());
+      data.ignoreSlotsBefore(node.firstSlotOfRun());
     }
     try {
       switch (kind) {
@@ -255,6 +265,12 @@ final class GrpcSubscriber implements SimulatedClient {
           update.getTransaction().getSlot(),
           signature(transaction.getSignature()),
           transaction.getIndex());
+    } else if (kind == Kind.BLOCKS && update.hasBlock()) {
+      long slot = update.getBlock().getSlot();
+      for (var transaction : update.getBlock().getTransactionsList()) {
+        add(slot, signature(transaction.getSignature()), transaction.getIndex());
+      }
+      data.onComplete(slot);
     } else if (update.hasEntryUpdateParent()) {
       data.discard(update.getEntryUpdateParent().getSlot());
     } else if (update.hasBlockMeta()) {
@@ -280,7 +296,11 @@ final class GrpcSubscriber implements SimulatedClient {
     Matcher gap = GAP_MESSAGE.matcher(update.getDeadError());
     if (gap.find()) {
       onGap(gap);
-    } else if (kind != Kind.DESHRED || !update.getDeadError().contains("another parent")) {
+    } else {
+      data.check(
+          (kind != Kind.DESHRED && kind != Kind.RESUMING)
+              || !update.getDeadError().contains("another parent"),
+          () -> "SLOT_DEAD for a change of parent, despite include_update_parent");
       data.discard(update.getSlot());
     }
   }

@@ -109,9 +109,10 @@ final class NodeObserver implements NodeListener, Service {
       unpurgedSlots.add(new FirstShred(slot, receivedBytes));
     }
     receivedBytes += length;
-    // A ledger purges whole segments of an eighth of its size, and keeps room for the next one.
+    // A ledger keeps room for the next segment, and purges whole segments. Each has an eighth of
+    // its size, plus the last write of up to 1 MiB.
     while (!unpurgedSlots.isEmpty()
-        && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes * 2 / 3) {
+        && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes / 2) {
       purgedSlot = Math.max(purgedSlot, unpurgedSlots.remove().slot());
     }
   }

@@ -69,6 +69,8 @@ final class ReceivedData {
   /// a consumer that joined live.
   private long lowestSlot = ScriptedChain.FIRST_SLOT;
 
+  private long firstCheckedSlot;
+
   /// Creates an empty record for a consumer that starts at the first slot of the chain.
   ///
   /// @param isFiltered whether the consumer receives only the transactions that use
@@ -101,10 +103,13 @@ final class ReceivedData {
     gapSlots.clear();
     nextSlot = slot;
     lowestSlot = 0;
+    firstCheckedSlot = 0;
   }
 
-  /// Stops expecting the slots before `slot`.
-  void startNoEarlierThan(long slot) {
+  /// For a live connection: ignores the slots before `slot`, at which the node's chain begins.
+  /// Their blocks may arrive at any time, and are never settled.
+  void ignoreSlotsBefore(long slot) {
+    firstCheckedSlot = slot;
     nextSlot = Math.max(nextSlot, slot);
   }
 
@@ -123,9 +128,13 @@ final class ReceivedData {
     return nextSlot;
   }
 
+  private boolean isSettled(long slot) {
+    return slot >= firstCheckedSlot && slot < lowestSlot;
+  }
+
   void add(long slot, Signature signature, long position) {
     note(slot + "/" + position);
-    check(slot >= lowestSlot, () -> "a transaction of the settled slot " + slot);
+    check(!isSettled(slot), () -> "a transaction of the settled slot " + slot);
     unfinalized
         .computeIfAbsent(slot, _ -> new ArrayList<>())
         .add(new Received(signature, position));
@@ -167,7 +176,7 @@ final class ReceivedData {
   /// Checks that the consumer holds one of the slot's valid blocks.
   void onComplete(long slot) {
     note("complete " + slot);
-    check(slot >= lowestSlot, () -> "a status of the settled slot " + slot);
+    check(!isSettled(slot), () -> "a status of the settled slot " + slot);
     if (slot >= nextSlot && slot <= ScriptedChain.LAST_SLOT) {
       List<String> differences =
           Stream.of(chain.blocks.get(slot), chain.losingBlocks.get(slot))

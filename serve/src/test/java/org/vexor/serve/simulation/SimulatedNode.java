@@ -215,6 +215,7 @@ final class SimulatedNode implements AutoCloseable {
           List.of(),
           instance.node().context().receiver().progress().slots().stream()
               .filter(slot -> slot.state() == SlotProgress.State.FILLING)
+              .filter(slot -> slot.slot() >= observer.firstSlotOfRun())
               .filter(slot -> slot.slot() < observer.nextSlot())
               .toList(),
           "no incomplete slot may remain in memory");

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;
 import org.vexor.serve.simulation.FaultSchedule.Kind;
+import org.vexor.serve.stream.nats.Broker;
 
 /// One run of the simulation, determined by a seed and a [Scenario]. One or two nodes follow a
 /// [SimulatedCluster] through a schedule of faults, while their consumers check what they receive.
@@ -18,6 +20,9 @@ import org.vexor.serve.simulation.FaultSchedule.Kind;
 final class Simulation implements AutoCloseable {
   /// How many slots after the last fault every consumer must still receive.
   private static final int SLOTS_AFTER_FAULTS = 6;
+
+  private static final String FILLER_SUBJECT = "vexor.filler";
+  private static final int FILLER_MESSAGES_PER_SLOT = 24;
 
   private final Scenario scenario;
   private final SplittableRandom random;
@@ -77,12 +82,7 @@ final class Simulation implements AutoCloseable {
         simulation.runUntilCaughtUp();
         return List.copyOf(simulation.trace);
       } catch (AssertionError | RuntimeException e) {
-        simulation
-            .broker
-            .messagesFrom(1)
-            .forEach(
-                (sequence, message) ->
-                    simulation.trace.add("NATS " + sequence + " " + message.id()));
+        simulation.traceNatsStream();
         System.err.println("seed " + seed + "\n" + String.join("\n", simulation.trace));
         throw new AssertionError(
             "seed %d, slot %d: %s; %s"
@@ -123,6 +123,14 @@ final class Simulation implements AutoCloseable {
       natsSubscriber.reconnect();
       addTrace("NATS rolls back to " + broker.lastSequence());
     }
+    if (scenario.natsLimits() == Scenario.NatsLimits.SHORT_RETENTION) {
+      // A node requires that the stream retains 256 messages. The scripted blocks are too small to
+      // produce that many within the retention time.
+      for (int i = 0; i < FILLER_MESSAGES_PER_SLOT; i++) {
+        String id = "filler-" + cluster.slot() + "-" + i;
+        var _ = broker.store(new Broker.Message(FILLER_SUBJECT, id, Map.of(), new byte[0]));
+      }
+    }
     do {
       // A node that waits for its RPC node at start runs the cluster, but not the other node.
       boolean mayStart = nodes.size() == 1 || !cluster.isRpcDown();
@@ -139,6 +147,14 @@ final class Simulation implements AutoCloseable {
         .flatMap(node -> node.backlog(slot).stream())
         .findFirst()
         .or(() -> natsSubscriber.backlog(slot));
+  }
+
+  private void traceNatsStream() {
+    for (var entry : broker.messagesFrom(1).entrySet()) {
+      if (!entry.getValue().subject().equals(FILLER_SUBJECT)) {
+        trace.add("NATS " + entry.getKey() + " " + entry.getValue().id());
+      }
+    }
   }
 
   private void addTrace(String event) {

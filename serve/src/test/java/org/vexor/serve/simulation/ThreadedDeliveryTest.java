@@ -94,8 +94,14 @@ final class ThreadedDeliveryTest {
       cluster = new SimulatedCluster(chain, faults, random.split(), directory.resolve("cluster"));
       disk = new SimulatedDisk(directory.resolve("ledger"), faults, cluster::slot, 1);
       observer = new NodeObserver(cluster, faults, Scenario.SEGMENTED_LEDGER, _ -> {});
-      // `SubscribeEntries` is left out: it has no ping to show where its stream begins.
-      var kinds = EnumSet.range(GrpcSubscriber.Kind.FINALIZED, GrpcSubscriber.Kind.DESHRED);
+      // `SubscribeEntries` has no ping to show where its stream begins. The other two are left out
+      // so that the test also runs against release 0.2.0.
+      var kinds =
+          EnumSet.complementOf(
+              EnumSet.of(
+                  GrpcSubscriber.Kind.ENTRIES,
+                  GrpcSubscriber.Kind.BLOCKS,
+                  GrpcSubscriber.Kind.CHANGING));
       subscribers = new Subscribers(observer, kinds, faults, random);
     }
 
