@@ -36,9 +36,6 @@ final class SignatureSubscriptions {
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
 
-  /// Whether the latest poll missed its deadline.
-  private boolean isPollLate;
-
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
     this.feed = feed;
   }
@@ -97,7 +94,7 @@ final class SignatureSubscriptions {
 
   /// Reports that the requests of a poll have ended, or have passed their common deadline.
   void onRoundEnded(boolean isTimely) {
-    isPollLate = !isTimely;
+    watches.forEach(watch -> watch.isPollLate = !isTimely);
   }
 
   void onPollFailed() {
@@ -127,7 +124,7 @@ final class SignatureSubscriptions {
             watch ->
                 watch.hasGap
                     || watch.searchesLeft > 0
-                    || ((watch.hasMissedPoll || watch.isSkipped || isPollLate)
+                    || ((watch.hasMissedPoll || watch.isSkipped || watch.isPollLate)
                         && !(isResponsive && watch.isForwarded)));
   }
 
@@ -155,6 +152,9 @@ final class SignatureSubscriptions {
 
     /// Whether the latest poll had no room for the subscription.
     private boolean isSkipped;
+
+    /// Whether the latest poll since the subscription began missed its deadline.
+    private boolean isPollLate;
 
     /// Whether a poll was missed while the upstream node lacked the subscription. Only a poll
     /// closes the gap, because that node notifies a new subscription no earlier than its next

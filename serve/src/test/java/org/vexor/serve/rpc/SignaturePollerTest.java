@@ -75,6 +75,15 @@ final class SignaturePollerTest {
   }
 
   @Test
+  void aLatePollDoesNotCountAgainstALaterSubscription() {
+    subscribeAll(false);
+    proxy.duringPoll = () -> proxy.advance(SignaturePoller.MAX_DELAY);
+    proxy.subscribers.pollSignatures();
+    wallet.start("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
   void aStaleResponseDeliversItsStatusesAndCountsAsMissed() {
     subscribeAll(true);
     List<Optional<TransactionStatus>> statuses =

@@ -97,7 +97,18 @@ final class RpcFollowerTest {
       assertEquals(1_100, clock.estimate(nowNs).orElseThrow().slot());
       assertEquals(1, both.troubles().size());
 
-      for (int slot = 1_101; slot <= 1_120; slot++) {
+      // Notifications suspend the polls. The demoted node passes the last polled slot, but lags.
+      for (int slot = 1_101; slot <= 1_400; slot++) {
+        stuck.slot(slot - 50);
+        healthy.slot(slot);
+        nowNs += SlotClock.DEFAULT_SLOT_NS;
+        boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
+        follower.told(nowNs);
+        follower.doWork(() -> nowNs);
+        assertEquals(1, both.troubles().size());
+      }
+
+      for (int slot = 1_401; slot <= 1_430; slot++) {
         stuck.slot(slot);
         healthy.slot(slot);
         nowNs += SlotClock.DEFAULT_SLOT_NS;
