@@ -41,7 +41,8 @@ public final class PostgresIndexer {
 
   private static final String SCHEMA =
       """
-      CREATE TABLE IF NOT EXISTS checkpoints (program text PRIMARY KEY, next_slot bigint NOT NULL);
+      CREATE TABLE IF NOT EXISTS checkpoints (
+        program text PRIMARY KEY, next_slot bigint NOT NULL, blockhash text NOT NULL DEFAULT '');
       CREATE TABLE IF NOT EXISTS transactions (
         program text, slot bigint, index bigint, signature text NOT NULL, protobuf bytea NOT NULL,
         PRIMARY KEY (program, slot, index));
@@ -49,8 +50,9 @@ public final class PostgresIndexer {
         program text, first_slot bigint, last_slot bigint NOT NULL, PRIMARY KEY (program, first_slot))
       """;
 
-  /// A node that sends no block for this long is left, so that a load balancer selects another.
-  private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(30);
+  /// A node that sends no block for this long is left, so that a load balancer selects another. A
+  /// node waits up to 60 s for repair or a lookup table.
+  private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(75);
 
   /// A gap is accepted after this many reports, since another node may have the blocks.
   private static final int GAP_REPORTS = 6;
@@ -59,7 +61,11 @@ public final class PostgresIndexer {
 
   /// Errors that a retry cannot fix.
   private static final Set<Status.Code> FATAL =
-      Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
+      Set.of(
+          Status.Code.DATA_LOSS,
+          Status.Code.INVALID_ARGUMENT,
+          Status.Code.UNAUTHENTICATED,
+          Status.Code.UNIMPLEMENTED);
 
   private final URI node;
   private final String jdbcUrl;
@@ -71,6 +77,19 @@ public final class PostgresIndexer {
 
   /// The slot after the last gap that was accepted.
   private long skipToSlot;
+
+  /// @param blockhash of the block before `nextSlot`; empty before the first block
+  private record Checkpoint(long nextSlot, String blockhash) {
+    /// Whether a block cannot descend from the stored ones, as after a cluster restart.
+    boolean contradicts(SubscribeUpdateBlockMeta block) {
+      if (blockhash.isEmpty() || block.getParentSlot() >= nextSlot) {
+        return false;
+      }
+      String parentHash = block.getParentBlockhash(); // empty if the node does not know it
+      return block.getParentSlot() != nextSlot - 1
+          || (!parentHash.isEmpty() && !parentHash.equals(blockhash));
+    }
+  }
 
   private PostgresIndexer(URI node, String jdbcUrl, String program, long firstSlot) {
     this.node = node;
@@ -92,7 +111,7 @@ public final class PostgresIndexer {
     System.exit(1);
   }
 
-  /// Reconnects to both servers after any failure. Returns only if the node refuses the request.
+  /// Reconnects to both servers after any failure. Returns only if a retry cannot help.
   private void run() throws InterruptedException {
     while (true) {
       ManagedChannel channel = connectToNode();
@@ -100,8 +119,8 @@ public final class PostgresIndexer {
         follow(channel, database);
       } catch (SQLException e) {
         System.err.println("database: " + e.getMessage());
-      } catch (TimeoutException _) {
-        System.err.println(node + ": no block for " + BLOCK_TIMEOUT.toSeconds() + " s");
+      } catch (TimeoutException e) {
+        System.err.println(node + ": " + e.getMessage());
       } catch (StatusException e) {
         System.err.println(
             node + ": " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
@@ -118,7 +137,7 @@ public final class PostgresIndexer {
 
   private void noteGap(Status status) {
     Matcher end = END_OF_GAP.matcher(String.valueOf(status.getDescription()));
-    if (status.getCode() == Status.Code.OUT_OF_RANGE && end.find()) {
+    if (end.find()) {
       slotsAfterGap.add(Long.parseLong(end.group(1)));
       if (slotsAfterGap.size() == GAP_REPORTS) {
         skipToSlot = slotsAfterGap.stream().min(Long::compare).orElseThrow();
@@ -129,23 +148,28 @@ public final class PostgresIndexer {
 
   private void follow(ManagedChannel channel, Connection database)
       throws SQLException, StatusException, TimeoutException, InterruptedException {
-    long nextSlot = readCheckpoint(database);
+    Checkpoint checkpoint = readCheckpoint(database);
     var call = GeyserGrpc.newBlockingV2Stub(channel).subscribe();
     long deadlineNs = System.nanoTime() + BLOCK_TIMEOUT.toNanos();
-    call.write(
-        request(Math.max(nextSlot, skipToSlot)), BLOCK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     List<SubscribeUpdateTransactionInfo> transactions = new ArrayList<>();
-    SubscribeUpdate update;
-    while ((update = call.read(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) != null) {
-      if (update.hasTransaction()) {
-        transactions.add(update.getTransaction().getTransaction());
-      } else if (update.hasBlockMeta()) { // follows the block's last transaction
-        store(database, nextSlot, update.getBlockMeta(), transactions);
-        nextSlot = update.getBlockMeta().getSlot() + 1;
-        transactions.clear();
-        slotsAfterGap.clear();
-        deadlineNs = System.nanoTime() + BLOCK_TIMEOUT.toNanos();
+    try {
+      long fromSlot = Math.max(checkpoint.nextSlot(), skipToSlot);
+      call.write(request(fromSlot), BLOCK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      SubscribeUpdate update;
+      while ((update = call.read(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) != null) {
+        if (update.hasTransaction()) {
+          transactions.add(update.getTransaction().getTransaction());
+        } else if (update.hasBlockMeta()) { // follows the block's last transaction
+          checkpoint = store(database, checkpoint, update.getBlockMeta(), transactions);
+          transactions.clear();
+          slotsAfterGap.clear();
+          deadlineNs = System.nanoTime() + BLOCK_TIMEOUT.toNanos();
+        }
       }
+    } catch (TimeoutException _) {
+      throw new TimeoutException(
+          "no finalized block from slot %d on for %d s; compare with the Finality row of vexor status"
+              .formatted(checkpoint.nextSlot(), BLOCK_TIMEOUT.toSeconds()));
     }
   }
 
@@ -160,7 +184,7 @@ public final class PostgresIndexer {
         .build();
   }
 
-  private long readCheckpoint(Connection database) throws SQLException {
+  private Checkpoint readCheckpoint(Connection database) throws SQLException {
     execute(database, SCHEMA);
     execute(
         database,
@@ -168,23 +192,36 @@ public final class PostgresIndexer {
         program,
         firstSlot);
     try (var query =
-            prepare(database, "SELECT next_slot FROM checkpoints WHERE program = ?", program);
+            prepare(
+                database,
+                "SELECT next_slot, blockhash FROM checkpoints WHERE program = ?",
+                program);
         ResultSet row = query.executeQuery()) {
       row.next();
-      long nextSlot = row.getLong(1);
+      var checkpoint = new Checkpoint(row.getLong(1), row.getString(2));
       database.commit();
-      return nextSlot;
+      return checkpoint;
     }
   }
 
-  private void store(
+  private Checkpoint store(
       Connection database,
-      long nextSlot,
+      Checkpoint previous,
       SubscribeUpdateBlockMeta block,
       List<SubscribeUpdateTransactionInfo> transactions)
-      throws SQLException {
-    String advance = "UPDATE checkpoints SET next_slot = ? WHERE program = ? AND next_slot = ?";
-    if (execute(database, advance, block.getSlot() + 1, program, nextSlot) != 1) {
+      throws SQLException, StatusException {
+    if (previous.contradicts(block)) {
+      throw Status.DATA_LOSS
+          .withDescription(
+              "slot %d is on another chain than the stored blocks; use a new database"
+                  .formatted(block.getSlot()))
+          .asException();
+    }
+    long nextSlot = previous.nextSlot();
+    var next = new Checkpoint(block.getSlot() + 1, block.getBlockhash());
+    String advance =
+        "UPDATE checkpoints SET next_slot = ?, blockhash = ? WHERE program = ? AND next_slot = ?";
+    if (execute(database, advance, next.nextSlot(), next.blockhash(), program, nextSlot) != 1) {
       throw new SQLException("another indexer has moved the checkpoint");
     }
     if (block.getParentSlot() >= nextSlot) { // the parent was not stored
@@ -204,6 +241,7 @@ public final class PostgresIndexer {
       insert.executeBatch();
     }
     database.commit();
+    return next;
   }
 
   private static int execute(Connection database, String sql, Object... parameters)

@@ -81,8 +81,8 @@ final class PostgresIndexerTest {
 
     kill(indexer);
     sendFor(2);
-    startIndexer();
-    startIndexer();
+    ChildProcess second = startIndexer();
+    ChildProcess third = startIndexer();
     sendUntilIndexed();
 
     database.crash();
@@ -105,6 +105,11 @@ final class PostgresIndexerTest {
         database.query("SELECT slot || ' ' || signature FROM transactions").stream()
             .sorted()
             .toList());
+
+    kill(second);
+    kill(third);
+    var _ = database.query("UPDATE checkpoints SET blockhash = 'other' RETURNING program");
+    assertEquals(1, startIndexer().process().waitFor(), "the exit status on another chain");
   }
 
   private <T extends AutoCloseable> T closeLater(T resource) {
