@@ -360,11 +360,41 @@ final class FinalityLogTest {
   }
 
   @Test
-  void refusesANewerFormat() throws IOException {
-    open().append(List.of());
-    byte[] header = Files.readAllBytes(current());
-    header[8] = 2;
-    Files.write(current(), header);
-    assertTrue(assertThrows(IOException.class, this::open).toString().contains("version 2"));
+  void everyKindOfGapIsListedAfterReopening() throws IOException {
+    List<ChainEntry> entries = new ArrayList<>();
+    List<ChainEntry> gaps = new ArrayList<>();
+    for (ChainEntry.Reason reason : ChainEntry.Reason.values()) {
+      int slot = entries.size();
+      gaps.add(new ChainEntry.Gap(slot + 2, slot + 2, reason));
+      entries.addAll(List.of(block(slot), block(slot + 1), gaps.getLast()));
+    }
+    open().append(entries);
+    assertEquals(entries, open().between(0, 99));
+    assertEquals(gaps, open().readGaps());
+  }
+
+  @Test
+  void aMoveTakesOnlyTheLogAndDropsUnwrittenEntries(@TempDir Path target) throws IOException {
+    Path other = Files.createFile(directory.resolve("lock"));
+    FinalityLog log = open();
+    log.append(chain(100, 101));
+    fail(FaultyFileSystem.Operation.WRITE);
+    assertThrows(IOException.class, () -> log.append(chain(102, 102)));
+    disk.inject(FaultyFileSystem.Fault.NONE);
+
+    log.moveTo(disk.wrap(target));
+    log.append(chain(1, 1));
+
+    assertTrue(Files.exists(other));
+    assertEquals(HEADER_BYTES + RECORD_BYTES, Files.size(current()));
+    assertEquals(List.of(), open().corruptionMessages());
+  }
+
+  @Test
+  void aPartialRebuildRecordsTheRestAsAGap() throws IOException {
+    writeFiles(List.of(chain(1, 10), chain(14, 15)));
+    open().rebuild(block -> parentOf(block).filter(_ -> block.slot() > 11));
+    assertEquals(List.of(), open().corruptionMessages());
+    assertEquals(List.of(notStored(11, 11)), open().readGaps());
   }
 }

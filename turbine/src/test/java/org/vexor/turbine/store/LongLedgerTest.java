@@ -107,6 +107,27 @@ final class LongLedgerTest {
   }
 
   @Test
+  void truncationDeletesTheEntryOfItsSlot() throws IOException {
+    log().append(chain(1, 300));
+    for (long slot : List.of(280L, 257L, 2L)) {
+      FinalityLog log = log();
+      log.truncate(slot);
+      assertEquals(chain(1, slot - 1), log.between(0, 300));
+      assertEquals(chain(1, slot - 1), log().between(0, 300));
+    }
+  }
+
+  @Test
+  void refusesALogOfANewerFormat() throws IOException {
+    log().append(List.of());
+    Path file = directory.resolve(FinalityLog.FILE);
+    byte[] header = Files.readAllBytes(file);
+    header[8] = 2;
+    Files.write(file, header);
+    assertTrue(assertThrows(IOException.class, this::log).toString().contains("version 2"));
+  }
+
+  @Test
   void aReaderFollowsARotationAndPurgedFilesAreDeleted() throws IOException {
     FinalityLog writer = log();
     writer.append(chain(1, 20_000));
