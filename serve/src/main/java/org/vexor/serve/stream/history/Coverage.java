@@ -51,10 +51,12 @@ final class Coverage {
     if (nextSlot < 0 || isOfPrematureBlock(event)) {
       return null;
     }
+    // Once the chain runs, a missing parent may still be repaired, and otherwise becomes its gap.
+    boolean hasChain = live.finalizedSlot() >= 0;
     long lastSlot =
         switch (event) {
-          case StreamEvent.Started block when !hasStartedBlock -> block.parent();
-          case StreamEvent.Completed block when !hasCompletedBlock -> block.parent();
+          case StreamEvent.Started block when !hasChain && !hasStartedBlock -> block.parent();
+          case StreamEvent.Completed block when !hasChain && !hasCompletedBlock -> block.parent();
           case StreamEvent.Finalized block -> unlinked.getOrDefault(block.slot(), block.parent());
           case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder -> gap.firstSlot() - 1;
           default -> -1;

@@ -77,6 +77,18 @@ final class StartTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFirstBlockThatArrivesAfterItsChildIsNoGap(boolean usesLedger) throws IOException {
+    try (var rig = open(usesLedger)) {
+      rig.finalizeBlock(rig.receive(4, 3));
+      var consumer = rig.start(5, false);
+      rig.receive(6, 5);
+      rig.finalizeBlock(rig.receive(5, 4));
+      assertEquals("C6 C5 F5", consumer.trace());
+    }
+  }
+
   @Test
   void skippedSlotsAreNoGapAndEarlierSlotsAreWithheld() throws IOException {
     try (var rig = open(false)) {
