@@ -133,7 +133,7 @@ final class Cursor<S> {
     }
     return switch (entry) {
       case ChainEntry.Gap gap -> new Step.Missing(gap, false);
-      case ChainEntry.Block(BlockRef block, long _) -> nextFinalized(block);
+      case ChainEntry.Block block -> nextFinalized(block);
     };
   }
 
@@ -158,7 +158,11 @@ final class Cursor<S> {
     return isFinalizedOnly ? WAIT : nextUnfinalized(Long.MAX_VALUE);
   }
 
-  private Step nextFinalized(BlockRef ref) {
+  /// Returns the step for a finalized block. A gap in its place includes the skipped slots before
+  /// it, so that it continues the chain.
+  private Step nextFinalized(ChainEntry.Block entry) {
+    BlockRef ref = entry.block();
+    long firstSlot = Math.max(nextSlot, entry.firstSlot());
     StreamBlock block = live.complete().get(ref.slot());
     if (block != null && block.hasId(ref.id())) {
       reads.hold(block);
@@ -170,16 +174,17 @@ final class Cursor<S> {
       block = read.join().block();
     }
     return block == null
-        ? notStored(ref.slot(), ref.slot(), false)
-        : deliverOrMissing(block, Optional.of(ref.id()));
+        ? notStored(firstSlot, ref.slot(), false)
+        : deliverOrMissing(block, firstSlot, Optional.of(ref.id()));
   }
 
-  /// Returns the step that delivers the block, or that reports it as missing if it cannot be
-  /// parsed.
-  private static Step deliverOrMissing(StreamBlock block, Optional<Hash> finalizedId) {
+  /// Returns the step that delivers the block, or that reports the slots from `firstSlot` as
+  /// missing if it cannot be parsed.
+  private static Step deliverOrMissing(
+      StreamBlock block, long firstSlot, Optional<Hash> finalizedId) {
     return block.isUnreadable()
         ? new Step.Missing(
-            new ChainEntry.Gap(block.slot(), block.slot(), ChainEntry.Reason.UNREADABLE),
+            new ChainEntry.Gap(firstSlot, block.slot(), ChainEntry.Reason.UNREADABLE),
             finalizedId.isEmpty())
         : new Step.Deliver(block, finalizedId);
   }
@@ -217,7 +222,7 @@ final class Cursor<S> {
         block = read.join().block();
       }
       if (block != null && isParentSettledOrDelivered(block)) {
-        return deliverOrMissing(block, Optional.empty());
+        return deliverOrMissing(block, slot, Optional.empty());
       }
       if (block != null) {
         rewind(block.parent());

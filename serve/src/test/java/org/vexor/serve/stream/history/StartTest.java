@@ -90,6 +90,17 @@ final class StartTest {
   }
 
   @Test
+  void theGapOfADamagedBlockIncludesTheSkippedSlotsBeforeIt() throws IOException {
+    try (var rig = open(true)) {
+      rig.storeChain(4, 4);
+      rig.store(TestBlock.of(7, 6).shreds());
+      rig.record(TestBlock.of(7, 4).chainEntry());
+      assertEquals("C4 F4 G5-7", rig.start(4, true).trace());
+      assertEquals("G6-7", rig.start(6, true).trace());
+    }
+  }
+
+  @Test
   void skippedSlotsAreNoGapAndEarlierSlotsAreWithheld() throws IOException {
     try (var rig = open(false)) {
       var consumer = rig.start(5, false);
