@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +42,8 @@ final class GrpcSubscriber implements SimulatedClient {
     RESUMING(Order.BLOCK, true, true),
     /// `Subscribe` at `PROCESSED`, with a `blocks` filter that selects by account.
     BLOCKS(Order.BLOCK, true, true),
+    /// `Subscribe` at `PROCESSED`, with a `blocks` filter that selects everything.
+    ALL_BLOCKS(Order.BLOCK, false, true),
     /// `Subscribe` whose filter and commitment change during the call.
     CHANGING(Order.BLOCK, true, true),
     /// `Subscribe` at `PROCESSED`, with an account filter.
@@ -160,13 +163,15 @@ final class GrpcSubscriber implements SimulatedClient {
                 order == Order.CHAIN ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
     switch (kind) {
       case TRANSACTIONS_ONLY -> {}
-      case BLOCKS ->
+      case BLOCKS, ALL_BLOCKS ->
           request
               .clearTransactions()
               .putSlots("s", slots)
               .putBlocks(
                   "b",
-                  SubscribeRequestFilterBlocks.newBuilder().addAccountInclude(watched).build());
+                  SubscribeRequestFilterBlocks.newBuilder()
+                      .addAllAccountInclude(isFiltered ? List.of(watched) : List.of())
+                      .build());
       case INDEXER ->
           request.putBlocksMeta("b", SubscribeRequestFilterBlocksMeta.getDefaultInstance());
       case RESUMING ->
@@ -265,7 +270,7 @@ final class GrpcSubscriber implements SimulatedClient {
           update.getTransaction().getSlot(),
           signature(transaction.getSignature()),
           transaction.getIndex());
-    } else if (kind == Kind.BLOCKS && update.hasBlock()) {
+    } else if ((kind == Kind.BLOCKS || kind == Kind.ALL_BLOCKS) && update.hasBlock()) {
       long slot = update.getBlock().getSlot();
       for (var transaction : update.getBlock().getTransactionsList()) {
         add(slot, signature(transaction.getSignature()), transaction.getIndex());

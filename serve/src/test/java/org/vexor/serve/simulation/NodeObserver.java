@@ -64,6 +64,9 @@ final class NodeObserver implements NodeListener, Service {
   /// The slot at which the chain of the node's first run began.
   private long firstSlotEver = Long.MAX_VALUE;
 
+  /// The slot from which the node must keep up. A node without a ledger starts anew in each run.
+  private long startSlot = ScriptedChain.FIRST_SLOT;
+
   private long lastProgressNs;
   private boolean isRunning;
 
@@ -83,6 +86,10 @@ final class NodeObserver implements NodeListener, Service {
   public synchronized void prepare(NodeContext node) {
     isRunning = true;
     firstSlotOfRun = Long.MAX_VALUE;
+    if (!hasLedger()) {
+      startSlot = cluster.slot();
+      lastProgressNs = cluster.nanoTime();
+    }
     node.subscribe().shreds(this::onShred);
   }
 
@@ -195,7 +202,7 @@ final class NodeObserver implements NodeListener, Service {
   /// Whether the finalized chain has stalled or is far behind the cluster.
   synchronized boolean isLagging() {
     return cluster.nanoTime() - lastProgressNs >= 7_000_000_000L
-        || cluster.slot() - Math.max(nextSlot, ScriptedChain.FIRST_SLOT) >= 48;
+        || cluster.slot() - Math.max(nextSlot, startSlot) >= 48;
   }
 
   @Override

@@ -159,7 +159,9 @@ final class ReceivedData {
   void onGap(long firstSlot, long lastSlot) {
     note("gap " + firstSlot + "-" + lastSlot);
     for (long slot : chain.blocks.subMap(firstSlot, lastSlot + 1).keySet()) {
-      check(mayBeMissing.test(slot), () -> "the gap in slot " + slot + " was avoidable");
+      check(
+          slot < firstCheckedSlot || mayBeMissing.test(slot),
+          () -> "the gap in slot " + slot + " was avoidable");
     }
     LongStream.rangeClosed(firstSlot, lastSlot).forEach(gapSlots::add);
   }

@@ -28,6 +28,7 @@ final class ReleasedNatsConsumer {
   static void check(Collection<Broker.Message> stream, ScriptedChain chain) throws IOException {
     Map<Long, String> replacements = new HashMap<>();
     Map<Long, NavigableMap<Integer, List<Signature>>> batchesBySlot = new HashMap<>();
+    Map<Long, Integer> firstValidShreds = new HashMap<>();
     for (Broker.Message message : stream) {
       Map<String, String> headers = message.headers();
       if (message.subject().equals("vexor.entries")) {
@@ -49,12 +50,15 @@ final class ReleasedNatsConsumer {
         case "replaced" -> {
           replacements.put(slot, status.path("block_id").asText());
           batches.clear();
+          firstValidShreds.remove(slot);
         }
-        case "voided" -> batches.headMap(status.path("before_shred").asInt()).clear();
+        case "voided" -> firstValidShreds.put(slot, status.path("before_shred").asInt());
         case "final" ->
             assertEquals(
                 Objects.requireNonNull(chain.blocks.get(slot)).transactions(),
-                batches.values().stream().flatMap(List::stream).toList(),
+                batches.tailMap(firstValidShreds.getOrDefault(slot, 0)).values().stream()
+                    .flatMap(List::stream)
+                    .toList(),
                 () -> "released NATS consumer: wrong transactions in slot " + slot);
         default -> {}
       }

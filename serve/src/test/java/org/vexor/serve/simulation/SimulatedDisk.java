@@ -58,9 +58,12 @@ final class SimulatedDisk {
 
   private void failIfScheduled(FaultyFileSystem.Operation operation, Path file) throws IOException {
     long slot = clusterSlot.getAsLong();
+    // A directory is opened for reading in order to sync it, which is part of a write.
     if (operation == FaultyFileSystem.Operation.WRITE
         ? faults.isActive(Kind.DISK_WRITE_ERRORS, slot)
-        : faults.isActive(Kind.DISK_READ_ERRORS, slot) && random.nextInt(3) == 0) {
+        : faults.isActive(Kind.DISK_READ_ERRORS, slot)
+            && !Files.isDirectory(file)
+            && random.nextInt(3) == 0) {
       throw new FileSystemException(file.toString(), null, ERROR);
     }
   }

@@ -67,9 +67,14 @@ final class SimulatedNode implements AutoCloseable {
     faults = setup.faults();
     observer = new NodeObserver(cluster, faults, ledgerBytes, trace);
     disk = new SimulatedDisk(directory, faults, cluster::slot, random.nextLong());
-    var allKinds = EnumSet.allOf(GrpcSubscriber.Kind.class);
+    var kinds = EnumSet.allOf(GrpcSubscriber.Kind.class);
+    if (faults.isActive(Kind.PREMATURE_BLOCK, 0, Long.MAX_VALUE)) {
+      // That block's lookup table does not exist yet. The call would wait for it until its timeout
+      // of 60 s, which is longer than a run.
+      kinds.remove(GrpcSubscriber.Kind.BLOCKS);
+    }
     subscribers =
-        Optional.of(new Subscribers(observer, allKinds, faults, random.split()))
+        Optional.of(new Subscribers(observer, kinds, faults, random.split()))
             .filter(_ -> number == 0);
     library =
         Optional.of(new LibraryConsumer(observer)).filter(_ -> number == 0 && observer.hasLedger());

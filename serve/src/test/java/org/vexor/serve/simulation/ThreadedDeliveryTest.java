@@ -94,13 +94,14 @@ final class ThreadedDeliveryTest {
       cluster = new SimulatedCluster(chain, faults, random.split(), directory.resolve("cluster"));
       disk = new SimulatedDisk(directory.resolve("ledger"), faults, cluster::slot, 1);
       observer = new NodeObserver(cluster, faults, Scenario.SEGMENTED_LEDGER, _ -> {});
-      // `SubscribeEntries` has no ping to show where its stream begins. The other two are left out
+      // `SubscribeEntries` has no ping to show where its stream begins. The others are left out
       // so that the test also runs against release 0.2.0.
       var kinds =
           EnumSet.complementOf(
               EnumSet.of(
                   GrpcSubscriber.Kind.ENTRIES,
                   GrpcSubscriber.Kind.BLOCKS,
+                  GrpcSubscriber.Kind.ALL_BLOCKS,
                   GrpcSubscriber.Kind.CHANGING));
       subscribers = new Subscribers(observer, kinds, faults, random);
     }
