@@ -105,7 +105,10 @@ final class BlockPublisher {
   }
 
   private void queueIfMissing(StreamEvent.Batch batch, BatchRef ref, Optional<Hash> replacement) {
-    if (!stream.slot(batch.slot()).batches.containsKey(ref.id(replacement))) {
+    StreamContents.Batch known = stream.slot(batch.slot()).batches.get(ref.id(replacement));
+    // An expired batch of the first block is published again after `replaced`. A replacement has no
+    // further ID, so its expired batches are sent again under the same one.
+    if (known == null || (replacement.isPresent() && follower.isRemoved(known.sequence()))) {
       writer.queueBatch(batch, ref, replacement);
     }
   }
