@@ -196,6 +196,9 @@ final class GrpcSubscriber implements SimulatedClient {
   @Override
   public void step(boolean isStalled) {
     hasStalled |= isStalled;
+    if (!kind.needsLedger && node.firstSlotOfRun() != Long.MAX_VALUE) {
+      data.ignoreSlotsBefore(node.firstSlotOfRun());
+    }
     if (call != null) {
       call.poll(isStalled).ifPresent(this::onCallEnded);
     }
@@ -229,9 +232,6 @@ final class GrpcSubscriber implements SimulatedClient {
   }
 
   private void receive(byte[] message) {
-    if (!kind.needsLedger && node.firstSlotOfRun() != Long.MAX_VALUE) {
-      data.ignoreSlotsBefore(node.firstSlotOfRun());
-    }
     try {
       switch (kind) {
         case ENTRIES -> receive(ShredstreamProto.Entry.parseFrom(message));

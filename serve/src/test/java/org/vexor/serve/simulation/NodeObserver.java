@@ -142,34 +142,44 @@ final class NodeObserver implements NodeListener, Service {
     return wasWithheld(slot)
         || !Objects.requireNonNull(chain.blocks.get(slot)).isValid()
         || droppedSlots.contains(slot)
+        || mayBeCorruptBeforeFinality(slot)
         || slot <= purgedSlot
         || slot < (hasLedger() ? firstSlotEver : firstSlotOfRun);
   }
 
   /// Whether the node may be unable to get the finalized block of this slot into the NATS stream.
-  /// Without a ledger, that includes what it had to hold in memory while the server was unreachable
-  /// or slow, what it lost in a crash, what the server lost, and what expired before it was
-  /// finalized.
+  /// Without a ledger, that includes every block that it must publish from memory long after its
+  /// arrival: because the server was unreachable or slow or has lost it, because it has expired, or
+  /// because another block shares its slot.
   synchronized boolean mayNotPublish(long slot, Duration maxAge) {
+    if (hasLedger() || mayLack(slot)) {
+      return mayLack(slot);
+    }
     long expirySlot = slot + maxAge.dividedBy(SimulatedCluster.SLOT_TIME);
     boolean mayHaveExpired =
         expirySlot <= cluster.slot()
             && (nextSlotBefore(expirySlot - 1) <= slot
                 || faults.isActive(Kind.STREAM_THREAD_STALL, slot, expirySlot));
-    return mayLack(slot)
-        || (!hasLedger() && mayHaveExpired)
-        || (!hasLedger()
-            && faults.faults().stream()
-                .filter(fault -> fault.firstSlot() <= cluster.slot())
-                .filter(fault -> slot <= fault.lastSlot() + 1)
-                .anyMatch(
-                    fault ->
-                        switch (fault.kind()) {
-                          case NATS_ROLLBACK, CRASH -> true;
-                          case NATS_OUTAGE, NATS_LATENCY ->
-                              slot >= nextSlotBefore(fault.firstSlot());
-                          default -> false;
-                        }));
+    return mayHaveExpired
+        || chain.losingBlocks.containsKey(slot)
+        || faults.faults().stream().anyMatch(fault -> interruptsPublishing(fault, slot));
+  }
+
+  private boolean interruptsPublishing(FaultSchedule.Fault fault, long slot) {
+    return fault.firstSlot() <= cluster.slot()
+        && slot <= fault.lastSlot() + 1
+        && switch (fault.kind()) {
+          case NATS_ROLLBACK, CRASH -> true;
+          case NATS_OUTAGE, NATS_LATENCY -> slot >= nextSlotBefore(fault.firstSlot());
+          default -> false;
+        };
+  }
+
+  /// Only a finalized block can be repaired, because repair requests it by its ID.
+  private boolean mayBeCorruptBeforeFinality(long slot) {
+    return hasLedger()
+        && faults.isActive(Kind.DISK_CORRUPTION, slot, cluster.slot())
+        && slot >= nextSlotBefore(cluster.slot() - 1);
   }
 
   /// Whether the cluster withheld the block of this slot, or one of the next two blocks, which may

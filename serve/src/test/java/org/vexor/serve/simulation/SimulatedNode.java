@@ -1,6 +1,5 @@
 package org.vexor.serve.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -206,25 +205,24 @@ final class SimulatedNode implements AutoCloseable {
     if (instance == null || observer.nextSlot() < cluster.slot() - 3) {
       return Optional.of("node " + number + " has finalized only up to " + observer.nextSlot());
     }
-    return instance
-        .node()
-        .notReadyReason()
+    VexorNode node = instance.node();
+    return node.notReadyReason()
+        .or(() -> staleBlock(node))
         .or(() -> subscribers.flatMap(clients -> clients.backlog(slot)))
         .or(() -> library.flatMap(consumer -> consumer.backlog(slot)));
   }
 
-  /// Asserts that the node holds no incomplete block that the finalized chain has passed.
-  void checkMemory() {
-    if (instance != null) {
-      assertEquals(
-          List.of(),
-          instance.node().context().receiver().progress().slots().stream()
-              .filter(slot -> slot.state() == SlotProgress.State.FILLING)
-              .filter(slot -> slot.slot() >= observer.firstSlotOfRun())
-              .filter(slot -> slot.slot() < observer.nextSlot())
-              .toList(),
-          "no incomplete slot may remain in memory");
-    }
+  /// Describes an incomplete block that the node still holds, although its chain has passed it.
+  /// Slots before the chain's first block are left to the assembler's age limit.
+  private Optional<String> staleBlock(VexorNode node) {
+    long firstSlot =
+        Objects.requireNonNullElse(
+            cluster.chain.blocks.ceilingKey(observer.firstSlotOfRun()), Long.MAX_VALUE);
+    return node.context().receiver().progress().slots().stream()
+        .filter(slot -> slot.state() == SlotProgress.State.FILLING)
+        .filter(slot -> slot.slot() >= firstSlot && slot.slot() < observer.nextSlot())
+        .findFirst()
+        .map(slot -> "node " + number + " keeps the incomplete slot " + slot.slot());
   }
 
   /// Kills the node, which writes and delivers nothing more.

@@ -104,7 +104,6 @@ final class Simulation implements AutoCloseable {
       }
       runSlot();
     }
-    nodes.forEach(SimulatedNode::checkMemory);
     assertEquals(ScriptedChain.FIRST_SLOT, nodes.getFirst().observer.firstSlotEver());
     if (scenario.natsLimits() != Scenario.NatsLimits.SHORT_RETENTION) {
       NatsSubscriber lateSubscriber = newNatsSubscriber();

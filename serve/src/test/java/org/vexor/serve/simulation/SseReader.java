@@ -103,7 +103,12 @@ final class SseReader implements SimulatedClient {
       // A client that reconnects now will never receive the slots before this ID.
       lastEventId = Long.parseLong(event.group(3));
       data.note("id " + lastEventId);
-      data.checkHoldsBlocksBefore(lastEventId);
+      if (json.path("status").asText().equals("complete")) {
+        // Without verified finality, a block before this ID may still be repaired or replaced.
+        data.check(lastEventId <= node.clusterSlot() + 1, () -> "the ID is ahead of the cluster");
+      } else {
+        data.checkHoldsBlocksBefore(lastEventId);
+      }
     }
   }
 
