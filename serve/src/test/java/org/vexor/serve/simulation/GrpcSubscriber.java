@@ -196,8 +196,9 @@ final class GrpcSubscriber implements SimulatedClient {
   @Override
   public void step(boolean isStalled) {
     hasStalled |= isStalled;
-    if (!kind.needsLedger && node.firstSlotOfRun() != Long.MAX_VALUE) {
-      data.ignoreSlotsBefore(node.firstSlotOfRun());
+    if (!kind.needsLedger) {
+      long firstSlot = node.firstSlotOfRun();
+      data.ignoreSlotsBefore(firstSlot == Long.MAX_VALUE ? node.nextSlot() : firstSlot);
     }
     if (call != null) {
       call.poll(isStalled).ifPresent(this::onCallEnded);

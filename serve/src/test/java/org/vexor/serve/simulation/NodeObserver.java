@@ -183,11 +183,23 @@ final class NodeObserver implements NodeListener, Service {
   }
 
   /// Whether the cluster withheld the block of this slot, or one of the next two blocks, which may
-  /// carry its finality certificate.
+  /// carry its finality certificate. A block in whose place the node may have received another one
+  /// does not count among those two.
   private boolean wasWithheld(long slot) {
-    return chain.blocks.tailMap(slot).keySet().stream()
-        .limit(3)
-        .anyMatch(laterSlot -> faults.isActive(Kind.WITHHELD, laterSlot));
+    int carriers = 0;
+    for (long later : chain.blocks.tailMap(slot).keySet()) {
+      if (faults.isActive(Kind.WITHHELD, later)) {
+        return true;
+      }
+      boolean mayBeHidden =
+          chain.losingBlocks.containsKey(later)
+              && (faults.isActive(Kind.EQUIVOCATION, later)
+                  || faults.isActive(Kind.MIXED_EQUIVOCATION, later));
+      if (later > slot && !mayBeHidden && ++carriers == 2) {
+        break;
+      }
+    }
+    return false;
   }
 
   synchronized long firstSlotEver() {

@@ -27,9 +27,10 @@ import org.vexor.serve.stream.StreamService;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.sse.SseConfig;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Checks the delivery guarantee of [SimulationTest] on a node that runs on its own threads, with
-/// real gRPC and HTTP clients. The cluster produces a block only when the node has finalized the
+/// real gRPC and HTTP clients. The cluster produces a block only when the node has recorded the
 /// previous ones, so a loaded machine makes the test slower but causes no gap.
 final class ThreadedDeliveryTest {
   private static final long START = ScriptedChain.FIRST_SLOT;
@@ -38,7 +39,12 @@ final class ThreadedDeliveryTest {
   void lookupTablesThatArriveDuringABatchLoseNoTransaction(@TempDir Path directory)
       throws Exception {
     try (var rig =
-        new Rig(ScriptedChain.regular(1_500), List.of(), StreamBuffers.DEFAULT, directory)) {
+        new Rig(
+            ScriptedChain.regular(1_500),
+            List.of(),
+            StreamBuffers.DEFAULT,
+            Scenario.SEGMENTED_LEDGER,
+            directory)) {
       // The node pauses for 400 ms between requests for tables. Only after that pause does it fetch
       // a table while it is still delivering the batch that first uses it.
       rig.run(START + 48, Duration.ofMillis(500 / ScriptedChain.SLOTS_PER_TABLE));
@@ -53,12 +59,13 @@ final class ThreadedDeliveryTest {
             new Fault(Kind.DISCONNECTS, START + 10, START + 60),
             new Fault(Kind.DISK_READ_ERRORS, START + 42, START + 70),
             new Fault(Kind.DISK_WRITE_ERRORS, START + 74, START + 75));
-    // The event log is so small that a consumer that is behind must read the ledger.
+    // The event log is so small that a consumer that is behind must read the ledger. The ledger
+    // seals a segment every few blocks, after which the index of that segment is only on disk.
     var buffers = new StreamBuffers(2 << 10, 1 << 20, 128 << 20);
-    try (var rig = new Rig(ScriptedChain.regular(1), faults, buffers, directory)) {
+    try (var rig =
+        new Rig(ScriptedChain.regular(1), faults, buffers, Scenario.PURGING_LEDGER, directory)) {
       rig.disk.fillFinalityLog(20);
       rig.run(START + 40, Duration.ZERO);
-      // After a restart, the indexes and the rotated part of the finalized chain are only on disk.
       rig.run(START + 85, Duration.ZERO);
     }
   }
@@ -73,15 +80,22 @@ final class ThreadedDeliveryTest {
 
     final SimulatedDisk disk;
     private final FaultSchedule faults;
+    private final long ledgerBytes;
     private final StreamConfig streamConfig;
     private final SimulatedCluster cluster;
     private final NodeObserver observer;
     private final Subscribers subscribers;
 
-    Rig(ScriptedChain chain, List<Fault> faultList, StreamBuffers buffers, Path directory)
+    Rig(
+        ScriptedChain chain,
+        List<Fault> faultList,
+        StreamBuffers buffers,
+        long ledgerBytes,
+        Path directory)
         throws IOException {
       var random = new SplittableRandom(1);
       faults = new FaultSchedule(faultList);
+      this.ledgerBytes = ledgerBytes;
       streamConfig =
           new StreamConfig(
               Optional.of(GrpcConfig.of(ANY_PORT)),
@@ -93,7 +107,7 @@ final class ThreadedDeliveryTest {
               buffers);
       cluster = new SimulatedCluster(chain, faults, random.split(), directory.resolve("cluster"));
       disk = new SimulatedDisk(directory.resolve("ledger"), faults, cluster::slot, 1);
-      observer = new NodeObserver(cluster, faults, Scenario.SEGMENTED_LEDGER, _ -> {});
+      observer = new NodeObserver(cluster, faults, ledgerBytes, _ -> {});
       // `SubscribeEntries` has no ping to show where its stream begins. The others are left out
       // so that the test also runs against release 0.2.0.
       var kinds =
@@ -115,7 +129,7 @@ final class ThreadedDeliveryTest {
           cluster
               .join(0, faults)
               .ledger(disk.mount())
-              .ledgerBytes(Scenario.SEGMENTED_LEDGER)
+              .ledgerBytes(ledgerBytes)
               .repair(LIMITS)
               .warmUp(Optional.empty())
               .listener(observer)
@@ -141,16 +155,17 @@ final class ThreadedDeliveryTest {
               transport,
               () ->
                   Optional.of("the node has finalized only up to " + observer.nextSlot())
-                      .filter(_ -> !isFinalized() || System.nanoTime() - slotEndNs < 0));
+                      .filter(_ -> !isRecorded(node) || System.nanoTime() - slotEndNs < 0));
         }
         await(node, transport, () -> subscribers.backlog(endSlot - 1));
         subscribers.disconnect();
       }
     }
 
-    /// Whether the node has finalized all it can: each block carries its parent's certificate.
-    private boolean isFinalized() {
-      return Math.max(START, observer.nextSlot()) >= cluster.slot() - 1;
+    /// Whether the ledger's chain has all it can: each block carries its parent's certificate.
+    private boolean isRecorded(VexorNode node) {
+      var last = node.context().ledger().orElseThrow().content().finality().last();
+      return last.map(ChainEntry::lastSlot).orElse(START - 1) >= cluster.slot() - 2;
     }
 
     /// Runs the validators and the subscribers until `obstacle` is empty.
