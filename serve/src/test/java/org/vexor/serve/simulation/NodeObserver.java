@@ -117,9 +117,9 @@ final class NodeObserver implements NodeListener, Service {
     }
     receivedBytes += length;
     // A ledger keeps room for the next segment, and purges whole segments. Each has an eighth of
-    // its size, plus the last write of up to 1 MiB.
+    // its size, plus the last write of up to 1 MiB. Repaired blocks take space too, unseen here.
     while (!unpurgedSlots.isEmpty()
-        && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes / 2) {
+        && receivedBytes - unpurgedSlots.element().bytesBefore() > ledgerBytes / 3) {
       purgedSlot = Math.max(purgedSlot, unpurgedSlots.remove().slot());
     }
   }
@@ -142,7 +142,7 @@ final class NodeObserver implements NodeListener, Service {
     return wasWithheld(slot)
         || !Objects.requireNonNull(chain.blocks.get(slot)).isValid()
         || droppedSlots.contains(slot)
-        || mayBeCorruptBeforeFinality(slot)
+        || mayBeCorruptWithoutRepair(slot)
         || slot <= purgedSlot
         || slot < (hasLedger() ? firstSlotEver : firstSlotOfRun);
   }
@@ -175,11 +175,13 @@ final class NodeObserver implements NodeListener, Service {
         };
   }
 
-  /// Only a finalized block can be repaired, because repair requests it by its ID.
-  private boolean mayBeCorruptBeforeFinality(long slot) {
+  /// Only a finalized block can be repaired, because repair requests it by its ID. After write
+  /// errors, the ledger records a block that is incomplete at its finalization as a gap.
+  private boolean mayBeCorruptWithoutRepair(long slot) {
     return hasLedger()
         && faults.isActive(Kind.DISK_CORRUPTION, slot, cluster.slot())
-        && slot >= nextSlotBefore(cluster.slot() - 1);
+        && (slot >= nextSlotBefore(cluster.slot() - 1)
+            || faults.isActive(Kind.DISK_WRITE_ERRORS, 0, cluster.slot()));
   }
 
   /// Whether the cluster withheld the block of this slot, or one of the next two blocks, which may
