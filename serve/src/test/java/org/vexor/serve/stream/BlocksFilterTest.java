@@ -1,5 +1,8 @@
 package org.vexor.serve.stream;
 
+import java.io.IOException;
+import io.grpc.Status;
+import org.vexor.serve.stream.access.StreamLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
@@ -169,5 +172,55 @@ final class BlocksFilterTest {
       assertEquals(11, nextBlock(call).getSlot());
       await(() -> rig.metric("queue_memory_bytes") == 0);
     }
+  }
+
+  @Test
+  void anOldBlockThatIsNoLongerInMemoryArrivesAcrossAFinalization() throws Exception {
+    try (var rig = rigWithBuffers(StreamBuffers.DEFAULT.withLogBytes(64 << 10))) {
+      var call = rig.subscribe(blocks(filter()));
+      List<byte[]> old = TestBlock.of(10, 9).shreds();
+      rig.receive(old.subList(0, 64));
+      rig.receiveAndFinalize(TestBlock.large(20, 2, 200));
+      assertEquals(20, nextBlock(call).getSlot());
+      call.until(status(20, SLOT_FINALIZED));
+      rig.receive(old.subList(64, old.size()));
+      SubscribeUpdateBlock block = nextBlock(call);
+      assertEquals(10, block.getSlot());
+      assertEquals(List.of(0L, 1L), indexes(block));
+    }
+  }
+
+  @Test
+  void aBlockThatCannotBeBuiltIsAGap() throws Exception {
+    try (var rig = rigWithBuffers(StreamBuffers.DEFAULT.withLogBytes(64 << 10))) {
+      var withoutBlocks = rig.subscribe(all());
+      List<byte[]> old = TestBlock.of(10, 9).shreds();
+      rig.receive(old.subList(0, 64));
+      rig.receive(TestBlock.large(20, 2, 200).shreds());
+      withoutBlocks.until(status(20, SLOT_PROCESSED));
+      var call = rig.subscribe(blocks(filter()));
+      var withoutSlots = rig.subscribe(blocks(filter()).clearSlots());
+      rig.receive(old.subList(64, old.size()));
+      String error = call.until(each -> each.hasSlot() || each.hasBlockMeta()).getLast().getSlot().getDeadError();
+      assertTrue(error.startsWith("gap in slots 10 to 10"), error);
+      withoutSlots.assertEnds(Status.Code.UNAVAILABLE, error);
+      withoutBlocks.until(status(10, SLOT_PROCESSED));
+      await(() -> rig.metric("queue_memory_bytes") == 0);
+      rig.receive(TestBlock.of(21, 20).shreds());
+      assertEquals(21, nextBlock(call).getSlot());
+    }
+  }
+
+  private StreamRig rigWithBuffers(StreamBuffers buffers) throws IOException {
+    var config =
+        new StreamConfig(
+            Optional.of(GrpcConfig.of(StreamRig.ANY_PORT)),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            StreamLimits.DEFAULT,
+            0,
+            buffers);
+    return new StreamRig(directory, config, true);
   }
 }

@@ -54,7 +54,7 @@ final class BlockUpdates {
       }
       case StreamEvent.Batch batch -> sendBatch(subscribers, batch);
       case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
-      case StreamEvent.Completed block -> sendCompleted(subscribers, block);
+      case StreamEvent.Completed block -> sendCompleted(wholeBlocks.send(subscribers, block, () -> meta(block)), block);
       case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
       case StreamEvent.Dead dead -> {
         retract(subscribers, dead.slot());
@@ -108,18 +108,13 @@ final class BlockUpdates {
     sendCreatedBank(subscribers, slot, event.bankId(), event.parent());
   }
 
+  /// Sends the updates that clients take as the end of a block, so they follow its `block` update.
   private void sendCompleted(List<Subscriber> subscribers, StreamEvent.Completed block) {
     long slot = block.slot();
     long bankId = block.bankId();
     blockhashBySlot.putLast(slot, block.blockhash());
     if (blockhashBySlot.size() > MAX_BLOCKHASHES) {
       blockhashBySlot.pollFirstEntry();
-    }
-    // Clients take a footer or a block meta as the end of the block's updates.
-    List<Subscriber> blockRecipients =
-        subscribers.stream().filter(subscriber -> !subscriber.blockRoutes.isEmpty()).toList();
-    if (!blockRecipients.isEmpty()) {
-      wholeBlocks.send(blockRecipients, block, meta(block));
     }
     if (block.footer().isPresent()) {
       Footer footer = block.footer().get();
@@ -170,10 +165,7 @@ final class BlockUpdates {
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
   private static void sendFinalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
-    for (Subscriber subscriber : subscribers) {
-      subscriber.autoReconnect.onFinalized(block.slot());
-      subscriber.openBlocks.remove(0, block.slot());
-    }
+    subscribers.forEach(subscriber -> subscriber.autoReconnect.onFinalized(block.slot()));
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(
           subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));

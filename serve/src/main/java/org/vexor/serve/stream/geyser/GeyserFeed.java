@@ -44,7 +44,7 @@ final class GeyserFeed extends SubscriberFeed {
             ? TransactionRouter.LoadedAddresses.AWAITED
             : TransactionRouter.LoadedAddresses.OMITTED);
     this.finality = finality;
-    wholeBlocks = new WholeBlocks(history, router, index, withMeta);
+    wholeBlocks = new WholeBlocks(history, feed, router, index, withMeta);
     updates = new BlockUpdates(router, wholeBlocks, heights);
   }
 

@@ -8,8 +8,9 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// The entry batches that one call keeps for its `block` updates. They count towards the memory
-/// budget of the outboxes. Confined to the stream thread.
+/// The entry batches that one call keeps for its `block` updates, until their block is sent,
+/// retracted or reported as a gap. They count towards the memory budget of the outboxes. Confined
+/// to the stream thread.
 final class OpenBlocks {
   private record Kept(StreamEvent.Batch batch, Encoded data) {}
 

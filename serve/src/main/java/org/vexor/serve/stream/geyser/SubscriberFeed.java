@@ -63,6 +63,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     Encoded.Body body =
         slotUpdate(Updates.slot(gap.lastSlot(), SlotStatus.SLOT_DEAD).setDeadError(gap.describe()));
     for (Subscriber subscriber : recipients) {
+      subscriber.openBlocks.remove(gap.firstSlot(), gap.lastSlot());
       subscriber.isPaused = true;
       subscriber.afterTransactions(
           gap.lastSlot(),

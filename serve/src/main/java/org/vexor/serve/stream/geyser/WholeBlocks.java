@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.geyser;
 
+import java.util.function.Supplier;
+import org.vexor.serve.stream.history.Feed;
 import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,7 @@ final class WholeBlocks {
   }
 
   private final History history;
+  private final Feed<Subscriber> feed;
   private final TransactionRouter router;
   private final BlockWriter writer;
   private final List<Job> waitingJobs = new ArrayList<>();
@@ -48,10 +51,12 @@ final class WholeBlocks {
 
   WholeBlocks(
       History history,
+      Feed<Subscriber> feed,
       TransactionRouter router,
       FilterIndex<Subscriber.Route> index,
       boolean withMeta) {
     this.history = history;
+    this.feed = feed;
     this.router = router;
     writer = new BlockWriter(index, history.tables(), router.unresolvedCount, withMeta);
   }
@@ -67,21 +72,36 @@ final class WholeBlocks {
     }
   }
 
-  /// Sends a complete block to calls that have a block filter, or defers it. A call that has missed
-  /// the beginning of the block, because its filter is newer, gets it only if it is in memory.
-  void send(
-      List<Subscriber> subscribers, StreamEvent.Completed block, SubscribeUpdateBlockMeta meta) {
-    long slot = block.slot();
+  /// Sends a complete block to those of `subscribers` that have a block filter, or defers it. If
+  /// their filters are newer than the block's first batch and the block is no longer in memory,
+  /// they get a gap instead.
+  ///
+  /// @return the subscribers that get no gap
+  List<Subscriber> send(
+      List<Subscriber> subscribers,
+      StreamEvent.Completed block,
+      Supplier<SubscribeUpdateBlockMeta> meta) {
+    List<Subscriber> recipients =
+        subscribers.stream().filter(subscriber -> !subscriber.blockRoutes.isEmpty()).toList();
+    if (recipients.isEmpty()) {
+      return subscribers;
+    }
     List<StreamEvent.Batch> batches =
-        subscribers.stream()
-            .map(subscriber -> subscriber.openBlocks.batches(slot))
+        recipients.stream()
+            .map(subscriber -> subscriber.openBlocks.batches(block.slot()))
             .filter(kept -> kept.size() == block.batches())
             .findAny()
-            .orElseGet(() -> batchesInMemory(block));
+            .orElseGet(() -> history.live().batches(block));
     if (batches.size() != block.batches()) {
-      subscribers.forEach(subscriber -> subscriber.openBlocks.remove(slot, slot));
-      return;
+      recipients.forEach(subscriber -> feed.reportLostBlock(subscriber, block.slot()));
+      return subscribers.stream().filter(subscriber -> subscriber.blockRoutes.isEmpty()).toList();
     }
+    sendOrDefer(recipients, meta.get(), batches);
+    return subscribers;
+  }
+
+  private void sendOrDefer(
+      List<Subscriber> subscribers, SubscribeUpdateBlockMeta meta, List<StreamEvent.Batch> batches) {
     Map<Boolean, List<Subscriber>> byTableUse =
         subscribers.stream().collect(Collectors.partitioningBy(router::blocksNeedTables));
     for (List<Subscriber> recipients : byTableUse.values()) {
@@ -90,18 +110,10 @@ final class WholeBlocks {
         waitingJobs.add(job);
         for (Subscriber subscriber : recipients) {
           subscriber.awaitedBlock = job;
-          subscriber.defer(slot, BLOCK_SEQUENCE);
+          subscriber.defer(meta.getSlot(), BLOCK_SEQUENCE);
         }
       }
     }
-  }
-
-  private List<StreamEvent.Batch> batchesInMemory(StreamEvent.Completed block) {
-    return block.id().stream()
-        .flatMap(id -> history.live().events(block.slot(), id).stream())
-        .filter(StreamEvent.Batch.class::isInstance)
-        .map(StreamEvent.Batch.class::cast)
-        .toList();
   }
 
   /// Sends the job's updates, unless a lookup table is pending, and returns whether it did.

@@ -290,8 +290,7 @@ public final class Feed<S> {
     wake();
   }
 
-  /// Retracts the block of an unavailable batch, skips the rest of that block, and queues a gap for
-  /// its slot.
+  /// Retracts the block of an unavailable batch, and reports it as lost.
   private void reportLostBatch(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     advance(position, evicted);
@@ -299,14 +298,15 @@ public final class Feed<S> {
     deliverToRecipients(
         new StreamEvent.Dead(
             slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));
+    reportLostBlock(position.consumer, slot);
+  }
+
+  /// Makes a gap for `slot` the consumer's next event, and skips the rest of the slot's block.
+  public void reportLostBlock(S consumer, long slot) {
+    Position<S> position = Objects.requireNonNull(positions.get(consumer));
+    var reason = replays.isPresent() ? ChainEntry.Reason.NOT_STORED : ChainEntry.Reason.OVERLOADED;
     position.skipSlot(slot);
-    position.backlog.addFirst(
-        history.gap(
-            slot,
-            slot,
-            history.stored().isPresent()
-                ? ChainEntry.Reason.NOT_STORED
-                : ChainEntry.Reason.OVERLOADED));
+    position.backlog.addFirst(history.gap(slot, slot, reason));
     wake();
   }
 

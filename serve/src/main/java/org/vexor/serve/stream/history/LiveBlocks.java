@@ -143,7 +143,7 @@ public final class LiveBlocks implements EntryListener {
     }
   }
 
-  private StreamEvent batchEvent(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
+  private StreamEvent.Batch batchEvent(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
     return new StreamEvent.Batch(
         block.slot(),
         bankId(block.slot()),
@@ -294,6 +294,15 @@ public final class LiveBlocks implements EntryListener {
   /// memory; otherwise an empty list.
   public List<StreamEvent> events(long slot, Hash blockId) {
     return find(slot).filter(block -> block.hasId(blockId)).map(this::events).orElse(List.of());
+  }
+
+  /// Returns the batches of a complete block if it is still in memory; otherwise an empty list. The
+  /// block is identified by its blockhash, since it has no ID under Tower consensus.
+  public List<StreamEvent.Batch> batches(StreamEvent.Completed completed) {
+    StreamBlock block = complete.get(completed.slot());
+    return block == null || !block.blockhash().equals(completed.blockhash())
+        ? List.of()
+        : block.batches().stream().map(batch -> batchEvent(block, batch, true)).toList();
   }
 
   /// The number of unreadable blocks and unknown block markers. Thread-safe.
