@@ -1,5 +1,6 @@
 package org.vexor.serve.stream;
 
+import java.util.Arrays;
 import java.io.IOException;
 import io.grpc.Status;
 import org.vexor.serve.stream.access.StreamLimits;
@@ -141,13 +142,7 @@ final class BlocksFilterTest {
     var table = new AddressTable(key(1), List.of(key(2)));
     var response = new CompletableFuture<List<AddressTable>>();
     var tables = new LookupTableResolver((_, _) -> new ClusterRpc.Tables(11, response.join()));
-    try (var rig =
-        new StreamRig(
-            directory,
-            GrpcConfig.of(StreamRig.ANY_PORT),
-            Optional.empty(),
-            tables,
-            Optional.empty())) {
+    try (var rig = rigWithTables(tables)) {
       var filtered = rig.subscribe(blocks(filter().addAccountInclude(key(2).toString())));
       var unfiltered = rig.subscribe(blocks(filter()));
       var batches = List.of(transfers(5).getFirst(), List.of(TestBlock.transferVia(table)));
@@ -222,5 +217,45 @@ final class BlocksFilterTest {
             0,
             buffers);
     return new StreamRig(directory, config, true);
+  }
+
+  @Test
+  void theTablesOfLaterBlocksAreRequestedWhileACallIsPaused() throws Exception {
+    var requested = new CompletableFuture<Void>();
+    var resume = new CompletableFuture<Void>();
+    var tables =
+        new LookupTableResolver(
+            (keys, _) -> {
+              requested.complete(null);
+              resume.join();
+              return new ClusterRpc.Tables(
+                  20, keys.stream().map(key -> new AddressTable(key, List.of(key(0)))).toList());
+            });
+    try (var rig = rigWithTables(tables)) {
+      var call = rig.subscribe(blocks(filter().addAccountInclude(key(0).toString())));
+      for (int slot = 10; slot <= 13; slot++) {
+        rig.receive(blockWithTables(slot, slot));
+        await(requested::isDone);
+      }
+      await(() -> rig.metric("Lookup tables", "fetches_pending") >= 3);
+      resume.complete(null);
+      for (int slot = 10; slot <= 13; slot++) {
+        assertEquals(List.of(0L), indexes(nextBlock(call)));
+      }
+    }
+  }
+
+  /// The shreds of a block with one transfer to `key(0)` through each of the numbered tables.
+  private static List<byte[]> blockWithTables(long slot, int... tableNumbers) {
+    var transfers =
+        Arrays.stream(tableNumbers)
+            .mapToObj(number -> TestBlock.transferVia(new AddressTable(key(number), List.of(key(0)))))
+            .toList();
+    return TestBlock.of(slot, slot - 1, List.of(), List.of(transfers)).shreds();
+  }
+
+  private StreamRig rigWithTables(LookupTableResolver tables) throws IOException {
+    return new StreamRig(
+        directory, GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), tables, Optional.empty());
   }
 }

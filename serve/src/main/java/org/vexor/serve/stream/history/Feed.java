@@ -152,6 +152,7 @@ public final class Feed<S> {
   /// have room for it.
   void onAppended(StreamEvent event) {
     boolean isOrdered = output.isOrdered();
+    boolean shouldPrefetch = false;
     for (Position<S> position : positions.values()) {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
@@ -164,8 +165,13 @@ public final class Feed<S> {
           recipients.add(position.consumer);
         }
       }
+      shouldPrefetch |= position.sequence != log.end() && output.needsTables(position.consumer);
     }
     deliverToRecipients(event);
+    // Without a prefetch, a consumer that is behind waits for one RPC round trip per block.
+    if (shouldPrefetch && event instanceof StreamEvent.Batch batch && batch.isArrival()) {
+      boolean _ = history.requestTables(batch.slot(), batch.bytes());
+    }
     replays.ifPresent(activeReplays -> activeReplays.onAppended(event));
   }
 

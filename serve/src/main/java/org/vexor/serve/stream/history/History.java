@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.history;
 
+import org.vexor.solana.entry.EntryBatchReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +105,20 @@ public final class History {
   /// The cache of address lookup tables.
   public LookupTableResolver tables() {
     return tables;
+  }
+
+  /// Requests the unknown lookup tables of a serialized entry batch, and returns true if there is
+  /// none to wait for. Thread-safe.
+  boolean requestTables(long slot, byte[] batch) {
+    boolean areTablesReady = true;
+    var reader = new EntryBatchReader();
+    var _ = reader.wrap(batch, 0, batch.length);
+    while (reader.nextEntry()) {
+      while (reader.nextTransaction()) {
+        areTablesReady &= !tables.isPending(reader.transaction(), slot);
+      }
+    }
+    return areTablesReady;
   }
 
   /// The gaps that arose in streaming, for example from overload. Gaps in the finalized chain

@@ -13,8 +13,8 @@ public interface Output<S> {
   /// [Feed#wake] when the consumer has room again.
   boolean hasRoom(S consumer);
 
-  /// Whether a replayed block must wait until its address lookup tables are known before it is
-  /// delivered to this consumer.
+  /// Whether the consumer depends on address lookup tables. If so, they are prefetched while it is
+  /// behind, and a replayed block waits for them.
   default boolean needsTables(S consumer) {
     return false;
   }

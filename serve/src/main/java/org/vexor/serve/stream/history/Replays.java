@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.serve.stream.table.LookupTableResolver;
-import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Replays stored blocks to the consumers of one [Feed]. Each replaying consumer has a [Cursor],
@@ -133,14 +132,8 @@ final class Replays<S> {
   /// true if there is no table to wait for. Thread-safe.
   private boolean requestTables(StreamBlock block) {
     boolean areTablesReady = true;
-    var reader = new EntryBatchReader();
     for (StreamBlock.Batch batch : block.batches()) {
-      var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
-      while (reader.nextEntry()) {
-        while (reader.nextTransaction()) {
-          areTablesReady &= !history.tables().isPending(reader.transaction(), block.slot());
-        }
-      }
+      areTablesReady &= history.requestTables(block.slot(), batch.bytes());
     }
     return areTablesReady;
   }
@@ -251,17 +244,11 @@ final class Replays<S> {
   }
 
   private void onCompleted(StreamBlock block) {
-    boolean needsTables = false;
     for (Cursor<S> cursor : cursors.values()) {
-      needsTables |= output.needsTables(cursor.position.consumer);
       if (!cursor.isFinalizedOnly && prepareToDeliver(cursor, block)) {
         cursor.rewind(block.slot());
         wake();
       }
-    }
-    if (needsTables) {
-      // Request the tables now, so that they are cached when the block is finalized.
-      boolean _ = requestTables(block);
     }
   }
 }
