@@ -1,5 +1,10 @@
 package org.vexor.serve.stream;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import org.vexor.proto.GeyserGrpc;
 import java.util.Arrays;
 import java.io.IOException;
 import io.grpc.Status;
@@ -257,5 +262,35 @@ final class BlocksFilterTest {
   private StreamRig rigWithTables(LookupTableResolver tables) throws IOException {
     return new StreamRig(
         directory, GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), tables, Optional.empty());
+  }
+
+  /// The second block takes 1.5 MB as batches and 2.2 MB as an update. The budget of 3 MiB holds
+  /// that update, but not together with the batches or with the stalled call's 1.2 MB.
+  @Test
+  void aStalledCallEndsBeforeAReaderWithALongerQueue() throws Exception {
+    try (var rig = rigWithBuffers(new StreamBuffers(16 << 20, 256 << 10, 3 << 20))) {
+      var channel =
+          NettyChannelBuilder.forAddress(rig.address())
+              .usePlaintext()
+              .flowControlWindow(65_535)
+              .build();
+      try {
+        var stalled = channel.newCall(GeyserGrpc.getSubscribeMethod(), CallOptions.DEFAULT);
+        stalled.start(new ClientCall.Listener<>() {}, new Metadata());
+        stalled.sendMessage(blocks(filter()).build());
+        await(() -> rig.metric("subscribers") == 1);
+        rig.receive(TestBlock.large(10, 20, 200).shreds());
+        await(() -> rig.metric("queue_memory_bytes") > 1 << 20);
+        for (int second = 0; second < 3; second++) {
+          rig.streams.execute(rig.streams.outputs::everySecond);
+        }
+        var reader = rig.subscribe(blocks(filter()));
+        rig.receive(TestBlock.large(11, 35, 200).shreds());
+        assertEquals(7_000, nextBlock(reader).getTransactionsCount());
+        assertEquals(1, rig.metric("disconnects_memory"));
+      } finally {
+        channel.shutdownNow();
+      }
+    }
   }
 }

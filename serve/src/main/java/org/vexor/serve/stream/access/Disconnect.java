@@ -8,7 +8,7 @@ public enum Disconnect {
   LAGGED,
   /// The client read nothing for two minutes.
   STALLED,
-  /// The subscriber had the longest queue when the memory budget of all queues was exceeded.
+  /// The subscriber was the slowest when the memory budget of all queues was exceeded.
   MEMORY,
   /// Blocks were missing, and the subscription either could not report a gap or had to be free of
   /// gaps.

@@ -76,6 +76,8 @@ final class BlockWriter {
     if (transactions == null) {
       return false;
     }
+    // Release the batches first, so that the block does not count twice towards the memory budget.
+    recipients.forEach(each -> each.openBlocks.remove(meta.getSlot(), meta.getSlot()));
     // Each update is queued before the next is built, so that the memory budget limits them.
     Map<Selection, List<Subscriber.Route>> routesBySelection = new LinkedHashMap<>();
     selections.forEach(

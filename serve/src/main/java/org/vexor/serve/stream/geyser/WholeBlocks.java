@@ -119,12 +119,7 @@ final class WholeBlocks {
   /// Sends the job's updates, unless a lookup table is pending, and returns whether it did.
   private boolean trySend(Job job) {
     boolean shouldResolve = job.recipients.stream().anyMatch(router::blocksNeedTables);
-    if (!writer.send(job.meta, job.batches, job.recipients, shouldResolve)) {
-      return false;
-    }
-    long slot = job.meta.getSlot();
-    job.recipients.forEach(subscriber -> subscriber.openBlocks.remove(slot, slot));
-    return true;
+    return writer.send(job.meta, job.batches, job.recipients, shouldResolve);
   }
 
   /// Sends the blocks whose lookup tables have arrived, and ends the calls that have waited too

@@ -272,6 +272,12 @@ public final class Outbox {
     }
   }
 
+  /// The number of full seconds for which the client has read none of the queued messages. The
+  /// first timer tick does not count, since it can directly follow a write.
+  int fullStalledSeconds() {
+    return Math.max(0, stalledSeconds.get() - 1);
+  }
+
   /// The number of bytes in the queue. Thread-safe.
   long queuedBytes() {
     return queuedBytes.get();

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /// Limits the memory of all [Outbox] queues together. While they use more than half of the limit, a
 /// queue has room only when it is nearly empty. While they exceed the limit, [StreamingCalls] ends
-/// the call with the longest queue. Thread-safe.
+/// the slowest calls. Thread-safe.
 final class QueueBudget {
   /// The heap memory that a queued message takes in addition to its contents.
   private static final int OVERHEAD_BYTES = 32;

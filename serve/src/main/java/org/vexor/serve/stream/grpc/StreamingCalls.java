@@ -122,18 +122,19 @@ public final class StreamingCalls implements AutoCloseable {
     return listener;
   }
 
-  /// Ends the calls with the longest queues until the remaining queues fit in the memory budget.
+  /// Ends calls until the remaining queues fit in the memory budget: the longest-stalled first, and
+  /// among equals the one that uses the most memory.
   private void enforceBudget() {
     while (shared.budget().isExceeded()) {
-      Optional<Outbox> longest =
+      Optional<Outbox> slowest =
           calls.stream()
               .map(call -> call.outbox)
               .filter(outbox -> outbox.usedBytes() > 0)
-              .max(Comparator.comparingLong(Outbox::usedBytes));
-      if (longest.isEmpty()) {
+              .max(Comparator.comparingInt(Outbox::fullStalledSeconds).thenComparingLong(Outbox::usedBytes));
+      if (slowest.isEmpty()) {
         return;
       }
-      longest.get().abortSlowClient(Disconnect.MEMORY, "the longest queue when memory ran short");
+      slowest.get().abortSlowClient(Disconnect.MEMORY, "the queues exceeded their memory limit");
     }
   }
 
