@@ -293,4 +293,31 @@ final class BlocksFilterTest {
       }
     }
   }
+
+  @Test
+  void anUnresolvedTransactionCountsOnce() throws Exception {
+    var resume = new CompletableFuture<Void>();
+    var lateTable = new AddressTable(key(2), List.of(key(0)));
+    var tables =
+        new LookupTableResolver(
+            (keys, _) -> {
+              if (!keys.contains(lateTable.key())) {
+                return new ClusterRpc.Tables(20, List.of());
+              }
+              resume.join();
+              return new ClusterRpc.Tables(20, List.of(lateTable));
+            });
+    try (var rig = rigWithTables(tables)) {
+      var call = rig.subscribe(blocks(filter().addAccountInclude(key(0).toString())));
+      var unfiltered = rig.subscribe(blocks(filter()));
+      rig.receive(blockWithTables(10, 1));
+      assertEquals(List.of(), indexes(nextBlock(call)));
+      assertEquals(1, rig.metric("unresolved_transactions"));
+      rig.receive(blockWithTables(11, 1, 2));
+      unfiltered.until(status(11, SLOT_PROCESSED));
+      resume.complete(null);
+      assertEquals(List.of(1L), indexes(nextBlock(call)));
+      assertEquals(2, rig.metric("unresolved_transactions"));
+    }
+  }
 }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.proto.SubscribeUpdate;
@@ -33,7 +32,7 @@ final class BlockWriter {
 
   private final FilterIndex<Subscriber.Route> index;
   private final LookupTableResolver tables;
-  private final AtomicLong unresolvedCount;
+  private final UnresolvedTransactions unresolved;
   private final boolean withMeta;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final TransactionAccounts accounts = new TransactionAccounts();
@@ -42,9 +41,9 @@ final class BlockWriter {
   BlockWriter(
       FilterIndex<Subscriber.Route> index,
       LookupTableResolver tables,
-      AtomicLong unresolvedCount,
+      UnresolvedTransactions unresolved,
       boolean withMeta) {
-    this.unresolvedCount = unresolvedCount;
+    this.unresolved = unresolved;
     this.index = index;
     this.tables = tables;
     this.withMeta = withMeta;
@@ -128,7 +127,7 @@ final class BlockWriter {
             Resolution resolution = tables.resolve(view, slot, accounts);
             isPending |= resolution == Resolution.PENDING;
             if (resolution == Resolution.ABSENT) {
-              unresolvedCount.incrementAndGet();
+              unresolved.add(BatchPosition.of(batch), transactions.size());
             }
             index.candidates(view, accounts, testRoute);
           }

@@ -81,6 +81,6 @@ public final class GeyserService {
         subscribeFeed.router.deferredCount.get() + deshredFeed.router.deferredCount.get());
     metrics.put(
         "unresolved_transactions",
-        subscribeFeed.router.unresolvedCount.get() + deshredFeed.router.unresolvedCount.get());
+        subscribeFeed.router.unresolved.count() + deshredFeed.router.unresolved.count());
   }
 }

@@ -66,9 +66,7 @@ final class TransactionRouter {
   /// The number of transactions that have been deferred since start-up.
   final AtomicLong deferredCount = new AtomicLong();
 
-  /// The number of transactions that were matched against filters although some of their loaded
-  /// addresses remained unknown.
-  final AtomicLong unresolvedCount = new AtomicLong();
+  final UnresolvedTransactions unresolved = new UnresolvedTransactions();
 
   private final FilterIndex<Subscriber.Route> index;
   private final LookupTableResolver tables;
@@ -129,8 +127,7 @@ final class TransactionRouter {
 
   /// Sends or defers each transaction of a batch.
   void route(List<Subscriber> recipients, StreamEvent.Batch batch) {
-    var position =
-        new BatchPosition(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
+    var position = BatchPosition.of(batch);
     selectRecipients(recipients);
     boolean shouldResolve =
         loadedAddresses == LoadedAddresses.IF_KNOWN
@@ -139,7 +136,7 @@ final class TransactionRouter {
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        Resolution resolution = select(reader.transaction(), position.slot(), shouldResolve);
+        Resolution resolution = select(reader.transaction(), position, transactionIndex, shouldResolve);
         matchFilters();
         if (resolution == Resolution.PENDING) {
           defer(recipients, position, transactionIndex);
@@ -161,16 +158,16 @@ final class TransactionRouter {
   /// Makes `transaction` the current one.
   ///
   /// @param shouldResolve whether to resolve the addresses that it loads from lookup tables
-  private Resolution select(TransactionView transaction, long slot, boolean shouldResolve) {
+  private Resolution select(TransactionView transaction, BatchPosition position, int transactionIndex, boolean shouldResolve) {
     view = transaction;
     sequence++;
     if (!shouldResolve) {
       accounts.reset(view);
       return Resolution.RESOLVED;
     }
-    Resolution resolution = tables.resolve(view, slot, accounts);
+    Resolution resolution = tables.resolve(view, position.slot(), accounts);
     if (resolution == Resolution.ABSENT) {
-      unresolvedCount.incrementAndGet();
+      unresolved.add(position, transactionIndex);
     }
     return resolution;
   }
@@ -283,7 +280,7 @@ final class TransactionRouter {
       return true;
     }
     var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
-    if (select(deferredView, pending.position().slot(), true) == Resolution.PENDING) {
+    if (select(deferredView, pending.position(), pending.index(), true) == Resolution.PENDING) {
       boolean isExpired = ticks >= pending.deadlineTick();
       if (isExpired) {
         pending

@@ -58,7 +58,7 @@ final class WholeBlocks {
     this.history = history;
     this.feed = feed;
     this.router = router;
-    writer = new BlockWriter(index, history.tables(), router.unresolvedCount, withMeta);
+    writer = new BlockWriter(index, history.tables(), router.unresolved, withMeta);
   }
 
   /// Keeps a batch for those of `subscribers` that have a block filter.
