@@ -131,7 +131,7 @@ final class Outputs implements ComponentSource {
                         inputs.ledger().map(StoreContent::finality),
                         inputs.contacts(),
                         threads.refill(),
-                        grpcConfig.meta()));
+                        grpcConfig));
     sse = config.sse().map(_ -> new SseFeed(history, access, threads.stream(), threads.sse()));
     nats =
         config

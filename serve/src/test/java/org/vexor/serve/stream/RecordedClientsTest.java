@@ -1,5 +1,10 @@
 package org.vexor.serve.stream;
 
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.util.Optional;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,13 +74,51 @@ final class RecordedClientsTest {
       StreamRig.Call<SubscribeUpdate> call = entry.getValue();
       if (name.matches(".*processed.*slots")) {
         assertTrue(call.until(status(17, SLOT_DEAD)).getLast().getFiltersList().contains("s"));
-      } else if (name.matches(".*(reconnect|meta).*")) {
+      } else if (name.matches("typescript.*finalized.*meta.*|.*reconnect.*")
+          && !name.equals(TYPESCRIPT + ",meta")) {
         call.assertEnds(Status.Code.FAILED_PRECONDITION, gap.describe());
       } else {
         call.assertEnds(
             name.contains("finalized") ? Status.Code.OUT_OF_RANGE : Status.Code.UNAVAILABLE,
             gap.describe());
       }
+    }
+  }
+
+  @Test
+  void aGapKeepsItsCodeOnlyIfTheTypeScriptClientWouldResumeBeforeIt() throws Exception {
+    var pastTheGap = replayOne(TYPESCRIPT + ",meta");
+    for (long slot = 10; slot <= 14; slot++) {
+      rig.receive(TestBlock.of(slot, slot - 1).shreds());
+    }
+    pastTheGap.until(each -> each.getBlockMeta().getSlot() == 14);
+    rig.finalized(new ChainEntry.Gap(11, 11, ChainEntry.Reason.UNAVAILABLE));
+    pastTheGap.assertEnds(Status.Code.FAILED_PRECONDITION, "gap in slots 11 to 11");
+  }
+
+  @Test
+  void aResumedCallIsRecognizedWithAnyVersionOfTonic() throws Exception {
+    finalizeBlocks(10, 11);
+    rig.finalized(new ChainEntry.Gap(12, 13, ChainEntry.Reason.UNAVAILABLE));
+    var request = new RecordedRequest("", "tonic/0.15.0", all().setFromSlot(10).build());
+    var headers = new Metadata();
+    send(request, headers).assertEnds(Status.Code.OUT_OF_RANGE, "from_slot 14");
+    headers.put(Metadata.Key.of("x-min-context-slot", Metadata.ASCII_STRING_MARSHALLER), "10");
+    send(request, headers).assertEnds(Status.Code.FAILED_PRECONDITION, "from_slot 14");
+  }
+
+  @Test
+  void legacyStatusCodesAreNeverReplaced() throws Exception {
+    rig.close();
+    var grpc = new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, false, true, true);
+    rig =
+        new StreamRig(
+            directory, grpc, Optional.empty(), new LookupTableResolver(), Optional.empty());
+    finalizeBlocks(10, 10);
+    var calls = replay(".*finalized.*");
+    rig.finalized(new ChainEntry.Gap(11, 12, ChainEntry.Reason.UNAVAILABLE));
+    for (var call : calls.values()) {
+      call.assertEnds(Status.Code.OUT_OF_RANGE, "from_slot 13");
     }
   }
 
@@ -113,11 +156,17 @@ final class RecordedClientsTest {
       rig.receive(TestBlock.of(slot, slot - 1).shreds());
     }
     withoutFinality.until(status(25, SLOT_PROCESSED));
+    var afterOneBlock = replayOne(TYPESCRIPT);
+    rig.receive(TestBlock.of(26, 25).shreds());
+    afterOneBlock.until(SubscribeUpdate::hasBlockMeta);
     var withoutPosition = replayOne(TYPESCRIPT);
+    var plainRust = replayOne("rust,processed,transactions,meta");
     rig.close();
     rig = new StreamRig(directory);
     rust.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     typescript.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
+    afterOneBlock.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
+    plainRust.assertEnds(Status.Code.UNAVAILABLE, "shutting down");
     pastAHole.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
     withoutFinality.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
     withoutPosition.assertEnds(Status.Code.FAILED_PRECONDITION, "shutting down");
@@ -172,14 +221,14 @@ final class RecordedClientsTest {
     long subscribersBefore = rig.metric("subscribers");
     for (RecordedRequest recorded : RecordedRequest.readAll()) {
       if (recorded.name().matches(regex)) {
-        calls.put(recorded.name(), send(recorded));
+        calls.put(recorded.name(), send(recorded, new Metadata()));
       }
     }
     await(() -> rig.metric("subscribers") == subscribersBefore + calls.size());
     return calls;
   }
 
-  private StreamRig.Call<SubscribeUpdate> send(RecordedRequest recorded) {
+  private StreamRig.Call<SubscribeUpdate> send(RecordedRequest recorded, Metadata headers) {
     var call =
         new StreamRig.Call<SubscribeUpdate>(new LinkedBlockingQueue<>(), new CompletableFuture<>());
     ManagedChannel channel =
@@ -191,6 +240,7 @@ final class RecordedClientsTest {
                     .userAgent(userAgent)
                     .build());
     GeyserGrpc.newStub(channel)
+.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
         .subscribe(
             new StreamObserver<>() {
               @Override

@@ -137,7 +137,7 @@ final class TransportTest {
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true, false),
             Optional.empty(),
             new LookupTableResolver(),
             Optional.empty())) {

@@ -69,6 +69,12 @@ final class StreamOptions implements Validated {
   private boolean noGrpcCompression;
 
   @Option(
+      names = "--grpc-legacy-status-codes",
+      description =
+          "Never replace a retryable gRPC status code with FAILED_PRECONDITION. Yellowstone clients with automatic reconnection can then skip blocks without notice")
+  private boolean grpcLegacyStatusCodes;
+
+  @Option(
       names = "--grpc-max-request",
       paramLabel = "MIB",
       defaultValue = "" + GrpcConfig.DEFAULT_MAX_REQUEST_MIB,
@@ -242,7 +248,7 @@ final class StreamOptions implements Validated {
                                 tls,
                                 requestBytes,
                                 grpcPlaceholderMeta,
-                                !noGrpcCompression)),
+                                !noGrpcCompression, grpcLegacyStatusCodes)),
                 parseListenAddress("--sse", sseAddress)
                     .map(listenAddress -> new SseConfig(listenAddress, sseOrigins)),
                 natsUrls == null ? Optional.empty() : Optional.of(natsConfig(natsUrls)),

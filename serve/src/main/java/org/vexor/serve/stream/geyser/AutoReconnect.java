@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.geyser;
 
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import io.grpc.Status;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -14,8 +16,9 @@ import org.vexor.serve.stream.access.Disconnect;
 /// `slots` filters of their own, and hide the updates that name only those. The TypeScript client 7
 /// (like the Rust client 13, which it wraps) also does the following:
 ///
-/// - It adds no filter if the application has a `blocks_meta` filter. Its request then equals that
-///   of any other client built on tonic.
+/// - It adds no filter if the application has a `blocks_meta` filter. Its first call then differs
+///   from that of a client without reconnection at most in the tonic version of its user agent. A
+///   call that resumes has the header `x-min-context-slot`.
 /// - It retries most errors without a limit, from two slots before the last block meta. After
 ///   `OUT_OF_RANGE`, or before the first block meta, it silently continues with live blocks.
 /// - It drops a transaction, entry or slot status whose slot and index or status it has seen since
@@ -25,8 +28,8 @@ final class AutoReconnect {
   private enum Mode {
     OFF,
 
-    /// A client built on tonic, with only the application's filters. It may be the TypeScript
-    /// client with reconnection.
+    /// The request has only the application's filters, but the headers are those of a client that
+    /// adds none for its reconnection.
     UNKNOWN,
 
     /// The TypeScript client has added its filter.
@@ -41,8 +44,15 @@ final class AutoReconnect {
 
   private static final String TYPESCRIPT_FILTER = "__autoreconnect";
 
+  /// The user agents of the TypeScript releases with reconnection, up to 7.0.1. Their binaries fix
+  /// the version of tonic, whereas a Rust program has the one that its build selected.
+  private static final Pattern TYPESCRIPT_USER_AGENT = Pattern.compile("tonic/0\\.14\\.[3-6]\\b");
+
+  /// How many slots before its last block meta the TypeScript client resumes.
+  private static final int REWOUND_SLOTS = 2;
+
   /// The maximum number of blocks that a library receives again when it resumes.
-  private static final int REPEATED_BLOCKS = 3;
+  private static final int REPEATED_BLOCKS = REWOUND_SLOTS + 1;
 
   private static final int MAX_DEAD_SLOTS = 256;
 
@@ -53,9 +63,18 @@ final class AutoReconnect {
   private final NavigableSet<Long> deadSlots = new TreeSet<>();
 
   private volatile Mode mode = Mode.OFF;
+  private volatile boolean hasTypeScriptUserAgent;
+
+  /// Whether a library has opened this call to resume an earlier one.
+  private volatile boolean isResumed;
+
   private BlockMetaOrder blockMetaOrder = new BlockMetaOrder();
   private long blockMetaCount;
+  private long lastBlockMetaSlot;
   private boolean hasFinalizedSlot;
+
+  /// Whether the library's position is past a gap, or on a chain that no longer exists.
+  private boolean isPositionInvalid;
 
   /// Whether a filter was added by a client library rather than by its application.
   static boolean isInternal(String filterName) {
@@ -69,16 +88,24 @@ final class AutoReconnect {
     return request.getBlocksMetaMap().keySet().equals(Set.of(TYPESCRIPT_FILTER));
   }
 
+  /// Reads the call's request headers from `header`, which returns an empty string for an absent
+  /// one. Thread-safe.
+  void onHeaders(UnaryOperator<String> header) {
+    String userAgent = header.apply("user-agent");
+    hasTypeScriptUserAgent = TYPESCRIPT_USER_AGENT.matcher(userAgent).lookingAt();
+    isResumed = userAgent.contains("tonic/") && !header.apply("x-min-context-slot").isEmpty();
+  }
+
   /// Determines from the call's latest request whether its client may reconnect automatically.
   /// Thread-safe.
-  void onRequest(SubscribeRequest request, String userAgent) {
+  void onRequest(SubscribeRequest request) {
     Set<String> names = request.getBlocksMetaMap().keySet();
     if (needsUnnamedBlockMeta(request)) {
       mode = Mode.TYPESCRIPT;
     } else if (names.stream().anyMatch(AutoReconnect::isInternal)) {
       mode = Mode.OTHER;
     } else {
-      mode = !names.isEmpty() && userAgent.contains("tonic/") ? Mode.UNKNOWN : Mode.OFF;
+      mode = !names.isEmpty() && (hasTypeScriptUserAgent || isResumed) ? Mode.UNKNOWN : Mode.OFF;
     }
   }
 
@@ -90,12 +117,17 @@ final class AutoReconnect {
   /// Sends a block meta update by running `send`. If the application did not ask for it, it waits
   /// for that of the block's parent.
   void sendBlockMeta(long slot, long parent, Runnable send) {
-    blockMetaCount++;
+    Runnable sendAndCount =
+        () -> {
+          blockMetaCount++;
+          lastBlockMetaSlot = slot;
+          send.run();
+        };
     if (mode == Mode.TYPESCRIPT) {
-      blockMetaOrder.add(slot, parent, send);
+      blockMetaOrder.add(slot, parent, sendAndCount);
       return;
     }
-    send.run();
+    sendAndCount.run();
     if (mode == Mode.UNKNOWN) {
       blockMetaOrder.add(slot, parent, () -> {});
     }
@@ -125,26 +157,43 @@ final class AutoReconnect {
     return deadSlots.remove(slot);
   }
 
+  /// Records that the call is about to end at a gap that begins at `firstSlot`.
+  void onFatalGap(long firstSlot) {
+    isPositionInvalid |= lastBlockMetaSlot - REWOUND_SLOTS > firstSlot;
+  }
+
+  /// Records that the cluster has restarted at a lower slot.
+  void onChainReset() {
+    isPositionInvalid = true;
+  }
+
   /// Returns the status that ends the call in place of `status`. It is `FAILED_PRECONDITION`, which
-  /// no library retries, if a retry could skip data or be repeated for ever: at a gap, before the
-  /// call has advanced the library's position, and while that position is past a missing block.
+  /// no library retries, if an automatic retry could skip data or be repeated for ever.
   Status finalStatus(Disconnect reason, Status status) {
-    return reason == Disconnect.GAP || !canResume() ? withoutRetry(status) : status;
-  }
-
-  private boolean canResume() {
-    return blockMetaCount > REPEATED_BLOCKS
-        && switch (mode) {
-          case OFF, TYPESCRIPT -> true;
-          case UNKNOWN -> !blockMetaOrder.isWaiting();
-          case OTHER -> hasFinalizedSlot;
-        };
-  }
-
-  /// Returns `status`, with a code that the library passes to its application.
-  Status withoutRetry(Status status) {
-    return mode != Mode.OFF && RETRIED_CODES.contains(status.getCode())
+    Status.Code code = status.getCode();
+    return mode != Mode.OFF && RETRIED_CODES.contains(code) && !isRetrySafe(reason, code)
         ? Status.FAILED_PRECONDITION.withDescription(status.getDescription())
         : status;
+  }
+
+  private boolean isRetrySafe(Disconnect reason, Status.Code code) {
+    if (code == Status.Code.OUT_OF_RANGE
+        || isPositionInvalid
+        || (mode == Mode.UNKNOWN && blockMetaOrder.isWaiting())) {
+      return false;
+    }
+    // A client that may have no reconnection keeps its code at a gap. If it has, it resumes before
+    // the gap, and its next call is recognized.
+    if (reason == Disconnect.GAP && (mode != Mode.UNKNOWN || isResumed)) {
+      return false;
+    }
+    if (isResumed && reason == Disconnect.SHUTDOWN) {
+      return true;
+    }
+    // A resumed call must have advanced, or the same failure could recur unnoticed. A slow client
+    // loses its queued updates, which may include the first block metas.
+    boolean needsProgress = isResumed || code == Status.Code.RESOURCE_EXHAUSTED;
+    return blockMetaCount > (needsProgress ? REPEATED_BLOCKS : 0)
+        && (mode != Mode.OTHER || hasFinalizedSlot);
   }
 }

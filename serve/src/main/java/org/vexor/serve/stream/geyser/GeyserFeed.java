@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
+import org.vexor.serve.stream.grpc.GrpcConfig;
 import io.grpc.Status;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -29,12 +30,10 @@ final class GeyserFeed extends SubscriberFeed {
   private final WholeBlocks wholeBlocks;
   private final BlockUpdates updates;
   private final FinalitySource finality;
+  private final boolean usesLegacyStatusCodes;
 
-  /// Creates the feed.
-  ///
-  /// @param withMeta whether transactions carry a placeholder `meta` field, which holds the
-  ///   addresses that they load from lookup tables
-  GeyserFeed(History history, FinalitySource finality, BlockHeights heights, boolean withMeta) {
+  GeyserFeed(History history, FinalitySource finality, BlockHeights heights, GrpcConfig config) {
+    boolean withMeta = config.meta();
     var writer = new TransactionWriter();
     super(
         history,
@@ -44,6 +43,7 @@ final class GeyserFeed extends SubscriberFeed {
             ? TransactionRouter.LoadedAddresses.AWAITED
             : TransactionRouter.LoadedAddresses.OMITTED);
     this.finality = finality;
+    usesLegacyStatusCodes = config.legacyStatusCodes();
     wholeBlocks = new WholeBlocks(history, feed, router, index, withMeta);
     updates = new BlockUpdates(router, wholeBlocks, heights);
   }
@@ -63,7 +63,7 @@ final class GeyserFeed extends SubscriberFeed {
   /// chain, and wait for that slot without notice.
   @Override
   public void onChainReset(Subscriber subscriber) {
-    subscriber.outbox.mapFinalStatus((_, status) -> subscriber.autoReconnect.withoutRetry(status));
+    subscriber.autoReconnect.onChainReset();
     super.onChainReset(subscriber);
   }
 
@@ -104,10 +104,12 @@ final class GeyserFeed extends SubscriberFeed {
   }
 
   private final class Call extends Subscriber implements Subscription<SubscribeRequest> {
-    private final String userAgent = CallSetup.userAgent();
-
     Call(Outbox outbox, AccessControl.Permit permit) {
       super(outbox, permit, index);
+      autoReconnect.onHeaders(CallSetup::header);
+      if (!usesLegacyStatusCodes) {
+        outbox.mapFinalStatus(autoReconnect::finalStatus);
+      }
     }
 
     @Override
@@ -116,7 +118,7 @@ final class GeyserFeed extends SubscriberFeed {
       if (request.hasPing() && newFilters.filterCount() == 0) {
         return () -> pongIfPinged(request);
       }
-      autoReconnect.onRequest(request, userAgent);
+      autoReconnect.onRequest(request);
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
       boolean hasLedger = history.stored().isPresent();
       Filters.failIfUnsupported(

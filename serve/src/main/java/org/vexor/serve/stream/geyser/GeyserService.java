@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
+import org.vexor.serve.stream.grpc.GrpcConfig;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,6 @@ public final class GeyserService {
 
   /// Creates the service.
   ///
-  /// @param withMeta whether the transactions that `Subscribe` sends carry a placeholder `meta`
-  ///   field
   /// @param chain the ledger's finalized chain; empty without a ledger
   /// @param contacts supplies the gossip table; empty if the node does not join gossip
   /// @param background runs tasks that may block
@@ -36,7 +35,7 @@ public final class GeyserService {
       Optional<FinalityLog> chain,
       Optional<Supplier<List<KnownContact>>> contacts,
       Executor background,
-      boolean withMeta) {
+      GrpcConfig config) {
     // Feeds receive each event in the order of their creation. The most latency-sensitive one comes
     // first, and a block's height is counted before the block is sent.
     deshredFeed = new DeshredFeed(history);
@@ -44,7 +43,7 @@ public final class GeyserService {
     if (rpc.isPresent()) {
       history.feed(heights).start(heights);
     }
-    subscribeFeed = new GeyserFeed(history, finality, heights, withMeta);
+    subscribeFeed = new GeyserFeed(history, finality, heights, config);
     gossipFeed = new GossipFeed(contacts);
     unaryCalls = new UnaryCalls(history, finality.isConfigured(), rpc);
   }

@@ -117,7 +117,6 @@ class Subscriber {
     this.permit = permit;
     this.index = index;
     openBlocks = new OpenBlocks(outbox);
-    outbox.mapFinalStatus(autoReconnect::finalStatus);
   }
 
   /// Adds the filters of a new request to the index. The filters of the previous request stay in

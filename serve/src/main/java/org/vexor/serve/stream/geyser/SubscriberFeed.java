@@ -102,6 +102,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
           Status.OUT_OF_RANGE.withDescription(
               gap.describe() + "; continue with from_slot " + (gap.lastSlot() + 1)));
     } else if (subscriber.isGapless || feed.isAffected(subscriber, gap)) {
+      subscriber.autoReconnect.onFatalGap(gap.firstSlot());
       subscriber.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
     }
   }

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.grpc;
 
+import java.util.Objects;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -26,16 +27,15 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
   /// The context key of a task that resets the call's HTTP/2 stream.
   static final Context.Key<Runnable> RESET_STREAM = Context.keyWithDefault("reset", () -> {});
 
-  private static final Context.Key<String> CLIENT_AGENT = Context.keyWithDefault("agent", "");
+  private static final Context.Key<Metadata> HEADERS = Context.keyWithDefault("headers", new Metadata());
 
-  private static final Metadata.Key<String> USER_AGENT = headerKey("user-agent");
   private static final Metadata.Key<String> TOKEN = headerKey("x-token");
   private static final Metadata.Key<String> ENCODING = headerKey("grpc-encoding");
   private static final Metadata.Key<String> ACCEPT_ENCODING = headerKey("grpc-accept-encoding");
 
-  /// The `user-agent` header of the call that the current thread handles; empty if it has none.
-  public static String userAgent() {
-    return CLIENT_AGENT.get();
+  /// A request header of the call that the current thread handles; empty if the call lacks it.
+  public static String header(String name) {
+    return Objects.requireNonNullElse(HEADERS.get().get(headerKey(name)), "");
   }
 
   static Metadata.Key<String> headerKey(String name) {
@@ -55,7 +55,7 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
     return Contexts.interceptCall(
         Context.current()
             .withValues(CLIENT, client.get(), RESPONSE_ENCODING, encoding)
-            .withValue(CLIENT_AGENT, headers.get(USER_AGENT)),
+            .withValue(HEADERS, headers),
         call,
         headers,
         next);

@@ -12,12 +12,15 @@ import java.util.Optional;
 ///   which is a placeholder because the node does not execute transactions
 /// @param compression whether responses are compressed for clients that accept zstd or send their
 ///   requests with gzip
+/// @param legacyStatusCodes whether `Subscribe` keeps a retryable status code even if a client's
+///   automatic reconnection may then skip data
 public record GrpcConfig(
     InetSocketAddress address,
     Optional<Tls> tls,
     int maxRequestBytes,
     boolean meta,
-    boolean compression) {
+    boolean compression,
+    boolean legacyStatusCodes) {
   public static final int DEFAULT_MAX_REQUEST_MIB = 4;
 
   /// The PEM files with the server's certificate chain and private key.
@@ -26,6 +29,6 @@ public record GrpcConfig(
   /// Returns the default settings for `address`: plaintext, no `meta` field, and compression
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
-    return new GrpcConfig(address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true);
+    return new GrpcConfig(address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true, false);
   }
 }
