@@ -1,14 +1,5 @@
 package org.vexor.serve.stream;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import org.vexor.proto.GeyserGrpc;
-import java.util.Arrays;
-import java.io.IOException;
-import io.grpc.Status;
-import org.vexor.serve.stream.access.StreamLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
@@ -19,7 +10,14 @@ import static org.vexor.serve.stream.StreamRig.status;
 import static org.vexor.serve.stream.TestBlock.key;
 import static org.vexor.serve.stream.TestBlock.transfers;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,12 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterBlocks;
 import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlock;
 import org.vexor.proto.SubscribeUpdateTransactionInfo;
+import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -201,7 +201,11 @@ final class BlocksFilterTest {
       var call = rig.subscribe(blocks(filter()));
       var withoutSlots = rig.subscribe(blocks(filter()).clearSlots());
       rig.receive(old.subList(64, old.size()));
-      String error = call.until(each -> each.hasSlot() || each.hasBlockMeta()).getLast().getSlot().getDeadError();
+      String error =
+          call.until(each -> each.hasSlot() || each.hasBlockMeta())
+              .getLast()
+              .getSlot()
+              .getDeadError();
       assertTrue(error.startsWith("gap in slots 10 to 10"), error);
       withoutSlots.assertEnds(Status.Code.UNAVAILABLE, error);
       withoutBlocks.until(status(10, SLOT_PROCESSED));
@@ -254,7 +258,8 @@ final class BlocksFilterTest {
   private static List<byte[]> blockWithTables(long slot, int... tableNumbers) {
     var transfers =
         Arrays.stream(tableNumbers)
-            .mapToObj(number -> TestBlock.transferVia(new AddressTable(key(number), List.of(key(0)))))
+            .mapToObj(
+                number -> TestBlock.transferVia(new AddressTable(key(number), List.of(key(0)))))
             .toList();
     return TestBlock.of(slot, slot - 1, List.of(), List.of(transfers)).shreds();
   }

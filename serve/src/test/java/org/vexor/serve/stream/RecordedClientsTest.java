@@ -1,10 +1,5 @@
 package org.vexor.serve.stream;
 
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import java.util.Optional;
-import org.vexor.serve.stream.grpc.GrpcConfig;
-import org.vexor.serve.stream.table.LookupTableResolver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,8 +12,10 @@ import static org.vexor.serve.stream.StreamRig.status;
 import static org.vexor.serve.stream.StreamRig.trace;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +37,8 @@ import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
 import org.vexor.proto.SubscribeRequestFilterEntry;
 import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeUpdate;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Replays the recorded requests of the published Yellowstone clients, and checks that nothing is
@@ -240,7 +240,7 @@ final class RecordedClientsTest {
                     .userAgent(userAgent)
                     .build());
     GeyserGrpc.newStub(channel)
-.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
         .subscribe(
             new StreamObserver<>() {
               @Override

@@ -248,7 +248,8 @@ final class StreamOptions implements Validated {
                                 tls,
                                 requestBytes,
                                 grpcPlaceholderMeta,
-                                !noGrpcCompression, grpcLegacyStatusCodes)),
+                                !noGrpcCompression,
+                                grpcLegacyStatusCodes)),
                 parseListenAddress("--sse", sseAddress)
                     .map(listenAddress -> new SseConfig(listenAddress, sseOrigins)),
                 natsUrls == null ? Optional.empty() : Optional.of(natsConfig(natsUrls)),

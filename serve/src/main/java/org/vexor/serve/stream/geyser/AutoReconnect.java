@@ -1,11 +1,11 @@
 package org.vexor.serve.stream.geyser;
 
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import io.grpc.Status;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.serve.stream.access.Disconnect;
 

@@ -54,7 +54,8 @@ final class BlockUpdates {
       }
       case StreamEvent.Batch batch -> sendBatch(subscribers, batch);
       case StreamEvent.ParentUpdated update -> sendParentUpdated(subscribers, update);
-      case StreamEvent.Completed block -> sendCompleted(wholeBlocks.send(subscribers, block, () -> meta(block)), block);
+      case StreamEvent.Completed block ->
+          sendCompleted(wholeBlocks.send(subscribers, block, () -> meta(block)), block);
       case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
       case StreamEvent.Dead dead -> {
         retract(subscribers, dead.slot());

@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.geyser;
 
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import io.grpc.Status;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.grpc.CallSetup;
 import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.History;

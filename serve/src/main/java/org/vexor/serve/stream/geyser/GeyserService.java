@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.geyser;
 
-import org.vexor.serve.stream.grpc.GrpcConfig;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.proto.GeyserGrpc;
+import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.History;
 import org.vexor.solana.rpc.ClusterRpc;

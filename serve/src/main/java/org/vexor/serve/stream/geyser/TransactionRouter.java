@@ -136,7 +136,8 @@ final class TransactionRouter {
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        Resolution resolution = select(reader.transaction(), position, transactionIndex, shouldResolve);
+        Resolution resolution =
+            select(reader.transaction(), position, transactionIndex, shouldResolve);
         matchFilters();
         if (resolution == Resolution.PENDING) {
           defer(recipients, position, transactionIndex);
@@ -158,7 +159,11 @@ final class TransactionRouter {
   /// Makes `transaction` the current one.
   ///
   /// @param shouldResolve whether to resolve the addresses that it loads from lookup tables
-  private Resolution select(TransactionView transaction, BatchPosition position, int transactionIndex, boolean shouldResolve) {
+  private Resolution select(
+      TransactionView transaction,
+      BatchPosition position,
+      int transactionIndex,
+      boolean shouldResolve) {
     view = transaction;
     sequence++;
     if (!shouldResolve) {

@@ -1,15 +1,15 @@
 package org.vexor.serve.stream.geyser;
 
-import java.util.function.Supplier;
-import org.vexor.serve.stream.history.Feed;
 import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
@@ -101,7 +101,9 @@ final class WholeBlocks {
   }
 
   private void sendOrDefer(
-      List<Subscriber> subscribers, SubscribeUpdateBlockMeta meta, List<StreamEvent.Batch> batches) {
+      List<Subscriber> subscribers,
+      SubscribeUpdateBlockMeta meta,
+      List<StreamEvent.Batch> batches) {
     Map<Boolean, List<Subscriber>> byTableUse =
         subscribers.stream().collect(Collectors.partitioningBy(router::blocksNeedTables));
     for (List<Subscriber> recipients : byTableUse.values()) {

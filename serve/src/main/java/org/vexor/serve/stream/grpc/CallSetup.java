@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.grpc;
 
-import java.util.Objects;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -9,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.vexor.serve.stream.access.AccessControl;
@@ -27,7 +27,8 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
   /// The context key of a task that resets the call's HTTP/2 stream.
   static final Context.Key<Runnable> RESET_STREAM = Context.keyWithDefault("reset", () -> {});
 
-  private static final Context.Key<Metadata> HEADERS = Context.keyWithDefault("headers", new Metadata());
+  private static final Context.Key<Metadata> HEADERS =
+      Context.keyWithDefault("headers", new Metadata());
 
   private static final Metadata.Key<String> TOKEN = headerKey("x-token");
   private static final Metadata.Key<String> ENCODING = headerKey("grpc-encoding");

@@ -29,6 +29,7 @@ public record GrpcConfig(
   /// Returns the default settings for `address`: plaintext, no `meta` field, and compression
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
-    return new GrpcConfig(address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true, false);
+    return new GrpcConfig(
+        address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true, false);
   }
 }

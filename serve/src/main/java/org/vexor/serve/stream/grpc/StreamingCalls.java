@@ -130,7 +130,9 @@ public final class StreamingCalls implements AutoCloseable {
           calls.stream()
               .map(call -> call.outbox)
               .filter(outbox -> outbox.usedBytes() > 0)
-              .max(Comparator.comparingInt(Outbox::fullStalledSeconds).thenComparingLong(Outbox::usedBytes));
+              .max(
+                  Comparator.comparingInt(Outbox::fullStalledSeconds)
+                      .thenComparingLong(Outbox::usedBytes));
       if (slowest.isEmpty()) {
         return;
       }

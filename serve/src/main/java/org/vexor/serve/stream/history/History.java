@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import org.vexor.solana.entry.EntryBatchReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.table.LookupTableResolver;
+import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 

@@ -143,7 +143,8 @@ public final class LiveBlocks implements EntryListener {
     }
   }
 
-  private StreamEvent.Batch batchEvent(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
+  private StreamEvent.Batch batchEvent(
+      StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
     return new StreamEvent.Batch(
         block.slot(),
         bankId(block.slot()),
