@@ -113,7 +113,8 @@ public final class NodeConfig {
     return serveRepair && ledger.isPresent() && joins();
   }
 
-  boolean repairs() {
+  /// Whether the node requests missing shreds from peers.
+  public boolean repairs() {
     return repair.repairs() && joins();
   }
 

@@ -26,6 +26,7 @@ public final class RunOnlyOptions {
             OptionSpec.builder(option.names())
                 .arity(option.arity())
                 .type(option.arity().max() == 0 ? boolean.class : String[].class)
+                .negatable(option.negatable())
                 .hidden(true)
                 .description(IGNORED_MARKER)
                 .build());

@@ -11,28 +11,22 @@ import picocli.CommandLine.Option;
 /// its slot as a gap in the finalized chain.
 final class RepairOptions {
 
-  /// True by default. The option is negatable: `--no-repair` sets it to false, and `--repair` to
-  /// true.
+  // Picocli sets a negatable option to true for its declared name, even if that starts with "no".
   @Option(
       names = "--no-repair",
       negatable = true,
-      defaultValue = "true",
-      fallbackValue = "true",
       description =
           "Do not request missing shreds from peers; the slots of incomplete blocks are"
-              + " then reported as gaps in the finalized chain")
-  private boolean repairEnabled;
+              + " then reported as gaps in the finalized chain. --repair restores the default")
+  private boolean isRepairDisabled;
 
-  /// True by default. The option is negatable: `--no-serve-repair` sets it to false, and
-  /// `--serve-repair` to true.
   @Option(
       names = "--no-serve-repair",
       negatable = true,
-      defaultValue = "true",
-      fallbackValue = "true",
       description =
-          "Do not answer other nodes' repair requests; by default a node with --ledger answers them, at up to 12 MB/s")
-  private boolean serveRepairEnabled;
+          "Do not answer other nodes' repair requests; by default, or with --serve-repair, a node"
+              + " with --ledger answers them, at up to 12 MB/s")
+  private boolean isServeRepairDisabled;
 
   @Option(
       names = "--serve-repair-port",
@@ -62,8 +56,9 @@ final class RepairOptions {
   private int timeoutSeconds;
 
   void configure(NodeConfig.Builder node) {
-    node.repair(new ChainLimits(repairEnabled, backfillSlots, Duration.ofSeconds(timeoutSeconds)))
-        .serveRepair(serveRepairEnabled);
+    node.repair(
+            new ChainLimits(!isRepairDisabled, backfillSlots, Duration.ofSeconds(timeoutSeconds)))
+        .serveRepair(!isServeRepairDisabled);
     if (repairServerPort != null) {
       node.serveRepairPort(repairServerPort);
     }
