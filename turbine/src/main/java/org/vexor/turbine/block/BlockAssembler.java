@@ -48,9 +48,8 @@ public final class BlockAssembler {
   private static final int ABANDONED = FINISHED + 1;
   private long nextExpiryNs;
 
-  /// Parents of finished blocks for which no shred has arrived. Slots below the lowest one seen are
-  /// excluded.
-  private final NavigableSet<Long> unseenParents = new TreeSet<>();
+  /// Parents of finished blocks that have not been closed, and are above `lowestSlot`.
+  private final NavigableSet<Long> missingParents = new TreeSet<>();
 
   private long lowestSlot = Long.MAX_VALUE;
   private long head = Long.MAX_VALUE;
@@ -217,14 +216,18 @@ public final class BlockAssembler {
     return expired.size();
   }
 
-  private void trackUnseenParent(long parent) {
-    if (parent > lowestSlot && !hasSeen(parent)) {
-      unseenParents.add(parent);
-      if (unseenParents.size() > options.maxSlots()) {
-        unseenParents.remove(
-            unseenParents.last() > head ? unseenParents.last() : unseenParents.first());
-      }
+  private void trackMissingParent(long parent) {
+    if (parent > lowestSlot && closed.fateOf(parent) == ShredFate.KEPT) {
+      missingParents.add(parent);
     }
+    if (missingParents.size() > options.maxSlots() + slots.size()) {
+      var _ = missingParents.last() > head ? missingParents.pollLast() : missingParents.pollFirst();
+    }
+  }
+
+  /// Returns whether the slot is the parent of a finished block, and has not been closed.
+  public boolean isMissingParent(long slot) {
+    return missingParents.contains(slot);
   }
 
   /// Returns whether the slot is open or was closed recently.
@@ -278,8 +281,7 @@ public final class BlockAssembler {
 
   /// Returns the parents of finished blocks for which no shred has arrived, in ascending order.
   public List<Long> unseenParents() {
-    unseenParents.removeIf(this::hasSeen);
-    return List.copyOf(unseenParents);
+    return missingParents.stream().filter(parent -> !hasSeen(parent)).toList();
   }
 
   /// Like [#missing(long, MissingSink)], but reports only the overdue data shreds of one open slot.
@@ -322,7 +324,7 @@ public final class BlockAssembler {
       return;
     }
     finished.add(slot);
-    block.parentSlot().ifPresent(this::trackUnseenParent);
+    block.parentSlot().ifPresent(this::trackMissingParent);
     closed.close(
         slot.slot(), true, block.content().lastEntryHash(), block.blockId().orElse(Hash.ZERO));
     increment(FINISHED);
@@ -346,6 +348,7 @@ public final class BlockAssembler {
     BlockSummary summary = summarizer.summarize(slot, closed);
     progress.close(slot, summary, nowNs);
     slots.remove(slot.slot());
+    missingParents.remove(slot.slot());
     return summary;
   }
 

@@ -12,8 +12,14 @@ import org.vexor.solana.certificate.BlockRef;
 /// @param blocks finalized blocks to fetch completely, by their IDs
 /// @param recentSlot a slot that a healthy peer is likely to have, for requests whose only purpose
 ///   is to trigger the ping handshake
+/// @param requiredSlots the requested slots that lie in a hole of the finalized chain, or hold the
+///   parent of a complete block. Any other slot may have no complete block on any peer
 public record RepairPlan(
-    List<Need> urgent, List<Need> backlog, List<BlockRef> blocks, long recentSlot) {
+    List<Need> urgent,
+    List<Need> backlog,
+    List<BlockRef> blocks,
+    long recentSlot,
+    List<Long> requiredSlots) {
   static final RepairPlan EMPTY = new RepairPlan(List.of(), List.of(), List.of(), 0);
 
   /// The missing shreds among up to 32 consecutive data shreds of a slot.
@@ -30,6 +36,12 @@ public record RepairPlan(
     urgent = List.copyOf(urgent);
     backlog = List.copyOf(backlog);
     blocks = List.copyOf(blocks);
+    requiredSlots = List.copyOf(requiredSlots);
+  }
+
+  /// Creates a plan without required slots.
+  public RepairPlan(List<Need> urgent, List<Need> backlog, List<BlockRef> blocks, long recentSlot) {
+    this(urgent, backlog, blocks, recentSlot, List.of());
   }
 
   boolean isEmpty() {

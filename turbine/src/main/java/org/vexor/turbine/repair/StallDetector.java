@@ -3,11 +3,8 @@ package org.vexor.turbine.repair;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.vexor.solana.certificate.BlockRef;
 
-/// Detects that old slots are missing and that nothing arrives for any of them. Responses for live
+/// Detects that nothing arrives for any of the old [RepairPlan#requiredSlots]. Responses for live
 /// slots do not count, since they would hide a stalled backfill. Only [#reason] is thread-safe.
 final class StallDetector {
   /// A slot is old if it is more than this far behind [RepairPlan#recentSlot].
@@ -30,10 +27,8 @@ final class StallDetector {
   void update(RepairPlan plan, boolean isPaused, long nowNs) {
     firstLiveSlot = plan.recentSlot() - LIVE_SLOTS;
     LongSummaryStatistics missing =
-        LongStream.concat(
-                Stream.concat(plan.urgent().stream(), plan.backlog().stream())
-                    .mapToLong(RepairPlan.Need::slot),
-                plan.blocks().stream().mapToLong(BlockRef::slot))
+        plan.requiredSlots().stream()
+            .mapToLong(Long::longValue)
             .filter(slot -> slot < firstLiveSlot)
             .summaryStatistics();
     if (hasProgress || missing.getCount() == 0) {

@@ -45,6 +45,11 @@ public record ChainProgress(
     return gaps.stream().anyMatch(gap -> gap.firstSlot() <= slot && slot <= gap.lastSlot());
   }
 
+  /// Returns whether the slot lies in one of the [#holes].
+  boolean isInHole(long slot) {
+    return firstSlot <= slot && slot <= finalizedSlot && !isSettled(slot);
+  }
+
   /// Returns whether the slot is within the followed chain and outside all holes, so that no more
   /// shreds of it are needed.
   boolean isSettled(long slot) {

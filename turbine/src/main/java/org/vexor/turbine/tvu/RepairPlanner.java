@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.MissingSink;
@@ -82,21 +84,16 @@ final class RepairPlanner {
     }
   }
 
+  /// Plans the requests for all open slots, so the caller must close the settled ones first.
+  ///
   /// @param isUnanswered whether the requests for a slot currently get no response
-  RepairPlan plan(LongPredicate isUnanswered, long nowNs) {
-    ChainProgress chain = window.chain();
+  RepairPlan plan(ChainProgress chain, LongPredicate isUnanswered, long nowNs) {
     long head = window.head();
     var live = new NeedCollector();
     var backlog = new NeedCollector();
     int open = 0;
     for (long slot : assembler.openSlots()) {
-      if (chain.isSettled(slot)) {
-        if (chain.isInGap(slot)) {
-          assembler.markLost(slot);
-        } else {
-          assembler.skip(slot);
-        }
-      } else if (slot < head - LIVE_SLOTS) {
+      if (slot < head - LIVE_SLOTS) {
         open += isUnanswered.test(slot) ? 0 : 1;
         assembler.missing(slot, nowNs, backlog);
       } else if (slot <= head || window.isStalled()) {
@@ -111,11 +108,22 @@ final class RepairPlanner {
     int limit =
         nowNs - backlogChangedNs >= NO_PROGRESS_TIMEOUT_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS_LIMIT;
     discover(chain, open < limit ? MAX_PROBES : 0, live, nowNs);
+    List<BlockRef> blocks = blocksToFetchById(chain, nowNs);
+    List<Long> requiredSlots =
+        LongStream.concat(
+                Stream.concat(live.list.stream(), backlog.list.stream())
+                    .mapToLong(RepairPlan.Need::slot),
+                blocks.stream().mapToLong(BlockRef::slot))
+            .distinct()
+            .filter(slot -> chain.isInHole(slot) || assembler.isMissingParent(slot))
+            .boxed()
+            .toList();
     return new RepairPlan(
         live.list,
         backlog.list,
-        blocksToFetchById(chain, nowNs),
-        Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()));
+        blocks,
+        Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()),
+        requiredSlots);
   }
 
   /// Probes the runs of slots without shreds that lie in a hole of the finalized chain, or that end

@@ -101,8 +101,8 @@ final class VerifyStage {
     return isNew;
   }
 
-  /// Does the periodic work: drains additional sources and repair, expires old slots, and plans
-  /// repair.
+  /// Does the periodic work: drains additional sources and repair, closes expired and settled
+  /// slots, and plans repair.
   int poll() {
     int work = 0;
     for (currentSourceIndex = 0; currentSourceIndex < sources.size(); currentSourceIndex++) {
@@ -114,14 +114,27 @@ final class VerifyStage {
     if (now - nextPlanNs >= 0) {
       nextPlanNs = now + PLAN_INTERVAL_NS;
       window.tick(now);
+      ChainProgress chain = window.chain();
+      closeSettledSlots(chain);
       assembler.focus(
-          window.chain().nextSlot(),
+          chain.nextSlot(),
           window.head() < 0 ? Long.MAX_VALUE : window.head() + SlotWindow.MAX_STEP);
       if (repair.isPresent()) {
-        repair.get().publish(planner.plan(repair.get()::isUnanswered, now));
+        repair.get().publish(planner.plan(chain, repair.get()::isUnanswered, now));
       }
     }
     return work;
+  }
+
+  /// Abandons the open slots that the chain has passed, as lost or as skipped.
+  private void closeSettledSlots(ChainProgress chain) {
+    for (long slot : assembler.openSlots()) {
+      if (chain.isInGap(slot)) {
+        assembler.markLost(slot);
+      } else if (chain.isSettled(slot)) {
+        assembler.skip(slot);
+      }
+    }
   }
 
   private void onAdditionalSourceShred(

@@ -16,6 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -30,12 +31,15 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.EntryBatches;
+import org.vexor.solana.entry.EntryChain;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.tvu.ChainProgress;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -153,6 +157,53 @@ final class RepairClientTest {
     for (RepairNode server : servers) {
       server.close();
     }
+  }
+
+  /// There is no finalized chain, and no peer serves slot 105, of which `received` shreds arrive.
+  @ParameterizedTest
+  @CsvSource({"20, false", "20, true", "0, true"})
+  void anIncompleteSlotIsAStallOnlyIfItHasACompleteChild(int received, boolean hasChild) {
+    Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST_SLOT, 30);
+    blocks.computeIfPresent(105L, (_, shreds) -> shreds.subList(0, received));
+    if (!hasChild) {
+      byte[] batch = EntryBatches.serialize(List.of(new EntryChain(Hash.ZERO).tick(1)));
+      for (long slot = 106; slot < 130; slot++) {
+        List<byte[]> shreds = new ArrayList<>();
+        var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, 7);
+        shredder.startSlot(slot, slot == 106 ? 104 : slot - 1, new byte[32]);
+        shredder.shred(
+            batch,
+            0,
+            batch.length,
+            1,
+            true,
+            (bytes, offset, length) ->
+                shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
+        blocks.put(slot, shreds);
+      }
+    }
+    RepairClient client = client(List.of());
+    TvuReceiver receiver = receiver();
+    try (PacketEngine engine = network.engine(EngineOptions.DEFAULT)) {
+      PacketPort turbine =
+          engine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+      for (byte[] shred : blocks.values().stream().flatMap(List::stream).toList()) {
+        turbine.send(
+            MemorySegment.ofArray(shred), 0, shred.length, receiver.port().localEndpoint());
+        engine.doWork();
+        receiver.doWork();
+      }
+      for (; nowNs[0] < 8_000_000_000L; nowNs[0] += 20_000_000) {
+        receiver.doWork();
+        client.doWork();
+      }
+    }
+    assertEquals(29, finished.size());
+    assertEquals(
+        Optional.of("no progress on slots 105 to 105").filter(_ -> hasChild),
+        client.stallReason().map(reason -> reason.replaceFirst(" for .*", "")));
+    receiver.onClose();
+    client.onClose();
   }
 
   /// Turbine loses two thirds of the shreds and some whole blocks, and the network drops 20% of the

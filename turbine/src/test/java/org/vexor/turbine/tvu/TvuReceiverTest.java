@@ -30,6 +30,7 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.verify.SlotLeaders;
 
 @ParameterizedClass
@@ -43,6 +44,7 @@ final class TvuReceiverTest {
   private final PacketEngine senderEngine = network.engine(EngineOptions.DEFAULT);
   private final List<BlockSummary> finished = new ArrayList<>();
   private final List<BlockSummary> abandoned = new ArrayList<>();
+  private final List<String> outcomes = new ArrayList<>();
   private final PacketPort sender =
       senderEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
   private final TvuReceiver receiver;
@@ -81,6 +83,12 @@ final class TvuReceiverTest {
               @Override
               public void abandoned(BlockSummary partial, AbandonReason reason) {
                 abandoned.add(partial);
+                outcomes.add(reason + " " + partial.slot());
+              }
+
+              @Override
+              public void lost(BlockSummary partial) {
+                outcomes.add("lost " + partial.slot());
               }
             },
             ShredSink.NONE),
@@ -162,6 +170,19 @@ final class TvuReceiverTest {
     drain();
     assertEquals(1, abandoned.size());
     assertEquals(20, abandoned.getFirst().shreds());
+  }
+
+  @Test
+  void closesSettledSlotsWithoutRepair() {
+    for (long slot : new long[] {100, 102, 104}) {
+      shreds(slot, LEADER).subList(0, 20).forEach(this::send);
+    }
+    drain();
+    var gap = new ChainEntry.Gap(100, 100, ChainEntry.Reason.REPAIR_DISABLED);
+    receiver.follow(new ChainProgress(100, 104, 103, List.of(), List.of(gap)));
+    nowNs[0] += 100_000_000;
+    drain();
+    assertEquals(List.of("lost 100", "SKIPPED 102"), outcomes);
   }
 
   private void drain() {
