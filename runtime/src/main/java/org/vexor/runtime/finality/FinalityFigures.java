@@ -21,6 +21,7 @@ public final class FinalityFigures implements ChainListener {
   private final long[] latenciesNs = new long[LATENCY_SAMPLES];
   private long samples;
   private volatile Optional<FinalBlock> last = Optional.empty();
+  private volatile Optional<FinalBlock> lastVerified = Optional.empty();
   private volatile long newestSlot = -1;
 
   private final LongAdder dropped = new LongAdder();
@@ -103,6 +104,9 @@ public final class FinalityFigures implements ChainListener {
     Optional.ofNullable(blocks.get(block.how())).ifPresent(LongAdder::increment);
     if (block.how() != How.ANCESTOR) {
       last = Optional.of(block);
+      if (block.how() != How.NAMED) {
+        lastVerified = last;
+      }
     }
     synchronized (latenciesNs) {
       block.afterNs().ifPresent(ns -> latenciesNs[(int) (samples++ % LATENCY_SAMPLES)] = ns);
@@ -123,7 +127,12 @@ public final class FinalityFigures implements ChainListener {
     return refused.sum();
   }
 
-  /// The newest block with a certificate of its own.
+  /// The newest block with a verified certificate of its own.
+  public Optional<FinalBlock> lastVerified() {
+    return lastVerified;
+  }
+
+  /// The newest block with a certificate of its own, which may be unverified.
   public Optional<FinalBlock> last() {
     return last;
   }

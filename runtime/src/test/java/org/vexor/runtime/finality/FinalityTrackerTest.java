@@ -228,6 +228,16 @@ final class FinalityTrackerTest {
   }
 
   @Test
+  void aClaimDoesNotAdvanceTheLastVerifiedBlock() {
+    receive(10, 12);
+    knownRanks = Optional.empty();
+    receive(13, 15);
+    FinalityFigures figures = tracker.figures();
+    assertEquals(14, figures.last().orElseThrow().block().slot());
+    assertEquals(11, figures.lastVerified().orElseThrow().block().slot());
+  }
+
+  @Test
   void theVerifiedChainTakesOverFromTheClaims() {
     knownRanks = Optional.empty();
     List<Long> claimed = new ArrayList<>();

@@ -84,7 +84,8 @@ public final class MonitoringService implements Service {
     FinalityFigures finality = node.finality().figures();
     var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
-    metrics.add(new ChainPosition(node));
+    var position = new ChainPosition(node);
+    metrics.add(position);
     // The second argument of each feed.add call is the polling interval, in ticks of 500 ms.
     PageFeed feed = publisher.createFeed(components);
     feed.add(
@@ -92,7 +93,7 @@ public final class MonitoringService implements Service {
         1,
         new SlotsJson(
             receiver.progress(),
-            () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
+            () -> position.finalizedSlot().orElse(-1L),
             node.leaders().orElse((_, _) -> false)));
     feed.add("chain", 4, () -> chainJson.of(node));
     ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));

@@ -6,15 +6,18 @@ import org.vexor.runtime.NodeContext;
 /// How far a node has followed the chain: its newest slot, its last finalized slot and its lag.
 /// Thread-safe.
 public record ChainPosition(NodeContext node) {
-  /// The last finalized slot, if any.
+  /// The last slot with a verified finalization certificate, if any.
   public Optional<Long> finalizedSlot() {
-    return node.finality().figures().last().map(last -> last.block().slot());
+    return node.finality().figures().lastVerified().map(last -> last.block().slot());
   }
 
-  /// The number of slots by which the last finalized block is behind the newest received shred;
-  /// empty if no block has been finalized.
+  /// The number of slots by which the last certificate, verified or not, is behind the newest
+  /// received shred; empty before the first certificate.
   public Optional<Long> finalityLag() {
-    return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
+    return node.finality()
+        .figures()
+        .last()
+        .map(last -> Math.max(0, node.receiver().newestSlot() - last.block().slot()));
   }
 
   /// The number of slots by which the newest received shred is behind the slot that the RPC node
