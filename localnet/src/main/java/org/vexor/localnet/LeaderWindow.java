@@ -165,7 +165,7 @@ final class LeaderWindow {
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);
     Footer footer = context.verdicts().get(leader).footer(slot, bankHash, timeNs, USER_AGENT);
     if (context.leaderFaults().isOptimisticParent(slot)) {
-      context.faults().onWithheld(slot, "its block reached only the next leader");
+      context.faults().onWithheld(slot, "the end of its block reached only the next leader");
       context.listener().onOptimisticParent(context.builder().end(footer, _ -> {}).tip());
       return;
     }

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.status.ComponentStatus;
@@ -94,8 +96,37 @@ final class BlockOutcomeTest {
       assertTrue(outcome.summary().isGood(), outcome.toString());
       assertEquals(List.of(7L, 11L), outcome.skipped().subList(0, 2));
       assertEquals(
-          List.of("its leader aborted the block", "its block reached only the next leader"),
-          outcome.reasons().stream().filter(reason -> reason.startsWith("its")).limit(2).toList());
+          List.of(
+              "its leader aborted the block", "the end of its block reached only the next leader"),
+          outcome.reasons().stream()
+              .filter(reason -> reason.matches("(its|the end) .*"))
+              .limit(2)
+              .toList());
+    }
+  }
+
+  @Test
+  void withoutAValidatorSetSubscribersLearnWhichSlotsWereSkipped() throws Exception {
+    List<ChainEntry> claimed = new ArrayList<>();
+    var subscriber =
+        new Service() {
+          @Override
+          public void prepare(NodeContext node) {
+            node.subscribe().unverifiedChain(claimed::add);
+          }
+        };
+    LocalnetRules rules = OPTIONS.rules().withLeaderFaults(new LeaderFaults(2, 0));
+    try (var simulation = new Simulation(OPTIONS.withRules(rules))) {
+      simulation.join(NodeConfig.builder().service(subscriber), _ -> false);
+      simulation.produce(0);
+      assertTrue(
+          claimed.stream()
+              .anyMatch(
+                  entry ->
+                      entry instanceof ChainEntry.Block block
+                          && block.lastSlot() == 8
+                          && block.parentSlot() == 6),
+          claimed.toString());
     }
   }
 
@@ -105,6 +136,8 @@ final class BlockOutcomeTest {
     "true, true, 32, gap 6 unavailable; lost 6",
     "false, true, 32, unverified gap 6 unavailable; lost 6",
     "false, true, 0, unverified gap 6 unavailable",
+    "true, false, 32, gap 6 repair_disabled; lost 6",
+    "false, false, 32, unverified gap 6 repair_disabled; lost 6",
     "false, false, 0, unverified gap 6 repair_disabled"
   })
   void aLostBlockIsAGapAndNeverSkipped(

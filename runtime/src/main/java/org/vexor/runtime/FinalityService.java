@@ -73,6 +73,7 @@ final class FinalityService extends ReportingService {
 
   private static void onClaimedEntry(NodeContext node, ChainEntry entry) {
     node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
+    node.subscribe().unverifiedChain.forEach(consumer -> consumer.accept(entry));
     if (entry instanceof ChainEntry.Gap gap) {
       node.finality().figures().gap(gap);
       node.log().warn("without verified finality: " + gap.describe());

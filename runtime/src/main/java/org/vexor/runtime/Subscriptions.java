@@ -24,6 +24,7 @@ public final class Subscriptions {
   ShredSink retransmit = ShredSink.NONE;
   Optional<TransactionVisitor> visitor = Optional.empty();
   final List<ShredSource> sources = new ArrayList<>();
+  final List<Consumer<ChainEntry>> unverifiedChain = new ArrayList<>();
   final List<ChainListener> chain = new ArrayList<>();
   Consumer<CrdsData.Vote> gossipVotes = _ -> {};
   private final List<BlockListener> blocks = new ArrayList<>();
@@ -62,15 +63,10 @@ public final class Subscriptions {
     chain.add(ChainListener.of(consumer));
   }
 
-  /// The blocks that are lost while finality cannot be verified: [ChainListener#unverifiedGap].
-  public void unverifiedGaps(Consumer<ChainEntry.Gap> consumer) {
-    chain.add(
-        new NodeListener() {
-          @Override
-          public void unverifiedGap(ChainEntry.Gap gap) {
-            consumer.accept(gap);
-          }
-        });
+  /// The chain that the leaders claim while finality cannot be verified. Its blocks must not be
+  /// reported as finalized.
+  public void unverifiedChain(Consumer<ChainEntry> consumer) {
+    unverifiedChain.add(consumer);
   }
 
   /// The Tower votes that arrive through gossip.

@@ -204,7 +204,7 @@ final class Outputs implements ComponentSource {
     node.shreds(sink());
     node.blocks(blocks());
     node.chain(this::finalized);
-    node.unverifiedGaps(entryStream::unverifiedGap);
+    node.unverifiedChain(entryStream::followUnverified);
     if (history.stored().isEmpty()) {
       // Apply backpressure to the node only without a ledger. With a ledger, dropped shreds are
       // read back from it, whereas backpressure would pause repair, which could time out and cause

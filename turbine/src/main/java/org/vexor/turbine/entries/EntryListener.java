@@ -9,7 +9,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// the thread that runs [EntryStream#doWork].
 ///
 /// A slot ends with [#finished] or [#abandoned]. After that, [#replaced] can still be called for
-/// it, or [#abandoned] if the finalized chain skips it.
+/// it, or [#abandoned] if the finalized chain, or the chain that the leaders claim, skips it.
 public interface EntryListener {
   /// Called when the first data shred of a block arrives, including a block that replaces another.
   default void started(long slot, long parentSlot) {}

@@ -307,9 +307,14 @@ public final class EntryStream implements ShredSink, BlockListener {
     finalityEvent(() -> slots.finalized(entry));
   }
 
-  /// Queues a call of [EntryListener#unverifiedGap]. Thread-safe.
-  public void unverifiedGap(ChainEntry.Gap gap) {
-    finalityEvent(() -> listener.unverifiedGap(gap));
+  /// Like [#follow], for the chain that the leaders claim while finality cannot be verified. It
+  /// abandons skipped slots and reports gaps, but no block as finalized. Thread-safe.
+  public void followUnverified(ChainEntry entry) {
+    finalityEvent(
+        switch (entry) {
+          case ChainEntry.Block block -> () -> slots.retractSkipped(block);
+          case ChainEntry.Gap gap -> () -> listener.unverifiedGap(gap);
+        });
   }
 
   private void finalityEvent(Runnable action) {

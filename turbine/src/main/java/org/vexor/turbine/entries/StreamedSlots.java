@@ -176,7 +176,7 @@ final class StreamedSlots {
     if (outcome != null) {
       open.remove(slotNumber);
       closed.put(slotNumber, outcome);
-      if (closed.size() > MAX_CLOSED) {
+      while (closed.size() > MAX_CLOSED) {
         closed.pollFirstEntry();
       }
     }
@@ -193,18 +193,23 @@ final class StreamedSlots {
     closed.headMap(last - RETAINED_SLOTS).clear();
     switch (entry) {
       case ChainEntry.Gap gap -> listener.gap(gap);
-      case ChainEntry.Block(BlockRef block, long parent) -> {
-        for (long skipped = Math.max(parent + 1, last - RETAINED_SLOTS);
-            skipped < last;
-            skipped++) {
-          retract(skipped);
-        }
+      case ChainEntry.Block link -> {
+        retractSkipped(link);
+        BlockRef block = link.block();
         if (isDelivered(block) || isReportedAsGap(last) || store.isEmpty()) {
           reportFinalizedOrGap(block);
         } else {
           read(last, Optional.of(block.id()), shreds -> deliverStored(block, shreds));
         }
       }
+    }
+  }
+
+  /// Retracts the slots between a block and its parent.
+  void retractSkipped(ChainEntry.Block block) {
+    long last = block.lastSlot();
+    for (long slot = Math.max(block.firstSlot(), last - RETAINED_SLOTS); slot < last; slot++) {
+      retract(slot);
     }
   }
 

@@ -31,6 +31,7 @@ import org.vexor.turbine.fec.Roots;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Streams entries while their slot is arriving, and compares them with Agave's results for the
 /// same blocks.
@@ -135,6 +136,26 @@ final class EntryStreamTest {
     stream.doWork();
     assertEquals(slots, recorder.abandoned);
     assertEquals(Map.of(), recorder.batchesBySlot);
+  }
+
+  @Test
+  void aCompleteBlockIsRetractedOnceWhenTheUnverifiedChainSkipsIt() {
+    for (byte[] shred : ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz")) {
+      offer(shred);
+      stream.doWork();
+    }
+    long slot = Collections.max(recorder.finished.keySet());
+    stream.followUnverified(new ChainEntry.Block(new BlockRef(slot, Hash.ZERO), slot - 1));
+    stream.doWork();
+    assertEquals(List.of(), recorder.abandoned);
+
+    var skipping = new ChainEntry.Block(new BlockRef(slot + 1, Hash.ZERO), slot - 1);
+    stream.followUnverified(skipping);
+    stream.doWork();
+    assertEquals(List.of(slot), recorder.abandoned);
+    stream.follow(skipping);
+    stream.doWork();
+    assertEquals(List.of(slot), recorder.abandoned);
   }
 
   @ParameterizedTest
