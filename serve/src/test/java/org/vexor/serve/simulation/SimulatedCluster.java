@@ -79,6 +79,9 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   /// The data shreds from which the validators serve repair requests.
   private final ShredStore store;
 
+  /// False for an RPC node of Agave 4.4, which has no method for validator sets.
+  boolean servesValidatorSets = true;
+
   private final PacketPort turbinePort;
   private final List<GossipService> gossipServices = new ArrayList<>();
   private final List<RepairServer> repairServers = new ArrayList<>();
@@ -344,6 +347,9 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
         (method, parameters) -> {
           if (isRpcDown()) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
+          }
+          if (!servesValidatorSets && method.endsWith("RankMap")) {
+            throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
           }
           if (method.equals("getMultipleAccounts")) {
             return chain.lookupTableAccounts(

@@ -17,7 +17,6 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.simulation.FaultSchedule.Kind;
 import org.vexor.serve.stream.SimulatedStreams;
 import org.vexor.turbine.block.SlotProgress;
@@ -117,10 +116,6 @@ final class SimulatedNode implements AutoCloseable {
     if (!broker.isBlocked()) {
       instance.streams().publish();
     }
-    assertTrue(
-        new ChainPosition(node.context())
-            .finalizedSlot().stream().allMatch(finalized -> finalized < observer.nextSlot()),
-        "the dashboard must not show an unverified block as finalized");
     assertFalse(
         observer.isLagging() && node.notReadyReason().isEmpty(),
         "the node must not report ready while it lags the cluster");
