@@ -7,8 +7,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Turns the statuses of a NATS stream into finalized blocks and gaps, in chain order. Only `final`
 /// matters: it names its batches, and its parent reveals any missing block. Not thread-safe.
@@ -16,84 +14,64 @@ public final class FinalizedBlockReader {
   /// A finalized block. Each batch is a u64 entry count followed by the entries.
   public record Block(long slot, long parentSlot, String id, List<byte[]> batches) {}
 
-  /// Receives each slot in a block or a gap, unless the chain has skipped the slot.
+  /// Receives each slot in a block or a gap, unless the chain has skipped the slot. To resume
+  /// exactly once, store each block or gap in one transaction with its checkpoint.
   public interface Listener {
     /// Called once per block. A block that a publisher supplies after its gap is out of order.
-    void onBlock(Block block);
+    void onBlock(Block block, Checkpoint checkpoint);
 
     /// The blocks of these slots are missing.
-    void onGap(long firstSlot, long lastSlot);
+    void onGap(long firstSlot, long lastSlot, Checkpoint checkpoint);
   }
 
   /// Reads messages of the stream.
   public interface BatchSource {
     /// Returns the payloads with these sequence numbers, without those that the stream has removed.
-    List<byte[]> fetch(List<Long> sequences) throws IOException;
+    List<byte[]> fetch(List<Long> sequences) throws IOException, InterruptedException;
   }
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final int MAX_GAPS = 4_096;
 
   private final BatchSource source;
   private final Listener listener;
+  private Checkpoint checkpoint;
 
-  /// The last slot of each unfilled gap, by its first slot.
-  private final TreeMap<Long, Long> gaps = new TreeMap<>();
-
-  private long nextSlot;
-
-  /// Creates a reader that starts at `firstSlot`, or at the first `final` if that is negative.
-  public FinalizedBlockReader(long firstSlot, BatchSource source, Listener listener) {
-    this.nextSlot = firstSlot;
+  /// Creates a reader that continues at a stored checkpoint, or starts at [Checkpoint#at].
+  public FinalizedBlockReader(Checkpoint checkpoint, BatchSource source, Listener listener) {
+    this.checkpoint = checkpoint;
     this.source = source;
     this.listener = listener;
   }
 
   /// Handles the next message of the subject `STREAM.slots`. May be repeated after an exception.
-  public void onStatus(byte[] json) throws IOException {
+  public void onStatus(byte[] json) throws IOException, InterruptedException {
     JsonNode status = JSON.readTree(json);
     long slot = status.path("slot").asLong();
-    Map.Entry<Long, Long> gap = gaps.floorEntry(slot);
-    boolean fillsGap = gap != null && slot <= gap.getValue();
-    if (!status.path("status").asText().equals("final") || (slot < nextSlot && !fillsGap)) {
+    if (!status.path("status").asText().equals("final") || !checkpoint.lacks(slot)) {
       return;
     }
     List<JsonNode> named = status.path("batches").valueStream().toList();
     List<byte[]> batches =
         source.fetch(named.stream().map(batch -> batch.path("sequence").asLong()).toList());
     List<String> digests = named.stream().map(batch -> batch.path("sha256").asText()).toList();
+    long nextSlot = checkpoint.nextSlot() < 0 ? slot : checkpoint.nextSlot();
     // Earlier releases name no batches, and old batches expire.
     if (!status.has("batches") || !digests.equals(sha256(batches))) {
-      reportGap(nextSlot < 0 ? slot : nextSlot, slot);
+      reportGap(nextSlot, slot);
       return;
     }
     long parent = status.path("parent_slot").asLong();
-    if (nextSlot >= 0) {
-      reportGap(nextSlot, parent);
-    }
-    listener.onBlock(new Block(slot, parent, status.path("block_id").asText(), batches));
-    nextSlot = Math.max(nextSlot, slot + 1);
-    if (gap != null && fillsGap) {
-      gaps.remove(gap.getKey());
-      rememberGap(gap.getKey(), parent);
-      rememberGap(slot + 1, gap.getValue());
-    }
+    reportGap(nextSlot, parent);
+    Checkpoint next = checkpoint.afterBlock(slot, parent);
+    listener.onBlock(new Block(slot, parent, status.path("block_id").asText(), batches), next);
+    checkpoint = next;
   }
 
   private void reportGap(long firstSlot, long lastSlot) {
     if (firstSlot <= lastSlot) {
-      listener.onGap(firstSlot, lastSlot);
-      rememberGap(firstSlot, lastSlot);
-      nextSlot = lastSlot + 1;
-    }
-  }
-
-  private void rememberGap(long firstSlot, long lastSlot) {
-    if (firstSlot <= lastSlot) {
-      gaps.put(firstSlot, lastSlot);
-    }
-    if (gaps.size() > MAX_GAPS) {
-      gaps.pollFirstEntry();
+      Checkpoint next = checkpoint.afterGap(firstSlot, lastSlot);
+      listener.onGap(firstSlot, lastSlot, next);
+      checkpoint = next;
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import org.vexor.examples.nats.Checkpoint;
 import org.vexor.examples.nats.FinalizedBlockReader;
 
 /// Runs the reference NATS consumer, and checks what it delivers: each finalized block once and
@@ -31,11 +32,11 @@ final class NatsSubscriber implements FinalizedBlockReader.Listener {
     this.broker = broker;
     this.chain = chain;
     this.publishers = publishers;
-    reader = broker.reader(ScriptedChain.FIRST_SLOT, this);
+    reader = broker.reader(Checkpoint.at(ScriptedChain.FIRST_SLOT), this);
   }
 
   /// Reads the new statuses.
-  void poll() throws IOException {
+  void poll() throws IOException, InterruptedException {
     nextSequence = broker.readFrom(nextSequence, reader);
   }
 
@@ -45,7 +46,7 @@ final class NatsSubscriber implements FinalizedBlockReader.Listener {
   }
 
   @Override
-  public void onBlock(FinalizedBlockReader.Block block) {
+  public void onBlock(FinalizedBlockReader.Block block, Checkpoint checkpoint) {
     long slot = block.slot();
     String context = "NATS, slot " + slot;
     ScriptedBlock expected = chain.blocks.get(slot);
@@ -62,7 +63,7 @@ final class NatsSubscriber implements FinalizedBlockReader.Listener {
   }
 
   @Override
-  public void onGap(long firstSlot, long lastSlot) {
+  public void onGap(long firstSlot, long lastSlot, Checkpoint checkpoint) {
     assertEquals(nextSlot, firstSlot, "NATS: a gap must continue the chain");
     for (long slot : chain.blocks.subMap(firstSlot, lastSlot + 1).keySet()) {
       assertTrue(

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.vexor.examples.nats.Checkpoint;
 import org.vexor.examples.nats.FinalizedBlockReader;
 import org.vexor.serve.stream.nats.Broker;
 
@@ -27,6 +28,7 @@ public final class SimulatedBroker {
   private final Map<String, Integer> sequencesById = new HashMap<>();
   private long maxAgeNs = Long.MAX_VALUE;
   private long duplicateWindowNs = Long.MAX_VALUE;
+  private int maxMessages = Integer.MAX_VALUE;
   private int removedCount;
 
   /// Creates a stream that keeps everything, until [#setLimits] is called.
@@ -42,6 +44,19 @@ public final class SimulatedBroker {
   /// Removes all messages, as a size limit would. Their IDs stay in the duplicate window.
   public void purge() {
     removedCount = log.size();
+  }
+
+  /// Removes the oldest messages from now on, so that at most `count` remain.
+  public void setMaxMessages(int count) {
+    maxMessages = count;
+  }
+
+  /// Deletes the stream. The next message has the sequence number 1.
+  public void delete() {
+    connections.forEach(Connection::disconnect);
+    log.clear();
+    sequencesById.clear();
+    removedCount = 0;
   }
 
   /// Simulates a power failure that loses up to `maxLostMessages` of the newest messages. All
@@ -73,6 +88,7 @@ public final class SimulatedBroker {
   }
 
   private long firstSequence() {
+    removedCount = Math.max(removedCount, log.size() - maxMessages);
     while (removedCount < log.size() && ageNs(removedCount + 1) >= maxAgeNs) {
       removedCount++;
     }
@@ -100,9 +116,10 @@ public final class SimulatedBroker {
   }
 
   /// Creates the reference consumer on this stream, for [#readFrom].
-  public FinalizedBlockReader reader(long firstSlot, FinalizedBlockReader.Listener listener) {
+  public FinalizedBlockReader reader(
+      Checkpoint checkpoint, FinalizedBlockReader.Listener listener) {
     return new FinalizedBlockReader(
-        firstSlot,
+        checkpoint,
         sequences ->
             sequences.stream()
                 .flatMap(each -> get(each).stream())
@@ -112,7 +129,8 @@ public final class SimulatedBroker {
   }
 
   /// Passes the statuses from `sequence` on to a reader, and returns the next sequence number.
-  public long readFrom(long sequence, FinalizedBlockReader reader) throws IOException {
+  public long readFrom(long sequence, FinalizedBlockReader reader)
+      throws IOException, InterruptedException {
     for (Broker.Message message : messagesFrom(sequence).values()) {
       if (message.subject().equals("vexor.slots")) {
         reader.onStatus(message.data());

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.examples.nats.Checkpoint;
 import org.vexor.examples.nats.FinalizedBlockReader;
 import org.vexor.examples.nats.NatsConsumer;
 import org.vexor.runtime.status.ComponentStatus;
@@ -302,12 +303,12 @@ final class NatsTest {
     var listener =
         new FinalizedBlockReader.Listener() {
           @Override
-          public void onBlock(FinalizedBlockReader.Block block) {
+          public void onBlock(FinalizedBlockReader.Block block, Checkpoint checkpoint) {
             received.add(block.slot() + " with " + block.batches().size());
           }
 
           @Override
-          public void onGap(long firstSlot, long lastSlot) {
+          public void onGap(long firstSlot, long lastSlot, Checkpoint checkpoint) {
             received.add("gap " + firstSlot + "-" + lastSlot);
           }
         };
@@ -315,7 +316,8 @@ final class NatsTest {
       Future<?> consumer =
           executor.submit(
               () -> {
-                NatsConsumer.consume("nats://consumer:c@127.0.0.1:" + port, 11, listener);
+                NatsConsumer.consume(
+                    "nats://consumer:c@127.0.0.1:" + port, "vexor", Checkpoint.at(11), listener);
                 return null;
               });
       try {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.vexor.base.BoundedMaps;
 import org.vexor.serve.stream.history.StreamEvent;
@@ -300,10 +301,10 @@ final class BlockPublisher {
     block.isCountedAsLost = true;
   }
 
-  /// Forgets all blocks. Called when the server has lost messages or the cluster has restarted.
-  void clear() {
-    writer.clear();
-    liveBlocks.clear();
-    unacknowledged.clear();
+  /// Forgets the blocks of these slots, and their queued messages.
+  void discard(LongPredicate slots) {
+    writer.discard(slots);
+    liveBlocks.keySet().removeIf(slots::test);
+    unacknowledged.removeIf(block -> slots.test(block.slot()));
   }
 }

@@ -17,7 +17,8 @@ import org.vexor.turbine.store.ChainEntry;
 ///
 /// The checkpoint is the slot up to which this node has processed its finalized chain. The stream's
 /// position can be higher, but only says that earlier slots are `final` or in a gap. So a node with
-/// a ledger replays from its checkpoint, and fills other publishers' gaps.
+/// a ledger replays from its checkpoint, and fills other publishers' gaps. It skips the slots whose
+/// statuses have expired, since publishing them again would displace newer messages.
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
 
@@ -60,6 +61,10 @@ final class NatsPublisher {
   /// Whether the next block that starts determines the gap from [#firstMissingSlot].
   private boolean awaitsFirstBlock;
 
+  /// The span of the slots that the stream lacked after the server last lost messages. Until the
+  /// checkpoint has passed it, the position may be that of a publisher that started later.
+  private Range<Long> lostRange = Range.closedOpen(-1L, -1L);
+
   /// Creates a publisher.
   ///
   /// @param savedSlot the value of [#savedSlot()] before the last restart
@@ -99,7 +104,26 @@ final class NatsPublisher {
   /// The position in the stream's headers. A position beyond this node's newest slot is ignored,
   /// since it may be that of another cluster.
   private long streamPosition() {
-    return stream.position(Math.max(checkpoint, history.newestSlot()));
+    return Math.max(expiredSlot(), stream.position(Math.max(checkpoint, history.newestSlot())));
+  }
+
+  /// The slot after which a gap may be needed; negative if it is unknown.
+  private long trustedPosition() {
+    return checkpoint + 1 < lostRange.upperEndpoint()
+        ? Math.max(Math.max(checkpoint, expiredSlot()), lostRange.lowerEndpoint() - 1)
+        : position();
+  }
+
+  /// See [StreamContents#expiredSlot]. A slot beyond the live blocks is ignored, since it may be
+  /// that of another cluster.
+  private long expiredSlot() {
+    long newestLiveSlot = history.live().newestSlot();
+    return newestLiveSlot >= 0 && stream.expiredSlot() > newestLiveSlot ? -1 : stream.expiredSlot();
+  }
+
+  /// Whether the slot's status was published and has expired, and no retained gap asks for it.
+  private boolean isExpired(long slot) {
+    return slot <= expiredSlot() && !stream.isInGap(slot);
   }
 
   /// Reads the end of the stream, and restarts the replays from there. Call after each connect.
@@ -111,7 +135,13 @@ final class NatsPublisher {
           Level.WARNING,
           "NATS: the server lost acknowledged messages; "
               + (hasLedger ? "publishing them again from the ledger" : "publishing a gap"));
-      blocks.clear();
+      blocks.discard(_ -> true);
+    }
+    blocks.discard(this::isExpired);
+    boolean knowsWholeStream =
+        hasLostMessages && !follower.hasRemovedMessages() && follower.denial().isEmpty();
+    if (knowsWholeStream) {
+      rewindToLostSlots();
     }
     if (streamPosition() >= 0) {
       checkpoint = Math.min(checkpoint, streamPosition());
@@ -119,21 +149,37 @@ final class NatsPublisher {
       checkpoint = initialCheckpoint;
     }
     if (hasLedger) {
+      checkpoint = Math.max(checkpoint, Math.min(expiredSlot(), history.finalizedSlot()));
       checkpoint = Math.min(checkpoint, stream.firstGapSlot() - 1);
       queue.rewind(checkpoint < 0 ? -1 : checkpoint + 1);
     }
     if (hasLostMessages || !hasConnected) {
-      resumeLiveBlocks(hasLostMessages);
+      resumeLiveBlocks(hasLostMessages, knowsWholeStream);
     }
     hasConnected = true;
   }
 
+  /// Moves the checkpoint before the first slot of this process that the stream does not cover.
+  private void rewindToLostSlots() {
+    long firstSlot = initialCheckpoint < 0 ? firstLiveSlot : initialCheckpoint + 1;
+    List<Range<Long>> lost = firstSlot < 0 ? List.of() : stream.unsettled(firstSlot, position());
+    if (!lost.isEmpty()) {
+      lostRange = lost.getFirst().span(lost.getLast());
+      checkpoint = Math.min(checkpoint, lostRange.lowerEndpoint() - 1);
+    }
+  }
+
   /// Arranges that the slots after the stream's last block are replayed or reported, unless the
   /// replay of the finalized chain does that.
-  private void resumeLiveBlocks(boolean hasLostMessages) {
+  private void resumeLiveBlocks(boolean hasLostMessages, boolean knowsWholeStream) {
     long lastSlot = follower.lastStatusSlot();
     if (lastSlot < 0) {
       lastSlot = hasLostMessages ? firstLiveSlot - 1 : lastStatusSlot;
+    } else if (knowsWholeStream
+        && firstLiveSlot > 0
+        && !stream.unreported(firstLiveSlot, firstLiveSlot).isEmpty()) {
+      lastSlot =
+          Math.min(lastSlot, firstLiveSlot - 1); // another publisher has recreated the stream
     }
     long firstSlot =
         Math.min(
@@ -171,10 +217,11 @@ final class NatsPublisher {
       case NatsEvent.Reset _ -> {
         checkpoint = -1;
         initialCheckpoint = -1;
+        lostRange = Range.closedOpen(-1L, -1L);
         firstMissingSlot = -1;
         awaitsFirstBlock = false;
         stream.clear();
-        blocks.clear();
+        blocks.discard(_ -> true);
       }
     }
   }
@@ -201,10 +248,10 @@ final class NatsPublisher {
         awaitsFirstBlock = false;
       }
     } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
-      long firstSlot = Math.max(gap.firstSlot(), position() + 1);
+      long firstSlot = Math.max(gap.firstSlot(), trustedPosition() + 1);
       blocks.lostSlots.addAndGet(
-          publishGaps(stream.outsideGaps(firstSlot, slot), gap.reason(), false));
-    } else if (!stream.isDecided(slot) && (!hasAdvanced || slot > checkpoint)) {
+          publishGaps(stream.unsettled(firstSlot, slot), gap.reason(), false));
+    } else if (!stream.isDecided(slot) && !isExpired(slot) && (!hasAdvanced || slot > checkpoint)) {
       blocks.publishLive(event);
     }
   }
@@ -213,10 +260,10 @@ final class NatsPublisher {
       throws IOException, InterruptedException {
     long slot = event.block().slot();
     long parent = event.block().parent() < 0 ? blocks.parent(slot) : event.block().parent();
-    if (position() >= 0) {
-      publishUnlessFilled(() -> stream.outsideGaps(position() + 1, parent), true);
+    if (trustedPosition() >= 0) {
+      publishUnlessFilled(() -> stream.unsettled(trustedPosition() + 1, parent), true);
     }
-    if (blocks.publishFinal(event)) {
+    if (isExpired(slot) || blocks.publishFinal(event)) {
       advance(parent + 1, slot);
     } else if (!hasLedger || !event.contents().isEmpty()) {
       blocks.recordLostSlot(slot);
@@ -225,8 +272,8 @@ final class NatsPublisher {
   }
 
   private void publishChainGap(ChainEntry.Gap gap) throws IOException, InterruptedException {
-    long firstSlot = position() < 0 ? gap.firstSlot() : position() + 1;
-    long _ = publishGaps(stream.outsideGaps(firstSlot, gap.lastSlot()), gap.reason(), true);
+    long firstSlot = trustedPosition() < 0 ? gap.firstSlot() : trustedPosition() + 1;
+    long _ = publishGaps(stream.unsettled(firstSlot, gap.lastSlot()), gap.reason(), true);
     advance(gap.firstSlot(), gap.lastSlot());
   }
 
@@ -243,7 +290,7 @@ final class NatsPublisher {
       blocks.flush();
     }
     publishUnlessFilled(
-        () -> stream.unreported(Math.max(firstSlot, position() + 1), lastSlot), false);
+        () -> stream.unreported(Math.max(firstSlot, trustedPosition() + 1), lastSlot), false);
   }
 
   /// Publishes gaps for slots that this node has missed. Another publisher may be about to supply

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
@@ -33,7 +34,6 @@ final class NatsWriter {
   static final String SHA256_HEADER = "Vexor-Sha256";
 
   private static final int MAX_QUEUED = 128;
-  private static final long NO_SLOT = -1;
 
   /// What identifies a batch.
   record BatchRef(int firstShred, String baseId, String sha256) {
@@ -51,8 +51,8 @@ final class NatsWriter {
 
   /// A message in the queue.
   ///
-  /// @param slot the slot whose contents the message changes, or [#NO_SLOT]
-  private record Queued(Broker.Message message, long slot, boolean isStatus) {}
+  /// @param changesSlot whether the message changes the contents of the slot
+  private record Queued(Broker.Message message, long slot, boolean isStatus, boolean changesSlot) {}
 
   // The numbers of messages that the server stored, discarded as duplicates, and refused.
   final AtomicLong published = new AtomicLong();
@@ -91,14 +91,13 @@ final class NatsWriter {
     replacement.ifPresent(id -> headers.put("Vexor-Block", id.toString()));
     var message =
         new Broker.Message(subjectPrefix + ".entries", ref.id(replacement), headers, batch.bytes());
-    queue.add(new Queued(message, batch.slot(), false));
+    queue.add(new Queued(message, batch.slot(), false, true));
   }
 
   void queueComplete(StreamEvent.Completed block, Optional<Hash> id, Optional<Hash> replacement) {
     String json = json(block.slot(), "complete", id.map(NatsWriter::blockIdField).orElse(""));
-    queueStatus(
-        NO_SLOT,
-        withParent(status(json, replacement, position.getAsLong()), json, block.parent(), ""));
+    Broker.Message status = status(json, replacement, position.getAsLong());
+    queue.add(new Queued(withParent(status, json, block.parent(), ""), block.slot(), true, false));
   }
 
   void queueAbandoned(long slot, Optional<Hash> replacement) {
@@ -114,11 +113,7 @@ final class NatsWriter {
   }
 
   private void queueStatus(long slot, String json, Optional<Hash> replacement) {
-    queueStatus(slot, status(json, replacement, position.getAsLong()));
-  }
-
-  private void queueStatus(long slot, Broker.Message status) {
-    queue.add(new Queued(status, slot, true));
+    queue.add(new Queued(status(json, replacement, position.getAsLong()), slot, true, true));
   }
 
   /// Publishes the queue and then `final`, and returns false if the server refuses that status.
@@ -193,16 +188,16 @@ final class NatsWriter {
 
   /// Whether a queued message changes the contents of the slot, which `complete` does not.
   boolean hasQueued(long slot) {
-    return queue.stream().anyMatch(queued -> queued.slot() == slot);
+    return queue.stream().anyMatch(queued -> queued.changesSlot() && queued.slot() == slot);
   }
 
   boolean isFull() {
     return queue.size() >= MAX_QUEUED;
   }
 
-  /// Discards the queue, whose statuses may describe messages that the server has lost.
-  void clear() {
-    queue.clear();
+  /// Discards the queued messages of these slots.
+  void discard(LongPredicate slots) {
+    queue.removeIf(queued -> slots.test(queued.slot()));
   }
 
   /// The number of times that the queue was published.

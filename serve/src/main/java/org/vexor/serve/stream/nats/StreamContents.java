@@ -58,8 +58,13 @@ final class StreamContents {
   private final NavigableSet<Long> positions = new TreeSet<>();
   private final RangeSet<Long> gaps = TreeRangeSet.create();
 
+  /// The slots that a `final` status has finalized or skipped.
+  private final RangeSet<Long> decided = TreeRangeSet.create();
+
   /// The slots that a `complete`, `final`, `abandoned` or `gap` status accounts for.
   private final RangeSet<Long> reported = TreeRangeSet.create();
+
+  private long expiredSlot = -1;
 
   /// The slot of a status message; empty for any other message.
   static OptionalLong statusSlot(Broker.Envelope message) {
@@ -67,6 +72,20 @@ final class StreamContents {
     return status.matches()
         ? OptionalLong.of(Long.parseLong(status.group("slot")))
         : OptionalLong.empty();
+  }
+
+  /// Records a message that follows removed messages: the statuses up to its position may be gone.
+  ///
+  /// @return whether the next message must be passed too. Only the position of a `final` is exact,
+  ///   and a status without a position shows that its publisher found no earlier `final`.
+  boolean addAfterRemoval(Broker.Envelope message) {
+    Matcher status = STATUS_ID.matcher(message.id());
+    if (!status.matches()) {
+      return true;
+    }
+    long position = number(message.headers().get(NatsWriter.POSITION_HEADER), -1);
+    expiredSlot = Math.max(expiredSlot, position);
+    return position >= 0 && !status.group("status").equals("final");
   }
 
   /// Records a message in the stream.
@@ -99,6 +118,7 @@ final class StreamContents {
       case "final" -> {
         finals.putIfAbsent(slot, new Final(parent, String.valueOf(status.group("block"))));
         slots.keySet().removeIf(each -> each > parent && each <= slot);
+        add(decided, parent + 1, slot);
         add(reported, parent + 1, slot);
       }
       case "complete" -> add(reported, parent + 1, slot);
@@ -116,7 +136,7 @@ final class StreamContents {
       positions.pollFirst();
     }
     if (finals.size() > MAX_STATUSES) {
-      finals.pollFirstEntry();
+      expiredSlot = Math.max(expiredSlot, finals.pollFirstEntry().getKey());
     }
   }
 
@@ -158,6 +178,16 @@ final class StreamContents {
     return next != null && next.getValue().parent() < slot;
   }
 
+  /// The slot up to which `final` statuses may have been published and be unknown here, since the
+  /// stream's limits have removed them; negative if there is none.
+  long expiredSlot() {
+    return expiredSlot;
+  }
+
+  boolean isInGap(long slot) {
+    return gaps.contains(slot);
+  }
+
   /// The highest position header up to `maxSlot`; negative if there is none.
   long position(long maxSlot) {
     return Objects.requireNonNullElse(positions.floor(maxSlot), -1L);
@@ -176,9 +206,11 @@ final class StreamContents {
         .orElse(Long.MAX_VALUE);
   }
 
-  /// The half-open ranges from `firstSlot` to `lastSlot` that no `gap` status covers.
-  List<Range<Long>> outsideGaps(long firstSlot, long lastSlot) {
-    return outside(gaps, firstSlot, lastSlot);
+  /// The half-open ranges from `firstSlot` to `lastSlot` that no `final` or `gap` status covers.
+  List<Range<Long>> unsettled(long firstSlot, long lastSlot) {
+    return outside(decided, firstSlot, lastSlot).stream()
+        .flatMap(range -> gaps.complement().subRangeSet(range).asRanges().stream())
+        .toList();
   }
 
   /// The half-open ranges from `firstSlot` to `lastSlot` that no status accounts for.
@@ -203,6 +235,8 @@ final class StreamContents {
     finals.clear();
     positions.clear();
     gaps.clear();
+    decided.clear();
     reported.clear();
+    expiredSlot = -1;
   }
 }

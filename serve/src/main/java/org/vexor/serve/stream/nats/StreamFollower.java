@@ -38,7 +38,12 @@ final class StreamFollower {
   /// The known message with the highest sequence number.
   private Broker.Envelope newest = new Broker.Envelope(0, Map.of());
 
+  /// The highest sequence number that was read or deliberately skipped, on any connection.
   private long followedSequence;
+
+  /// Whether the next status follows messages that were removed before this node read them.
+  private boolean isAfterRemoval;
+
   private long firstSequence;
   private long lastStatusSlot = -1;
 
@@ -48,7 +53,8 @@ final class StreamFollower {
   }
 
   /// Reads the stream from shortly before the status of `slot`, or before the last status if that
-  /// is earlier or `slot` is negative. Call after each connect.
+  /// is earlier or `slot` is negative. After a loss, a stream that has removed nothing is read
+  /// whole. Call after each connect.
   ///
   /// @return whether the server has lost messages. JetStream acknowledges a message before it is on
   ///   disk, so a power failure can do that.
@@ -65,8 +71,10 @@ final class StreamFollower {
         contents.clear();
         newest = new Broker.Envelope(0, Map.of());
         lastStatusSlot = -1;
+        followedSequence = 0;
+        isAfterRemoval = false;
       }
-      read(sequences, slot);
+      read(sequences, slot, hasLostMessages && !hasRemovedMessages());
       denial = Optional.empty();
     } catch (Broker.ReadDeniedException e) {
       onDenied(e);
@@ -86,11 +94,21 @@ final class StreamFollower {
             .isPresent();
   }
 
-  private void read(Broker.Sequences sequences, long slot)
+  private void read(Broker.Sequences sequences, long slot, boolean readsAll)
       throws IOException, InterruptedException {
+    if (sequences.first() > followedSequence + 1) {
+      // The consumer reveals this too, but it may start later or be denied.
+      broker
+          .first(subjectPrefix + ".slots", sequences.first())
+          .ifPresent(contents::addAfterRemoval);
+    }
     broker.last(subjectPrefix + ".slots").ifPresent(this::add);
     long startSlot = (slot < 0 ? lastStatusSlot : Math.min(slot, lastStatusSlot)) - MARGIN_SLOTS;
-    long pendingCount = broker.follow(search(sequences, startSlot));
+    long startSequence = readsAll ? 1 : search(sequences, startSlot);
+    long pendingCount = broker.follow(startSequence);
+    if (startSequence > sequences.first()) {
+      followedSequence = Math.max(followedSequence, startSequence - 1);
+    }
     for (; pendingCount > 0; pendingCount--) {
       addFollowed(broker.next(TIMEOUT).orElseThrow(StreamFollower::timeout));
     }
@@ -140,7 +158,11 @@ final class StreamFollower {
   }
 
   private void addFollowed(Broker.Envelope message) {
-    followedSequence = message.sequence();
+    if (message.sequence() > followedSequence) {
+      isAfterRemoval |= message.sequence() > followedSequence + 1;
+      isAfterRemoval = isAfterRemoval && contents.addAfterRemoval(message);
+      followedSequence = message.sequence();
+    }
     add(message);
   }
 
@@ -194,6 +216,11 @@ final class StreamFollower {
   /// discard a copy as a duplicate.
   boolean isRemoved(long sequence) {
     return sequence < firstSequence;
+  }
+
+  /// Whether the stream's limits are known to have removed any message.
+  boolean hasRemovedMessages() {
+    return isRemoved(1);
   }
 
   /// The slot of the status that was recorded last; negative if there is none.

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.examples.nats.Checkpoint;
 import org.vexor.examples.nats.FinalizedBlockReader;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.simulation.SimulatedBroker;
@@ -93,6 +94,10 @@ final class NatsRig implements AutoCloseable {
   }
 
   final SimulatedBroker broker = new SimulatedBroker(() -> 0);
+
+  /// The last checkpoint that the reference consumer passed to its listener.
+  Checkpoint storedCheckpoint = Checkpoint.at(-1);
+
   private final Path directory;
   private final List<Node> nodes = new ArrayList<>();
 
@@ -123,21 +128,29 @@ final class NatsRig implements AutoCloseable {
   }
 
   /// What the reference consumer receives: `SLOT` for a block, and `FIRST-LAST` for a gap.
-  String consume(long firstSlot) throws IOException {
+  String consume(long firstSlot) throws IOException, InterruptedException {
+    storedCheckpoint = Checkpoint.at(firstSlot);
+    return resume();
+  }
+
+  /// What the reference consumer receives after a restart at [#storedCheckpoint].
+  String resume() throws IOException, InterruptedException {
     List<String> received = new ArrayList<>();
     var listener =
         new FinalizedBlockReader.Listener() {
           @Override
-          public void onBlock(FinalizedBlockReader.Block block) {
+          public void onBlock(FinalizedBlockReader.Block block, Checkpoint checkpoint) {
+            storedCheckpoint = checkpoint;
             received.add(Long.toString(block.slot()));
           }
 
           @Override
-          public void onGap(long first, long last) {
+          public void onGap(long first, long last, Checkpoint checkpoint) {
+            storedCheckpoint = checkpoint;
             received.add(first + "-" + last);
           }
         };
-    long _ = broker.readFrom(1, broker.reader(firstSlot, listener));
+    long _ = broker.readFrom(1, broker.reader(storedCheckpoint, listener));
     return String.join(" ", received);
   }
 

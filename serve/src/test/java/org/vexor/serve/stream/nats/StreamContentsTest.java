@@ -57,7 +57,7 @@ final class StreamContentsTest {
     var follower = new StreamFollower(broker, "vexor");
     boolean _ = follower.open(-1);
     assertEquals(firstSlot, follower.contents.firstGapSlot());
-    assertEquals(List.of(), follower.contents.outsideGaps(firstSlot, gap.lastSlot()));
+    assertEquals(List.of(), follower.contents.unsettled(firstSlot, gap.lastSlot()));
     assertEquals(gap.lastSlot(), follower.contents.position(Long.MAX_VALUE));
   }
 }
