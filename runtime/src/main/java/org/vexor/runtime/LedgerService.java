@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.Hash;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
 
 /// Stores data shreds and the finalized chain.
 final class LedgerService extends ReportingService {
@@ -28,6 +32,7 @@ final class LedgerService extends ReportingService {
               directory,
               node.config.ledgerBytes,
               OptionalInt.of(node.shredVersion()),
+              node.rpcClient().flatMap(rpc -> genesisHash(rpc, node)),
               node.environment()::nanoTime,
               node.environment()::currentTimeMillis);
     } catch (IOException | IllegalArgumentException e) {
@@ -49,6 +54,16 @@ final class LedgerService extends ReportingService {
     rows.add(ledger);
     node.supervisor().everySecond(ledger::check);
     opened = node.ledger;
+  }
+
+  private static Optional<Hash> genesisHash(RpcClient rpc, NodeContext node) {
+    try {
+      return Optional.of(new ClusterRpc(rpc).genesisHash());
+    } catch (RpcException e) {
+      node.log()
+          .warn("cannot compare the ledger's genesis hash with the RPC node's: " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.vexor.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,8 +42,17 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.GenesisHash;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
 import org.vexor.testkit.rpc.StubRpc;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.StoreOptions;
 
 /// The life cycle of a node with every service, and the status that it reports when one of its
 /// threads fails.
@@ -236,6 +248,26 @@ final class VexorNodeTest {
     }
     try (VexorNode node = VexorNode.start(fullConfig(ledger).build())) {
       assertEquals(Optional.of("no block is complete yet"), node.notReadyReason());
+    }
+  }
+
+  @Test
+  void aLedgerWithAnotherGenesisHashIsMovedAside(@TempDir Path ledger) throws Exception {
+    Optional<Hash> otherGenesis = Optional.of(GenesisHash.of(new byte[1]));
+    try (var store =
+        ShredStore.open(ledger, StoreOptions.ofBytes(1 << 30), OptionalInt.of(7), otherGenesis)) {
+      new BlockShredder(new Ed25519Signer(Keypair.generate())::sign, 7)
+          .begin(
+              5,
+              new BlockComponent.Header(4, Hash.ZERO),
+              new byte[32],
+              (bytes, offset, length) ->
+                  assertDoesNotThrow(() -> store.append(1L << 62, bytes, offset, length)));
+    }
+    try (var _ = VexorNode.start(config().rpc(rpc.url().toString()).ledger(ledger).build())) {
+      assertEquals(OptionalLong.empty(), StoreContent.open(ledger).highestSlot());
+      assertEquals(
+          OptionalLong.of(5), StoreContent.open(ledger.resolve("other-cluster")).highestSlot());
     }
   }
 }

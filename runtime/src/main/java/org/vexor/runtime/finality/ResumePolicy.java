@@ -11,10 +11,8 @@ import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.FinalityLog;
 
 /// Decides whether a chain continues that of an earlier run. Old blocks may arrive first, as from a
-/// delayed feed, so a recorded chain is given up only on proof that the cluster is another one:
-///
-/// - A finalized block contradicts a recorded one.
-/// - It precedes all records, and the RPC node confirms that the cluster is at that slot.
+/// delayed feed, so a recorded chain is given up only if a finalized block contradicts it. A block
+/// before all records proves nothing, because the feed and the RPC node may both lag.
 ///
 /// Not thread-safe.
 final class ResumePolicy {
@@ -22,9 +20,6 @@ final class ResumePolicy {
 
   /// A certificate or an RPC node may trail the ledger by less than this after a quick restart.
   private static final long TOLERANCE_SLOTS = 32;
-
-  /// The RPC node's slot confirms a certificate within this distance; it is polled only every 5 s.
-  private static final long MAX_RPC_DISTANCE_SLOTS = 256;
 
   enum Decision {
     /// The chain continues after the earlier run.
@@ -46,7 +41,6 @@ final class ResumePolicy {
 
   private final long resumeAfter;
   private final Supplier<Evidence> evidence;
-  private boolean hasMatched;
   private boolean hasWarned;
 
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
@@ -64,13 +58,13 @@ final class ResumePolicy {
     if (block.slot() > resumeAfter) {
       return resumeAfter < 0 ? Decision.START_ANEW : Decision.RESUME;
     }
-    OptionalLong rpcSlot = evidence.get().rpcSlot().get();
     if (evidence.get().log().flatMap(FinalityLog::last).isEmpty()) {
       // Nothing is discarded, and resumeAfter may come from one shred for a distant slot.
+      OptionalLong rpcSlot = evidence.get().rpcSlot().get();
       if (isFarBehind(block.slot()) && isFarBehind(rpcSlot.orElse(block.slot()))) {
         return Decision.START_ANEW;
       }
-    } else if (reportIfOtherCluster(block, rpcSlot)) {
+    } else if (reportIfOtherCluster(block)) {
       return Decision.START_ANEW;
     }
     if (isFarBehind(block.slot()) && !hasWarned) {
@@ -86,33 +80,20 @@ final class ResumePolicy {
 
   /// Checks the parent of the first block of a resumed chain against the ledger.
   void checkParent(BlockRef parent) {
-    boolean _ = reportIfOtherCluster(parent, OptionalLong.empty());
+    boolean _ = reportIfOtherCluster(parent);
   }
 
-  private boolean reportIfOtherCluster(BlockRef block, OptionalLong rpcSlot) {
-    Optional<String> proof = evidence.get().log().flatMap(log -> findProof(log, block, rpcSlot));
+  private boolean reportIfOtherCluster(BlockRef block) {
+    Optional<String> proof = evidence.get().log().flatMap(log -> findProof(log, block));
     proof.ifPresent(evidence.get().onOtherCluster());
     return proof.isPresent();
   }
 
-  private Optional<String> findProof(FinalityLog log, BlockRef block, OptionalLong rpcSlot) {
+  private static Optional<String> findProof(FinalityLog log, BlockRef block) {
     long slot = block.slot();
     try {
       if (log.contradicts(new ChainEntry.Block(block, slot - 1))) {
         return Optional.of("diverges from the cluster's finalized chain at slot " + slot);
-      }
-      hasMatched |=
-          log.read(slot).orElse(null) instanceof ChainEntry.Block recorded
-              && recorded.block().equals(block);
-      if (!hasMatched
-          && rpcSlot.isPresent()
-          && isFarBehind(slot)
-          && isFarBehind(rpcSlot.getAsLong())
-          && Math.abs(rpcSlot.getAsLong() - slot) <= MAX_RPC_DISTANCE_SLOTS
-          && log.read(slot).filter(first -> first.firstSlot() > slot).isPresent()) {
-        return Optional.of(
-            "ends at slot %d, but the certificates and the RPC node are at slot %d"
-                .formatted(resumeAfter, slot));
       }
     } catch (IOException _) {
       // An unreadable record proves nothing. The ledger's status reports the failure.

@@ -18,6 +18,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.LedgerRepair;
 import org.vexor.turbine.repair.RepairDesk;
@@ -76,10 +77,28 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       LongSupplier clockNs,
       LongSupplier unixMs)
       throws IOException {
+    this(directory, maxBytes, shredVersion, Optional.empty(), clockNs, unixMs);
+  }
+
+  /// Opens a ledger that its [#worker] writes and closes.
+  ///
+  /// @param shredVersion of the cluster; a ledger of another one is set aside
+  /// @param genesisHash of the cluster, if it is known; a ledger with another one is set aside
+  public Ledger(
+      Path directory,
+      long maxBytes,
+      OptionalInt shredVersion,
+      Optional<Hash> genesisHash,
+      LongSupplier clockNs,
+      LongSupplier unixMs)
+      throws IOException {
     this.directory = directory;
     store =
         ShredStore.open(
-            directory, StoreOptions.ofBytes(limitToDisk(directory, maxBytes)), shredVersion);
+            directory,
+            StoreOptions.ofBytes(limitToDisk(directory, maxBytes)),
+            shredVersion,
+            genesisHash);
     try {
       for (String fault : store.rebuildFinality(block -> LedgerRepair.parentOf(content(), block))) {
         LOG.log(

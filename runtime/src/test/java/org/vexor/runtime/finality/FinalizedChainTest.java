@@ -105,7 +105,8 @@ final class FinalizedChainTest {
     "500, -1", // no RPC node
     "500, 1105", // the RPC node is current
     "990, 1069", // it trails only a little
-    "500, 757", // it lags, but does not confirm the certificate
+    "500, 500", // it lags as much as the feed, before all records
+    "999, 1068",
     "1000, 1000", // the block is recorded
     "1050, 1050", // the slot is in a gap
     "1100, 1100"
@@ -118,21 +119,11 @@ final class FinalizedChainTest {
     assertEquals(List.of("1101"), events);
   }
 
-  @Test
-  void aRecordedBlockOutweighsALaggingRpcNode() throws IOException {
-    resumeWithLedger(990);
-    receive(SAME, 1_000);
-    receive(SAME, 990);
-    assertEquals(List.of(), events);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "1000, -1", // another block for a recorded slot
     "1001, 2000", // a block in a skipped slot
-    "1100, -1",
-    "500, 756", // before the ledger, and confirmed by the RPC node
-    "999, 1068"
+    "1100, -1"
   })
   void anotherClusterStartsANewChain(long slot, long rpcSlot) throws IOException {
     resumeWithLedger(rpcSlot);

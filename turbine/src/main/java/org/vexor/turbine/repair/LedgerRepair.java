@@ -194,7 +194,7 @@ public final class LedgerRepair implements Agent {
         && entry.lastSlot() == slot
         && !committedByNs.containsKey(slot)
         && !fetchDeadlinesNs.containsKey(entry.block())
-        && content.readBlock(entry.block()).isEmpty()) {
+        && !content.isIntact(entry.block())) {
       if (desk.isPresent()) {
         fetchDeadlinesNs.put(entry.block(), nowNs + FETCH_TIMEOUT_NS);
       } else {

@@ -25,10 +25,12 @@ final class StoredBlocks {
 
   private static final long MAX_BYTES = 64L << 20;
 
-  /// How long a cached slot is served before it is checked for new shreds.
+  /// How long a cached slot is served before it is checked for new shreds and for finality.
   private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record Cached(StoredBlock block, int shredCount, long checkedNs) {}
+  /// @param finalized the slot's finalized block when it was read, which selected its shreds
+  private record Cached(
+      StoredBlock block, int shredCount, Optional<ChainEntry> finalized, long checkedNs) {}
 
   private final StoreContent content;
   private final LongSupplier clockNs;
@@ -36,6 +38,7 @@ final class StoredBlocks {
   private final Map<Long, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
   private final FixedWindow lookups;
   private long cachedBytes;
+  private long generation;
   private long oldestRecentSlot;
   private long nextRefreshNs;
 
@@ -61,6 +64,13 @@ final class StoredBlocks {
 
   private Optional<StoredBlock> lookUp(long slot) throws IOException {
     long now = clockNs.getAsLong();
+    long currentGeneration = content.generation();
+    if (generation != currentGeneration) {
+      generation = currentGeneration;
+      cache.clear();
+      cachedBytes = 0;
+      nextRefreshNs = now;
+    }
     if (now - nextRefreshNs >= 0) {
       nextRefreshNs = now + TimeUnit.SECONDS.toNanos(1);
       Optional<ChainEntry> last = content.finality().last();
@@ -74,18 +84,29 @@ final class StoredBlocks {
       return Optional.ofNullable(cached).map(Cached::block);
     }
     int shredCount = content.shredCount(slot);
+    Optional<ChainEntry> finalized =
+        content
+            .finality()
+            .read(slot)
+            .filter(entry -> entry instanceof ChainEntry.Block && entry.lastSlot() == slot);
+    if (cached != null && !cached.finalized().equals(finalized)) {
+      cache.remove(slot);
+      cachedBytes -= cached.block().bytes();
+      cached = null;
+    }
     if (cached != null && cached.shredCount() == shredCount) {
-      cache.put(slot, new Cached(cached.block(), shredCount, now));
+      cache.put(slot, new Cached(cached.block(), shredCount, finalized, now));
     } else if (shredCount > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
-      cached = read(slot, shredCount, now);
+      cached = read(slot, shredCount, finalized, now);
     }
     return shredCount == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
   }
 
-  private Cached read(long slot, int shredCount, long now) throws IOException {
+  private Cached read(long slot, int shredCount, Optional<ChainEntry> finalized, long now)
+      throws IOException {
     StoredBlock block = new StoredBlock(slot);
     content.standing(slot).forEach(block::add);
-    Cached read = new Cached(block, shredCount, now);
+    Cached read = new Cached(block, shredCount, finalized, now);
     Cached previous = cache.put(slot, read);
     cachedBytes += block.bytes() - (previous == null ? 0 : previous.block().bytes());
     Iterator<Cached> oldest = cache.values().iterator();

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 /// - The purged slot: the [FinalityLog] hides its entries up to this slot.
 /// - The unverified slot: a node that cannot verify finality has stored the chain up to this slot.
 final class Checkpoint {
+  static final String FILE_NAME = "checkpoint";
+
   private final IndexFile file;
   private final FinalityLog finality;
   private long savedPurgedSlot = -1;
@@ -16,7 +18,7 @@ final class Checkpoint {
   /// Reads the file, if it exists, and purges `finality` up to the saved slot.
   Checkpoint(Path directory, FinalityLog finality) throws IOException {
     this.finality = finality;
-    file = new IndexFile(directory, "checkpoint");
+    file = new IndexFile(directory, FILE_NAME);
     long[] values = file.read().orElse(new long[0]);
     if (values.length >= 2) {
       savedPurgedSlot = values[0];
@@ -40,8 +42,14 @@ final class Checkpoint {
     }
   }
 
-  void clear() throws IOException {
-    file.delete();
+  /// Returns whether the log is empty although slots were purged, which never removes its newest
+  /// entry.
+  boolean isLogLost() {
+    return savedPurgedSlot >= 0 && finality.last().isEmpty();
+  }
+
+  /// Forgets the saved slots, because the file has been moved away.
+  void reset() {
     savedPurgedSlot = -1;
     savedUnverifiedSlot = -1;
   }

@@ -90,7 +90,7 @@ final class FinalityDamage {
   /// Returns one message for each damage.
   List<String> messages() {
     List<String> all = new ArrayList<>();
-    files.corruptHeaders().forEach(file -> all.add(files.path(file) + ": the header is corrupt"));
+    files.corruptHeaders().forEach((file, damage) -> all.add(files.path(file) + ": " + damage));
     all.addAll(messages);
     if (firstCorrupt != null) {
       all.add(describeCorrupt(firstCorrupt));
@@ -106,7 +106,7 @@ final class FinalityDamage {
   boolean repair(Function<BlockRef, Optional<BlockRef>> parentOf) throws IOException {
     Map<Position, List<ChainEntry>> insertions = new HashMap<>();
     breaks.forEach(each -> insertions.put(each.position(), rebuild(each, parentOf)));
-    filesToRewrite.addAll(files.corruptHeaders());
+    filesToRewrite.addAll(files.corruptHeaders().keySet());
     if (firstCorrupt != null) {
       files.truncate(firstCorrupt);
       filesToRewrite.tailSet(firstCorrupt.file(), false).clear();

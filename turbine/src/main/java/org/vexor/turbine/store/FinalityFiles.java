@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ final class FinalityFiles {
 
   private final Path directory;
   private final NavigableSet<Long> rotatedFiles = new TreeSet<>();
-  private final NavigableSet<Long> corruptHeaders = new TreeSet<>();
+  private final Map<Long, String> corruptHeaders = new TreeMap<>();
   private volatile long currentFile = 1;
 
   /// The number of records in the current file, up to and including its last valid one.
@@ -134,10 +135,9 @@ final class FinalityFiles {
 
   private void checkHeader(long file, ByteBuffer header) throws IOException {
     if (header.limit() < HEADER_BYTES) {
-      return;
-    }
-    if (!header.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
-      corruptHeaders.add(file);
+      corruptHeaders.put(file, "the file is truncated within its header, so its records are lost");
+    } else if (!header.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
+      corruptHeaders.put(file, "the header is corrupt");
     } else if (header.getInt(MAGIC.length) != VERSION) {
       throw new IOException(
           "%s has format version %d, but this release reads version %d; upgrade Vexor"
@@ -145,9 +145,9 @@ final class FinalityFiles {
     }
   }
 
-  /// Returns the files in which the last scan found a corrupt header.
-  List<Long> corruptHeaders() {
-    return List.copyOf(corruptHeaders);
+  /// Returns the files in which the last scan found a damaged header, each with a description.
+  Map<Long, String> corruptHeaders() {
+    return new TreeMap<>(corruptHeaders);
   }
 
   /// Reads `count` records, and returns the valid ones.

@@ -77,7 +77,7 @@ final class FinalizedSlotFilter {
     }
     Boolean isComplete = isCompleteBySlot.get(entry.lastSlot());
     if (isComplete == null) {
-      isComplete = content.readBlock(entry.block()).isPresent();
+      isComplete = content.isIntact(entry.block());
       isCompleteBySlot.put(entry.lastSlot(), isComplete);
       suspects = content.suspects().additions(); // the read itself may have added the slot
     }

@@ -62,7 +62,17 @@ final class IndexFile {
   }
 
   void delete() throws IOException {
-    Files.deleteIfExists(path);
+    if (Files.deleteIfExists(path)) {
+      DurableFile.syncDirectory(directory);
+    }
+  }
+
+  /// Moves the file, if it exists, to the `index` directory of another ledger.
+  void moveTo(Path ledger) throws IOException {
+    if (Files.exists(path)) {
+      Path target = DurableFile.createDirectories(ledger.resolve(DIRECTORY));
+      DurableFile.move(path, target.resolve(path.getFileName()));
+    }
   }
 
   private static int checksum(byte[] bytes) {

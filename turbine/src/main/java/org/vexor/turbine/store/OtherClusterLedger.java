@@ -9,11 +9,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.vexor.base.DurableFile;
-import org.vexor.turbine.shred.ShredRefusal;
-import org.vexor.turbine.shred.ShredView;
 
 /// Manages the subdirectory `other-cluster`, to which a ledger's files are moved when they turn out
 /// to belong to another cluster. These files count towards the ledger's size limit, and are the
@@ -22,6 +18,10 @@ final class OtherClusterLedger {
   private static final System.Logger LOG = System.getLogger(OtherClusterLedger.class.getName());
 
   static final String DIRECTORY_NAME = "other-cluster";
+
+  /// The index files that describe a ledger's content, and so move with it.
+  private static final List<String> INDEX_FILES =
+      List.of(Checkpoint.FILE_NAME, ClusterIdentity.FILE_NAME);
 
   private final Path directory;
   private final NavigableMap<Path, Long> segmentSizes;
@@ -34,7 +34,14 @@ final class OtherClusterLedger {
     bytes = segmentSizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  static NavigableMap<Path, Long> segmentSizes(Path directory) throws IOException {
+  /// Returns the size in bytes of a ledger's segments, including those in the subdirectory.
+  static long totalBytes(Path ledger) throws IOException {
+    var sizes = segmentSizes(ledger);
+    sizes.putAll(segmentSizes(ledger.resolve(DIRECTORY_NAME)));
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private static NavigableMap<Path, Long> segmentSizes(Path directory) throws IOException {
     NavigableMap<Path, Long> sizes = new TreeMap<>();
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> files =
@@ -47,22 +54,24 @@ final class OtherClusterLedger {
     return sizes;
   }
 
-  /// Moves a ledger's files to the subdirectory if it has shreds of another shred version.
-  void moveIfOtherCluster(StoreContent content, int shredVersion) throws IOException {
-    Set<Integer> versions = versions(content);
-    versions.remove(shredVersion);
-    if (!versions.isEmpty()) {
-      moveHere(
-          content,
-          content.table().all(),
-          "has shred version %d, but the cluster has %d"
-              .formatted(versions.iterator().next(), shredVersion));
+  /// Returns the marker that exists while a ledger is being moved aside. It holds the sequence
+  /// number of the first segment that stays.
+  private static IndexFile moveMarker(Path ledger) {
+    return new IndexFile(ledger, "moving");
+  }
+
+  /// Finishes a move that a crash or an I/O error has interrupted.
+  static void finishInterruptedMove(Path ledger) throws IOException {
+    long[] marker = moveMarker(ledger).read().orElse(new long[0]);
+    if (marker.length > 0) {
+      new OtherClusterLedger(ledger)
+          .moveHere(StoreContent.open(ledger), marker[0], "was partly moved aside");
     }
   }
 
-  /// Moves the subdirectory's files back if they have this shred version and the ledger has no
-  /// shreds, which undoes a start with a wrong version.
-  static void restoreIfUnused(Path ledger, int shredVersion) throws IOException {
+  /// Moves the subdirectory's files back if they match the cluster and the ledger has no shreds,
+  /// which undoes a start with a wrong shred version or RPC node.
+  static void restoreIfUnused(Path ledger, ClusterIdentity cluster) throws IOException {
     Path directory = ledger.resolve(DIRECTORY_NAME);
     Set<Path> segments = segmentSizes(directory).keySet();
     // The marker lets the next start finish a move that a crash has interrupted.
@@ -71,68 +80,73 @@ final class OtherClusterLedger {
       NavigableMap<Path, Long> current = segmentSizes(ledger);
       if (segments.isEmpty()
           || current.values().stream().anyMatch(size -> size > SegmentFormat.HEADER_BYTES)
-          || !versions(StoreContent.open(directory)).equals(Set.of(shredVersion))) {
+          || cluster.findMismatch(StoreContent.open(directory)).isPresent()) {
         return;
       }
       for (Path empty : current.keySet()) {
         Files.delete(empty);
       }
-      for (Path file : FinalityFiles.list(ledger)) {
-        Files.delete(file);
-      }
+      deleteMetadata(ledger);
       DurableFile.replace(marker, new byte[0]);
     }
     for (Path file : FinalityFiles.list(directory)) {
       DurableFile.move(file, ledger.resolve(file.getFileName()));
+    }
+    for (String name : INDEX_FILES) {
+      new IndexFile(directory, name).moveTo(ledger);
     }
     for (Path file : segments) {
       Files.move(file, ledger.resolve(file.getFileName()));
     }
     DurableFile.syncDirectory(ledger);
     Files.delete(marker);
-    LOG.log(
-        Level.INFO, "restored the ledger of shred version " + shredVersion + " from " + directory);
+    LOG.log(Level.INFO, "restored this cluster's ledger from " + directory);
+  }
+
+  private static void deleteMetadata(Path ledger) throws IOException {
+    for (Path file : FinalityFiles.list(ledger)) {
+      Files.delete(file);
+    }
+    for (String name : INDEX_FILES) {
+      new IndexFile(ledger, name).delete();
+    }
   }
 
   /// Moves segments and the finality log to the subdirectory, replacing its previous contents.
+  /// After a failure, the next call continues the same move.
   ///
+  /// @param firstKept the sequence number of the first segment that stays
   /// @param reason completes the warning that starts with "the ledger"
-  void moveHere(StoreContent content, List<Segment> segments, String reason) throws IOException {
-    while (purgeOldest()) {}
+  void moveHere(StoreContent content, long firstKept, String reason) throws IOException {
+    IndexFile marker = moveMarker(content.folder());
     DurableFile.createDirectories(directory);
-    // Move the log first. After a crash, the segments left behind then trigger the move again.
-    content.checkpoint().clear();
-    content.finality().moveTo(directory);
-    mayHaveFinalityLog = true;
-    for (Segment segment : segments) {
-      content.table().remove(segment);
-      Path target = directory.resolve(segment.path().getFileName());
-      segmentSizes.put(Files.move(segment.path(), target), segment.length);
-      bytes += segment.length;
+    if (marker.read().isEmpty()) {
+      while (purgeOldest()) {}
+      deleteMetadata(directory);
+      DurableFile.syncDirectory(directory);
+      marker.write(firstKept);
     }
+    mayHaveFinalityLog = true;
+    content.finality().moveTo(directory);
+    for (String name : INDEX_FILES) {
+      new IndexFile(content.folder(), name).moveTo(directory);
+    }
+    content.checkpoint().reset();
+    for (Segment segment : content.table().all()) {
+      if (segment.sequence < firstKept) {
+        Path target = directory.resolve(segment.path().getFileName());
+        if (!Files.notExists(segment.path())) {
+          segmentSizes.put(Files.move(segment.path(), target), segment.length);
+          bytes += segment.length;
+        }
+        content.table().remove(segment);
+      }
+    }
+    content.nextGeneration();
     DurableFile.syncDirectory(directory);
     DurableFile.syncDirectory(content.folder());
+    marker.delete();
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
-  }
-
-  /// Returns the shred versions of the lowest and the highest slot. Both are sampled, because
-  /// earlier releases could store shreds of several clusters in one ledger.
-  private static Set<Integer> versions(StoreContent content) throws IOException {
-    Set<Integer> versions = new TreeSet<>();
-    var view = new ShredView();
-    for (long slot :
-        LongStream.concat(
-                content.lowestSlotFrom(Long.MIN_VALUE).stream(), content.highestSlot().stream())
-            .toArray()) {
-      content.read(
-          slot,
-          (_, shred) -> {
-            if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
-              versions.add(view.version());
-            }
-          });
-    }
-    return versions;
   }
 
   /// Deletes the oldest segment in the subdirectory, and any finality log there. Returns false if

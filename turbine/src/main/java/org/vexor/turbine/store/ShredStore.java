@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.vexor.base.DurableFile;
 import org.vexor.base.LockedFile;
+import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
@@ -48,23 +49,26 @@ public final class ShredStore implements Closeable {
   private boolean hasSyncFailed;
   private final SegmentTable table;
   private final OtherClusterLedger otherCluster;
+  private final ClusterIdentity cluster;
   private final long firstSequence;
   private final AtomicLong purgedForSpace = new AtomicLong();
 
-  private ShredStore(
-      Path directory, StoreOptions options, LockedFile lock, OptionalInt shredVersion)
+  private ShredStore(Path directory, StoreOptions options, LockedFile lock, ClusterIdentity cluster)
       throws IOException {
     this.directory = directory;
     this.options = options;
     this.lock = lock;
-    if (shredVersion.isPresent()) {
-      OtherClusterLedger.restoreIfUnused(directory, shredVersion.getAsInt());
+    this.cluster = cluster;
+    OtherClusterLedger.finishInterruptedMove(directory);
+    if (cluster.shredVersion().isPresent()) {
+      OtherClusterLedger.restoreIfUnused(directory, cluster);
     }
     otherCluster = new OtherClusterLedger(directory);
     content = StoreContent.open(directory);
     table = content.table();
-    if (shredVersion.isPresent()) {
-      otherCluster.moveIfOtherCluster(content, shredVersion.getAsInt());
+    Optional<String> mismatch = cluster.findMismatch(content);
+    if (mismatch.isPresent()) {
+      otherCluster.moveHere(content, Long.MAX_VALUE, mismatch.get());
     }
     List<Segment> segments = table.all();
     for (Segment each : segments) {
@@ -80,7 +84,7 @@ public final class ShredStore implements Closeable {
     PowerFailureRecovery.dropUnstoredFinality(content);
     PowerFailureRecovery.suspectUnsyncedBlocks(content, segment);
     file = openSegment();
-    if (shredVersion.isPresent()
+    if (cluster.shredVersion().isPresent()
         && segment.shredCount > 0
         && Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       seal(); // so that no segment holds shreds of two process runs
@@ -93,10 +97,8 @@ public final class ShredStore implements Closeable {
   ///
   /// @param reason completes the warning that starts with "the ledger"
   void moveAside(String reason) throws IOException {
-    otherCluster.moveHere(
-        content,
-        table.all().stream().filter(each -> each.sequence < firstSequence).toList(),
-        reason);
+    otherCluster.moveHere(content, firstSequence, reason);
+    saveIndexFiles();
   }
 
   /// Rebuilds damaged records of the finalized chain from the stored blocks that follow them. Call
@@ -121,6 +123,9 @@ public final class ShredStore implements Closeable {
     try {
       content.catalog().saveIfDue(table);
       content.checkpoint().save(unverifiedSlot());
+      if (committed > 0) { // only verified shreds show that the RPC node serves this cluster
+        cluster.save(directory);
+      }
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "cannot write the index of " + directory, e);
     }
@@ -141,12 +146,21 @@ public final class ShredStore implements Closeable {
   /// @param shredVersion empty to accept any contents
   public static ShredStore open(Path directory, StoreOptions options, OptionalInt shredVersion)
       throws IOException {
+    return open(directory, options, shredVersion, Optional.empty());
+  }
+
+  /// Like [#open(Path, StoreOptions, OptionalInt)], and treats another genesis hash like another
+  /// shred version. The hash is recorded with the first shreds that are committed.
+  public static ShredStore open(
+      Path directory, StoreOptions options, OptionalInt shredVersion, Optional<Hash> genesisHash)
+      throws IOException {
     DurableFile.createDirectories(directory);
     // Create it now, so that this user owns it even if root later writes a repair request to it.
     DurableFile.createDirectories(directory.resolve(IndexFile.DIRECTORY));
     LockedFile lock = LockedFile.open(directory.resolve("lock"), directory + ": the ledger");
     try {
-      return new ShredStore(directory, options, lock, shredVersion);
+      return new ShredStore(
+          directory, options, lock, new ClusterIdentity(shredVersion, genesisHash));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -155,10 +169,7 @@ public final class ShredStore implements Closeable {
 
   /// Returns the size in bytes of a ledger's segments, including those in `other-cluster`.
   public static long sizeOf(Path directory) throws IOException {
-    var sizes = OtherClusterLedger.segmentSizes(directory);
-    sizes.putAll(
-        OtherClusterLedger.segmentSizes(directory.resolve(OtherClusterLedger.DIRECTORY_NAME)));
-    return sizes.values().stream().mapToLong(Long::longValue).sum();
+    return OtherClusterLedger.totalBytes(directory);
   }
 
   private FileChannel openSegment() throws IOException {
@@ -212,6 +223,9 @@ public final class ShredStore implements Closeable {
         write(file, buffer.flip(), segment.length);
         publish();
         committed += pending.size();
+        if (committed == pending.size()) {
+          saveIndexFiles();
+        }
       } catch (IOException e) {
         file.truncate(segment.length);
         throw e;

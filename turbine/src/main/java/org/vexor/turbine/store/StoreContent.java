@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
+import org.vexor.turbine.store.internal.SignedRoots;
 
 /// Reads the shreds and the finalized chain in a ledger directory. Thread-safe. An instance from
 /// [ShredStore#content] sees new data as it is committed; one from [#open] shows the ledger as it
@@ -26,6 +30,9 @@ import org.vexor.turbine.store.internal.IdentifiedBlock;
 /// moment; an empty result means that it is absent. Failures are also reported through
 /// [#takeReadFailure].
 public final class StoreContent {
+  /// How many of the newest chain entries [#shredVersions] searches for a complete block.
+  private static final int MAX_VERSION_LOOKBACK = 128;
+
   private final Path directory;
   private final AtomicReference<Optional<String>> readFailure =
       new AtomicReference<>(Optional.empty());
@@ -34,6 +41,7 @@ public final class StoreContent {
   private final SuspectSlots suspects = new SuspectSlots();
   private final SegmentCatalog catalog;
   private final Checkpoint checkpoint;
+  private final AtomicLong generation = new AtomicLong();
   private volatile long firstRepairableSlot = Long.MAX_VALUE;
 
   /// The result of [StoreContent#verify()].
@@ -80,6 +88,42 @@ public final class StoreContent {
 
   Checkpoint checkpoint() {
     return checkpoint;
+  }
+
+  /// Returns how often the content has been moved aside as another cluster's. Anything cached from
+  /// an earlier generation is invalid.
+  public long generation() {
+    return generation.get();
+  }
+
+  void nextGeneration() {
+    generation.incrementAndGet();
+  }
+
+  /// Returns the shred version of the last finalized block. Without one, returns the versions in
+  /// the lowest and the highest slot, which differ if an earlier release has mixed clusters.
+  public Set<Integer> shredVersions() throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    ChainEntry entry = finality.last().orElse(null);
+    for (int i = 0; i < MAX_VERSION_LOOKBACK && entry != null && shreds.isEmpty(); i++) {
+      if (entry instanceof ChainEntry.Block block) {
+        readBlock(block.block()).ifPresent(shreds::addAll);
+      }
+      long firstSlot = entry.firstSlot();
+      entry = finality.read(firstSlot - 1).filter(each -> each.lastSlot() < firstSlot).orElse(null);
+    }
+    if (shreds.isEmpty()) {
+      shreds.addAll(readAll(lowestSlotFrom(Long.MIN_VALUE).orElse(0)));
+      shreds.addAll(readAll(highestSlot().orElse(0)));
+    }
+    Set<Integer> versions = new TreeSet<>();
+    var view = new ShredView();
+    for (byte[] shred : shreds) {
+      if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
+        versions.add(view.version());
+      }
+    }
+    return versions;
   }
 
   /// Returns the log of finalized blocks.
@@ -273,6 +317,12 @@ public final class StoreContent {
         .or(() -> IdentifiedBlock.findTower(block, shreds));
   }
 
+  /// Returns whether [#readBlock] finds the block, and the Merkle proof of every shred is valid.
+  /// `readBlock` itself relies on the checksums, and checks only one proof per FEC set.
+  public boolean isIntact(BlockRef block) throws IOException {
+    return readBlock(block).filter(SignedRoots::areConsistent).isPresent();
+  }
+
   /// Returns the current shreds of a slot, without duplicates: those of its finalized block if that
   /// is recorded and complete, and otherwise the shred of each index that was stored last.
   public List<byte[]> standing(long slot) throws IOException {
@@ -295,7 +345,8 @@ public final class StoreContent {
     return shreds;
   }
 
-  /// Verifies every record, and that each finalized block is stored with its recorded ID.
+  /// Verifies every record and Merkle proof, and that each finalized block is stored with its
+  /// recorded ID.
   public Check verify() throws IOException {
     return verify(_ -> {});
   }
@@ -304,6 +355,12 @@ public final class StoreContent {
   ///
   /// @param verifiedBytes receives the size of each segment once it is verified
   public Check verify(LongConsumer verifiedBytes) throws IOException {
-    return new StoreVerifier(this).run(verifiedBytes);
+    return verify(0, Long.MAX_VALUE, verifiedBytes);
+  }
+
+  /// Like [#verify(LongConsumer)], but only for the slots from `first` to `last`, inclusive, and
+  /// the segments that may hold them.
+  public Check verify(long first, long last, LongConsumer verifiedBytes) throws IOException {
+    return new StoreVerifier(this, first, last).run(verifiedBytes);
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.turbine.store;
 
+import static java.util.stream.Collectors.joining;
 import static org.vexor.turbine.store.SegmentFormat.HEADER_BYTES;
 import static org.vexor.turbine.store.SegmentFormat.TRAILER_BYTES;
 
@@ -12,26 +13,32 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.internal.SignedRoots;
 
-/// Performs one verification of a ledger: checks the checksum of every record, and finds the
+/// Performs one verification of a ledger: checks the checksums and Merkle proofs, and finds the
 /// finalized blocks that are damaged. Not thread-safe.
 final class StoreVerifier {
   /// Shreds of slots up to this far apart may be interleaved on disk, so the blocks within this
   /// distance of damaged data are checked too.
   private static final int NEARBY_SLOTS = 16;
 
+  private static final int MAX_LISTED_SLOTS = 32;
+
   private final StoreContent content;
+  private final long firstSlot;
+  private final long lastSlot;
   private final FinalityLog finality;
   private final ShredView view = new ShredView();
   private final List<String> problems = new ArrayList<>();
   private final NavigableSet<Long> damagedSlots = new TreeSet<>();
 
   /// The highest slot up to which the finalized blocks have been checked.
-  private long checkedSlot = -1;
+  private long checkedSlot;
 
   /// The segments that the writer had not purged at the last check, oldest first.
   private final ArrayDeque<Segment> unpurged;
@@ -42,40 +49,81 @@ final class StoreVerifier {
   private long shreds;
   private long damagedBytes;
 
-  StoreVerifier(StoreContent content) {
+  StoreVerifier(StoreContent content, long firstSlot, long lastSlot) {
+    this.firstSlot = firstSlot;
+    this.lastSlot = lastSlot;
+    checkedSlot = firstSlot - 1;
     this.content = content;
     finality = content.finality();
     unpurged = new ArrayDeque<>(content.table().all());
     isInPurgedPrefix = !unpurged.isEmpty() && unpurged.getFirst().sequence > 1;
+    if (isInPurgedPrefix && unpurged.getFirst().spans.length > 0) {
+      long[] spans = unpurged.getFirst().spans;
+      isInPurgedPrefix = firstSlot - NEARBY_SLOTS <= spans[spans.length - 1];
+    }
   }
 
   StoreContent.Check run(LongConsumer verifiedBytes) throws IOException {
     finality
         .corruptionMessages()
         .forEach(problem -> problems.add(problem + "; restart the node to rebuild the log"));
+    if (content.checkpoint().isLogLost()) {
+      problems.add(
+          content.folder().resolve(FinalityLog.FILE)
+              + ": all records are lost; restart the node to begin a new log");
+    }
     List<Segment> segments = content.table().all();
     for (Segment segment : segments) {
+      if (segment.spans.length > 0 && !segment.mayContain(firstSlot, lastSlot)) {
+        continue;
+      }
       try {
         verify(segment, segment.sequence == segments.getLast().sequence);
         if (segment.spans.length > 0) {
-          checkChainUpTo(segment.spans[1] - NEARBY_SLOTS); // while the file is in the page cache
+          // Check now, while the file is in the page cache.
+          checkChainUpTo(Math.min(segment.spans[1] - NEARBY_SLOTS, lastSlot));
         }
         verifiedBytes.accept(segment.length);
       } catch (NoSuchFileException _) {
         // The writer has purged the segment since the ledger was opened.
       }
     }
-    checkChainUpTo(Long.MAX_VALUE);
+    checkChainUpTo(lastSlot);
+    checkUnfinalizedSlots();
     if (!damagedSlots.isEmpty()) {
       problems.add(
-          "%d finalized %s incomplete or stored with another block ID, in slots %d to %d"
+          "%d finalized %s incomplete, altered or stored with another block ID, in %s"
               .formatted(
                   damagedSlots.size(),
                   damagedSlots.size() == 1 ? "block is" : "blocks are",
-                  damagedSlots.first(),
-                  damagedSlots.last()));
+                  describe(damagedSlots)));
     }
     return new StoreContent.Check(shreds, damagedBytes, problems, List.copyOf(damagedSlots));
+  }
+
+  private static String describe(NavigableSet<Long> slots) {
+    return (slots.size() == 1 ? "slot " : "slots ")
+        + slots.stream().limit(MAX_LISTED_SLOTS).map(String::valueOf).collect(joining(", "))
+        + (slots.size() > MAX_LISTED_SLOTS ? " and others up to " + slots.last() : "");
+  }
+
+  /// Checks the Merkle proofs in the stored slots that have no finalized block.
+  private void checkUnfinalizedSlots() throws IOException {
+    NavigableSet<Long> altered = new TreeSet<>();
+    OptionalLong next = content.lowestSlotFrom(firstSlot);
+    while (next.isPresent() && next.getAsLong() <= lastSlot) {
+      long slot = next.getAsLong();
+      boolean isFinalized =
+          finality.read(slot).orElse(null) instanceof ChainEntry.Block block
+              && block.lastSlot() == slot;
+      if (!isFinalized && !SignedRoots.areConsistent(content.standing(slot))) {
+        altered.add(slot);
+      }
+      next = slot == lastSlot ? OptionalLong.empty() : content.lowestSlotFrom(slot + 1);
+    }
+    if (!altered.isEmpty()) {
+      problems.add("altered shreds with invalid Merkle proofs are stored in " + describe(altered));
+    }
   }
 
   private void verify(Segment segment, boolean isNewest) throws IOException {
@@ -85,6 +133,7 @@ final class StoreVerifier {
     long intactShreds = 0;
     long invalidShreds = 0;
     long corruptBytes;
+    NavigableSet<Long> adjacentSlots = new TreeSet<>();
     // Corrupt bytes are harmless if they lie among finalized blocks that are all complete again.
     boolean isRepaired = true;
     try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
@@ -106,10 +155,15 @@ final class StoreVerifier {
         }
         if (scan.recordOffset() != expectedOffset) {
           isRepaired &= isInChain(slot) && (previous < 0 || isInChain(previous));
+          adjacentSlots.addAll(List.of(previous, slot));
         }
         expectedOffset = scan.intactEnd();
       }
-      isRepaired &= expectedOffset == end;
+      if (expectedOffset != end) {
+        isRepaired = false;
+        adjacentSlots.add(slot);
+      }
+      adjacentSlots.remove(-1L);
       corruptBytes = scan.damagedBytes();
     }
     shreds += intactShreds;
@@ -125,7 +179,11 @@ final class StoreVerifier {
       if (isRepaired) {
         return;
       }
-      problems.add("%s: %d bytes are corrupt".formatted(segment.path(), corruptBytes));
+      problems.add(
+          "%s: %d bytes are corrupt".formatted(segment.path(), corruptBytes)
+              + (adjacentSlots.isEmpty()
+                  ? ""
+                  : ", among the shreds of " + describe(adjacentSlots)));
     }
     if (intactShreds != segment.shredCount) {
       problems.add(
@@ -147,7 +205,7 @@ final class StoreVerifier {
     boolean areComplete = true;
     for (ChainEntry entry : finality.between(first, last)) {
       long slot = entry.lastSlot();
-      if (entry instanceof ChainEntry.Block block && content.readBlock(block.block()).isEmpty()) {
+      if (entry instanceof ChainEntry.Block block && !content.isIntact(block.block())) {
         damagedSlots.add(slot);
         areComplete = false;
       }
@@ -163,7 +221,7 @@ final class StoreVerifier {
         entry = finality.after(entry.get())) {
       checkedSlot = entry.get().lastSlot();
       if (entry.get() instanceof ChainEntry.Block block) {
-        if (content.readBlock(block.block()).isPresent()) {
+        if (content.isIntact(block.block())) {
           isInPurgedPrefix = false;
         } else if (!mayBePurged() || content.isComplete(checkedSlot)) {
           damagedSlots.add(checkedSlot);

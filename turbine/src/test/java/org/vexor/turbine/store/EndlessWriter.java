@@ -44,6 +44,8 @@ final class EndlessWriter {
   static byte[] shred(long slot, int index) {
     byte[] shred = SHREDS.get(index).clone();
     ByteBuffer.wrap(shred).order(ByteOrder.LITTLE_ENDIAN).putLong(ShredLayout.SLOT_OFFSET, slot);
+    // The new slot invalidates the Merkle proof, so no two shreds may share a signature.
+    ByteBuffer.wrap(shred).putInt(index);
     return shred;
   }
 }

@@ -160,7 +160,8 @@ final class ShredStoreTest {
     StoreContent.Check check = content.verify();
     assertEquals(63, check.shreds());
     assertEquals(16 + 1203, check.damaged());
-    assertEquals(List.of(file + ": 1219 bytes are corrupt"), check.faults());
+    assertEquals(
+        List.of(file + ": 1219 bytes are corrupt, among the shreds of slot 5"), check.faults());
 
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       damaged.write(0);
@@ -211,7 +212,9 @@ final class ShredStoreTest {
     }
     StoreContent content = StoreContent.open(directory);
     assertShredsEqual(slot(1), read(content, 1));
-    assertEquals(List.of(first + ": 16 bytes are corrupt"), content.verify().faults());
+    assertEquals(
+        List.of(first + ": 16 bytes are corrupt, among the shreds of slot 1"),
+        content.verify().faults());
   }
 
   @Test

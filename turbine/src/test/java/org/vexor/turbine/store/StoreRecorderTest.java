@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,48 +20,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.solana.Hash;
-import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.crypto.Ed25519Signer;
-import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.entry.BlockComponent;
-import org.vexor.solana.entry.EntryChain;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.testkit.fs.FaultyFileSystem;
-import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.shred.ShredLayout;
-import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.repair.LedgerRepair;
 import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 /// Tests what a ledger stores and records when blocks conflict or the disk fails.
 final class StoreRecorderTest {
   private static final StoreOptions OPTIONS =
       new StoreOptions(1 << 30, Duration.ofDays(36_500), 1 << 20);
-  private static final Ed25519Signer LEADER = new Ed25519Signer(Keypair.fromSeed(new byte[32]));
 
-  private record Block(ChainEntry.Block entry, List<byte[]> shreds) {
-    /// Blocks with different variants share their first FEC set.
-    static Block of(long slot, long parent, int variant) {
-      List<byte[]> shreds = new ArrayList<>();
-      ShredSink sink =
-          (bytes, offset, length) -> {
-            if (length == ShredLayout.DATA_SHRED_BYTES) {
-              shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
-            }
-          };
-      var shredder = new BlockShredder(LEADER::sign, 7);
-      shredder.begin(
-          slot, new BlockComponent.Header(parent, Hash.ZERO), new byte[32], sink::accept);
-      Hash id =
-          shredder.end(
-              new BlockComponent.Footer(Hash.ZERO, variant, "test"),
-              new EntryChain(Hash.ZERO).tick(1),
-              sink::accept);
-      return new Block(new ChainEntry.Block(new BlockRef(slot, id), parent), shreds);
-    }
-  }
-
-  private final Block winner = Block.of(100, 98, 0);
-  private final Block loser = Block.of(100, 98, 1);
+  private final TestBlock winner = TestBlock.of(100, 98, 0);
+  private final TestBlock loser = TestBlock.of(100, 98, 1);
   private final FaultyFileSystem disk = new FaultyFileSystem();
   @TempDir private Path directory;
   private ShredStore store;
@@ -95,17 +65,17 @@ final class StoreRecorderTest {
     work();
   }
 
-  private void finalizeBlock(Block block) {
+  private void finalizeBlock(TestBlock block) {
     recorder.finalized(block.entry());
     work();
   }
 
-  private void storeFinalized(Block block) {
+  private void storeFinalized(TestBlock block) {
     receive(block.shreds());
     finalizeBlock(block);
   }
 
-  private void assertStored(Block block) throws IOException {
+  private void assertStored(TestBlock block) throws IOException {
     StoreContent content = store.content();
     assertEquals(Optional.of(block.entry()), content.finality().read(block.entry().lastSlot()));
     assertArrayEquals(
@@ -149,8 +119,8 @@ final class StoreRecorderTest {
     storeFinalized(winner);
     restart();
     receive(loser.shreds());
-    receive(Block.of(99, 98, 0).shreds());
-    storeFinalized(Block.of(101, 100, 0));
+    receive(TestBlock.of(99, 98, 0).shreds());
+    storeFinalized(TestBlock.of(101, 100, 0));
 
     int count = winner.shreds().size();
     assertEquals(Map.of(100L, count, 101L, count), store.content().shredCounts(0, 200));
@@ -180,7 +150,7 @@ final class StoreRecorderTest {
   void oldEntriesOfTheSameClusterChangeNothing() throws IOException {
     storeFinalized(winner);
     restart();
-    storeFinalized(Block.of(50, 49, 0));
+    storeFinalized(TestBlock.of(50, 49, 0));
     finalizeBlock(winner);
     recorder.finalized(new ChainEntry.Gap(51, 100, ChainEntry.Reason.UNAVAILABLE));
     work();
@@ -205,7 +175,7 @@ final class StoreRecorderTest {
   void aFailedMoveIsRetriedBeforeTheNextEntry() throws IOException {
     storeFinalized(winner);
     restart();
-    Block first = Block.of(50, 49, 0);
+    TestBlock first = TestBlock.of(50, 49, 0);
     receive(first.shreds());
     disk.inject(
         (_, _) -> {
@@ -264,5 +234,61 @@ final class StoreRecorderTest {
 
     assertEquals(100, store.content().suspects().last().orElseThrow());
     assertStored(winner);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 40})
+  void anAlteredShredIsFoundAndReplaced(int index) throws IOException {
+    List<byte[]> shreds = new ArrayList<>(winner.shreds());
+    shreds.set(index, shreds.get(index).clone());
+    shreds.get(index)[500] ^= 1;
+    receive(shreds);
+    assertEquals(
+        List.of("altered shreds with invalid Merkle proofs are stored in slot 100"),
+        store.content().verify().faults());
+    finalizeBlock(winner);
+    assertEquals(List.of(100L), store.content().verify().damagedSlots());
+    var repair = new LedgerRepair(store.content(), recorder, Optional.empty(), () -> nowNs);
+    store.content().reportDamaged(100);
+    repair.doWork();
+    assertEquals(1, repair.lost());
+
+    receive(winner.shreds());
+    assertStored(winner);
+    assertEquals(List.of(), store.content().verify().faults());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 15})
+  void aLogWithoutAHeaderIsReportedUntilTheNextStart(int length) throws IOException {
+    storeFinalized(winner);
+    Path log = Files.write(directory.resolve(FinalityLog.FILE), new byte[length]);
+    String fault = StoreContent.open(directory).verify().faults().getFirst();
+    assertTrue(fault.startsWith(log + ": the file is truncated"), fault);
+
+    restart();
+    assertEquals(1, store.rebuildFinality(_ -> Optional.empty()).size());
+    assertEquals(List.of(), StoreContent.open(directory).verify().faults());
+  }
+
+  @Test
+  void aDeletedLogIsReportedIfTheCheckpointRefersToIt() throws IOException {
+    storeFinalized(winner);
+    new IndexFile(directory, Checkpoint.FILE_NAME).write(50, -1);
+    Files.delete(directory.resolve(FinalityLog.FILE));
+    assertTrue(StoreContent.open(directory).verify().faults().getFirst().contains("are lost"));
+  }
+
+  @Test
+  void aRangeIsVerifiedWithoutTheOtherSlots() throws IOException {
+    storeFinalized(winner);
+    TestBlock incomplete = TestBlock.of(101, 100, 0);
+    receive(incomplete.shreds().subList(0, 40));
+    finalizeBlock(incomplete);
+    storeFinalized(TestBlock.of(102, 101, 0));
+
+    assertEquals(List.of(), store.content().verify(0, 100, _ -> {}).faults());
+    assertEquals(List.of(101L), store.content().verify(101, 101, _ -> {}).damagedSlots());
+    assertEquals(List.of(), store.content().verify(102, 200, _ -> {}).faults());
   }
 }

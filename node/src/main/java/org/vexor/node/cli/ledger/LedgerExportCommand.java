@@ -3,8 +3,10 @@ package org.vexor.node.cli.ledger;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.vexor.node.cli.common.UserException;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Spec;
       "Export a ledger's shreds to a capture file, in slot order.",
       "Example: vexor ledger export ledger blocks.pcap --slots 100-200"
     },
+    exitCodeList = {"2:The exported slots are damaged; the file holds what could be read"},
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
   /// The source and destination port of every packet in a pcap file. The ledger stores no
@@ -79,7 +82,28 @@ final class LedgerExportCommand implements Callable<Integer> {
         .getOut()
         .printf("%,d shreds of %,d slots written to %s%n", shredCount, slotCount, file)
         .flush();
-    return 0;
+    return reportDamage(content);
+  }
+
+  /// Verifies the exported slots, because reads skip corrupt records. Returns the exit code.
+  private int reportDamage(StoreContent content) throws UserException {
+    List<String> faults;
+    try (var progress = Progress.of("bytes verified", 0)) {
+      faults = content.verify(slotRange.first(), slotRange.last(), progress::add).faults();
+    } catch (IOException e) {
+      throw LedgerCommand.ioFailure(directory, e);
+    }
+    if (faults.isEmpty()) {
+      return 0;
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    faults.forEach(fault -> err.println("vexor: " + fault));
+    err.printf(
+        "vexor: %s may be incomplete, because the ledger is damaged; run 'vexor ledger verify"
+            + " --repair %s', and export again%n",
+        file, directory);
+    err.flush();
+    return 2;
   }
 
   private CaptureWriter openWriter() throws IOException {

@@ -1,17 +1,23 @@
 package org.vexor.node.cli.ledger;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
+import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
@@ -28,7 +34,8 @@ import picocli.CommandLine.Spec;
       "Import capture files into a ledger, creating it if necessary.",
       "Example: vexor ledger import ledger blocks.pcap",
       "Stop the node that uses the ledger first.",
-      "Shreds that are already stored are skipped. Signatures are not verified."
+      "Shreds that are already stored are skipped. Signatures are not verified.",
+      "Nothing is imported if a shred has another shred version or an inconsistent Merkle proof."
     },
     mixinStandardHelpOptions = true)
 final class LedgerImportCommand implements Callable<Integer> {
@@ -61,20 +68,13 @@ final class LedgerImportCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     // The size limit is so large that the import never purges old slots.
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
-      for (Path file : files) {
-        List<IOException> failures = new ArrayList<>();
-        var readResult =
-            CaptureFiles.read(
-                file,
-                datagram -> {
-                  if (failures.isEmpty()) {
-                    tryImportDatagram(store, datagram, failures);
-                  }
-                });
-        if (!failures.isEmpty()) {
-          throw failures.getFirst();
+      List<Path> spooled = new ArrayList<>();
+      try {
+        importFiles(store, spooled);
+      } finally {
+        for (Path file : spooled) {
+          Files.deleteIfExists(file);
         }
-        CaptureFiles.warnIfTruncated(file, readResult, spec.commandLine().getErr());
       }
       store.commit();
     } catch (IOException e) {
@@ -87,13 +87,64 @@ final class LedgerImportCommand implements Callable<Integer> {
     return 0;
   }
 
-  /// Imports a datagram. An I/O error is added to `failures` instead of being thrown, because the
-  /// caller is a callback that cannot throw it.
-  private void tryImportDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
-    try {
-      importDatagram(store, datagram);
-    } catch (IOException e) {
-      failures.add(e);
+  /// Validates all files, and then imports them.
+  ///
+  /// @param spooled receives the temporary copies of pipes, which cannot be read twice
+  private void importFiles(ShredStore store, List<Path> spooled) throws IOException, UserException {
+    var validator = new ImportValidator(store.content());
+    List<Path> sources = new ArrayList<>();
+    for (Path file : files) {
+      Path source = file;
+      if (Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+        source = Files.createTempFile(directory, "import-", ".tmp");
+        spooled.add(source);
+        try (InputStream in = Files.newInputStream(file)) {
+          Files.copy(in, source, StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+      sources.add(source);
+      Capture.Recognised capture = read(source, datagram -> validate(validator, file, datagram));
+      CaptureFiles.warnIfTruncated(file, capture, spec.commandLine().getErr());
+    }
+    for (Path source : sources) {
+      var _ = read(source, datagram -> importDatagram(store, datagram));
+    }
+  }
+
+  private interface DatagramHandler {
+    void handle(byte[] datagram) throws IOException, UserException;
+  }
+
+  /// Passes a file's datagrams to `handler` until it fails, and then throws that failure.
+  private Capture.Recognised read(Path file, DatagramHandler handler) throws UserException {
+    List<UserException> failures = new ArrayList<>();
+    Capture.Recognised capture =
+        CaptureFiles.read(
+            file,
+            datagram -> {
+              try {
+                if (failures.isEmpty()) {
+                  handler.handle(datagram);
+                }
+              } catch (IOException e) {
+                failures.add(LedgerCommand.ioFailure(directory, e));
+              } catch (UserException e) {
+                failures.add(e);
+              }
+            });
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    return capture;
+  }
+
+  private void validate(ImportValidator validator, Path file, byte[] datagram)
+      throws IOException, UserException {
+    if (shredView.parse(datagram, 0, datagram.length) == ShredRefusal.NONE) {
+      Optional<String> refusal = validator.check(shredView);
+      if (refusal.isPresent()) {
+        throw new UserException(file + ": nothing was imported: " + refusal.get());
+      }
     }
   }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Verify all checksums, and that every finalized block is stored with its block ID.",
+      "Verify all checksums, Merkle proofs and finalized block IDs.",
       "Example: vexor ledger verify ledger",
       "Example: vexor ledger verify --repair ledger"
     },

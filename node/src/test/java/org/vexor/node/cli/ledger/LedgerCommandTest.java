@@ -7,13 +7,19 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.turbine.capture.CaptureReader;
+import org.vexor.turbine.capture.CaptureWriter;
+import org.vexor.turbine.shred.ShredLayout;
 
 final class LedgerCommandTest {
   @TempDir private Path directory;
@@ -113,6 +119,50 @@ final class LedgerCommandTest {
     }
     CliRun run = CliRun.of("ledger", "verify", ledger);
     assertEquals(2, run.exitCode());
-    assertEquals("vexor: " + file + ": 1219 bytes are corrupt\n", run.err());
+    String fault = "vexor: " + file + ": 1219 bytes are corrupt, among the shreds of slot ";
+    assertTrue(run.err().startsWith(fault), run.err());
+
+    Path exported = directory.resolve("exported.bin");
+    CliRun export = CliRun.of("ledger", "export", ledger, exported.toString());
+    assertEquals(2, export.exitCode());
+    assertTrue(export.err().startsWith(run.err()), export.err());
+    assertTrue(Files.size(exported) > 0);
+  }
+
+  private String writeCapture(String name, List<byte[]> shreds) throws IOException {
+    Path file = directory.resolve(name);
+    try (var writer = CaptureWriter.u16List(Files.newOutputStream(file))) {
+      for (byte[] shred : shreds) {
+        writer.write(0, shred, 0, shred.length);
+      }
+    }
+    return file.toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, different Merkle roots", ShredLayout.VERSION_OFFSET + ", shred version"})
+  void refusesAnImportWithAnInconsistentShred(int alteredOffset, String reason) throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    var _ =
+        CaptureReader.read(
+            Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz"), shreds::add);
+    byte[] altered = shreds.removeFirst();
+    altered[alteredOffset] ^= 1;
+    String bad = writeCapture("bad.bin", List.of(altered));
+    String good = writeCapture("good.bin", shreds);
+    String ledger = directory.resolve("ledger").toString();
+
+    CliRun together = CliRun.of("ledger", "import", ledger, bad, good);
+    assertEquals(2, together.exitCode());
+    assertTrue(together.err().contains(reason), together.err());
+    assertEquals(
+        "1,087 shreds added, 0 duplicates, 0 invalid datagrams\n",
+        runSuccessfully("ledger", "import", ledger, good).out());
+    CliRun later = CliRun.of("ledger", "import", ledger, bad);
+    assertEquals(2, later.exitCode());
+    assertTrue(later.err().contains(reason), later.err());
+    assertEquals(
+        "1,087 shreds intact, 0 bytes damaged\n",
+        runSuccessfully("ledger", "verify", ledger).out());
   }
 }

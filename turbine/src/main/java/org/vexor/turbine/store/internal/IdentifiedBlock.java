@@ -3,6 +3,7 @@ package org.vexor.turbine.store.internal;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ public record IdentifiedBlock(
   /// Returns the data shreds of a block under Tower consensus, whose ID is the Merkle root of its
   /// last FEC set, if `shreds` contain all of it.
   public static Optional<List<byte[]>> findTower(BlockRef block, Collection<byte[]> shreds) {
-    Map<Hash, FecSet> sets = groupByRoot(shreds);
+    Map<Hash, FecSet> sets = groupByRoot(shreds, false);
     return Optional.ofNullable(sets.get(block.id()))
         .filter(last -> last.endsSlot)
         .flatMap(last -> chainEndingIn(last, sets))
@@ -70,9 +71,10 @@ public record IdentifiedBlock(
   }
 
   /// Returns the complete blocks among the verified shreds of a slot, which may include duplicates
-  /// and parts of an equivocating leader's other blocks. Computes one Merkle root per FEC set.
+  /// and parts of an equivocating leader's other blocks. Normally computes one Merkle root per FEC
+  /// set, and so does not detect an altered shred; see [SignedRoots].
   public static List<IdentifiedBlock> findAll(long slot, Collection<byte[]> shreds) {
-    Map<Hash, FecSet> sets = groupByRoot(shreds);
+    Map<Hash, FecSet> sets = groupByRoot(shreds, false);
     List<IdentifiedBlock> blocks = new ArrayList<>();
     for (FecSet set : sets.values()) {
       if (set.endsSlot) {
@@ -82,7 +84,7 @@ public record IdentifiedBlock(
     return blocks;
   }
 
-  private static Map<Hash, FecSet> groupByRoot(Collection<byte[]> shreds) {
+  private static Map<Hash, FecSet> groupByRoot(Collection<byte[]> shreds, boolean hashesAll) {
     var view = new ShredView();
     var hasher = new MerkleHasher();
     byte[] root = new byte[ShredLayout.ROOT_BYTES];
@@ -93,6 +95,9 @@ public record IdentifiedBlock(
       if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE
           && view.isData()
           && view.isChained()) {
+        if (hashesAll) {
+          bySignature.clear();
+        }
         FecSet set =
             bySignature.computeIfAbsent(
                 new SignedSet(view.fecSetIndex(), ByteBuffer.wrap(shred, 0, Signature.LENGTH)),
@@ -100,7 +105,10 @@ public record IdentifiedBlock(
                   hasher.root(view, root, 0);
                   return byRoot.computeIfAbsent(Hash.of(root), hash -> new FecSet(hash, view));
                 });
-        set.shreds.putIfAbsent(view.index(), shred);
+        byte[] duplicate = set.shreds.putIfAbsent(view.index(), shred);
+        if (!hashesAll && duplicate != null && !Arrays.equals(duplicate, shred)) {
+          return groupByRoot(shreds, true); // one copy may be altered, and the other its repair
+        }
         set.endsSlot |= view.isLastInSlot();
       }
     }

@@ -1,0 +1,52 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.internal.SignedRoots;
+
+/// Checks that the shreds of an import are consistent with each other and with the ledger: they
+/// must have its shred version, and valid Merkle proofs. Not thread-safe.
+final class ImportValidator {
+  private final StoreContent content;
+  private final Set<Integer> versions;
+  private final SignedRoots roots = new SignedRoots();
+  private final Set<Long> loadedSlots = new HashSet<>();
+  private final ShredView storedView = new ShredView();
+
+  ImportValidator(StoreContent content) throws IOException {
+    this.content = content;
+    versions = new TreeSet<>(content.shredVersions());
+  }
+
+  /// Returns why the import must be refused because of this shred, or empty if it is consistent.
+  Optional<String> check(ShredView shred) throws IOException {
+    if (versions.isEmpty()) {
+      versions.add(shred.version());
+    }
+    if (!versions.contains(shred.version())) {
+      return Optional.of(
+          ("slot %d has shred version %d, but the ledger or the preceding shreds have %d; use one"
+                  + " ledger per cluster")
+              .formatted(shred.slot(), shred.version(), versions.iterator().next()));
+    }
+    if (loadedSlots.add(shred.slot())) {
+      for (byte[] stored : content.standing(shred.slot())) {
+        if (storedView.parse(stored, 0, stored.length) == ShredRefusal.NONE) {
+          boolean _ = roots.add(storedView); // `ledger verify` reports damage among stored shreds
+        }
+      }
+    }
+    return roots.add(shred)
+        ? Optional.empty()
+        : Optional.of(
+            ("slot %d, FEC set %d: shreds with one signature have different Merkle roots, so one is"
+                    + " altered; check the ledger with 'vexor ledger verify', or use another capture")
+                .formatted(shred.slot(), shred.fecSetIndex()));
+  }
+}

@@ -1,0 +1,63 @@
+package org.vexor.turbine.repair;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreOptions;
+import org.vexor.turbine.store.StoreRecorder;
+import org.vexor.turbine.store.TestBlock;
+
+/// Tests that the cache follows changes that leave a slot's shred count the same.
+final class StoredBlocksTest {
+  private final TestBlock first = TestBlock.of(100, 99, 0);
+  private final TestBlock second = TestBlock.of(100, 99, 1);
+  @TempDir private Path directory;
+  private StoreRecorder recorder;
+  private StoredBlocks blocks;
+  private long nowNs;
+
+  @BeforeEach
+  void open() throws IOException {
+    var store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30), OptionalInt.of(7));
+    recorder = new StoreRecorder(store, () -> nowNs += 1_000_000_000, () -> 1L << 62);
+    blocks = new StoredBlocks(store.content(), () -> nowNs);
+  }
+
+  @AfterEach
+  void close() {
+    recorder.onClose();
+  }
+
+  private void assertServes(TestBlock block) {
+    assertEquals(
+        block.entry().block(), blocks.of(100).orElseThrow().identity().orElseThrow().block());
+  }
+
+  @Test
+  void theFinalizedBlockReplacesACachedLosingOne() {
+    first.store(recorder);
+    second.store(recorder);
+    assertServes(second);
+    recorder.finalized(first.entry());
+    recorder.doWork();
+    assertServes(first);
+  }
+
+  @Test
+  void nothingCachedIsServedAfterTheLedgerIsMovedAside() throws IOException {
+    first.store(recorder);
+    close();
+    open();
+    assertServes(first);
+    recorder.moveAside("is another cluster's");
+    second.store(recorder);
+    assertServes(second);
+  }
+}

@@ -1,0 +1,174 @@
+package org.vexor.turbine.store;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.solana.Hash;
+import org.vexor.testkit.fs.FaultyFileSystem;
+import org.vexor.turbine.shred.ShredLayout;
+
+/// Tests when a ledger is moved aside, and that no failure during the move loses or mixes data.
+final class OtherClusterLedgerTest {
+  /// Each block fills a segment.
+  private static final StoreOptions OPTIONS =
+      new StoreOptions(1 << 30, Duration.ofDays(36_500), 64 << 10);
+
+  private static final List<TestBlock> BLOCKS =
+      List.of(TestBlock.of(100, 99, 0), TestBlock.of(101, 100, 0));
+  private static final Set<Long> SLOTS = Set.of(100L, 101L);
+
+  /// The hash in `genesis-v1.dat`: the bytes 0 to 31.
+  private static final Optional<Hash> GENESIS =
+      Optional.of(Hash.fromBase58("1thX6LZfHDZZKUs92febYZhYRcXddmzfzF2NvTkPNE"));
+
+  private static final Optional<Hash> OTHER_GENESIS = Optional.of(Hash.ZERO);
+
+  private final FaultyFileSystem disk = new FaultyFileSystem();
+  @TempDir private Path directory;
+
+  private ShredStore open(int version, Optional<Hash> genesis) throws IOException {
+    return ShredStore.open(disk.wrap(directory), OPTIONS, OptionalInt.of(version), genesis);
+  }
+
+  private void write(Optional<Hash> genesis) throws IOException {
+    var recorder = new StoreRecorder(open(7, genesis), () -> 0, () -> 1L << 60);
+    BLOCKS.forEach(block -> block.storeFinalized(recorder));
+    recorder.unverified(101);
+    recorder.onClose();
+  }
+
+  private Set<Long> slotsAfterStart(int version, Optional<Hash> genesis) throws IOException {
+    try (ShredStore store = open(version, genesis)) {
+      return store.content().shredCounts(100, 200).keySet();
+    }
+  }
+
+  private static void assertWhole(Path ledger) throws IOException {
+    StoreContent content = StoreContent.open(ledger);
+    assertEquals(SLOTS, content.shredCounts(100, 200).keySet());
+    assertEquals(
+        BLOCKS.stream().map(TestBlock::entry).toList(), content.finality().between(0, 200));
+    assertEquals(101, content.checkpoint().unverifiedSlot());
+  }
+
+  private static byte[] sample(String name) throws IOException {
+    try (InputStream in = OtherClusterLedgerTest.class.getResourceAsStream(name)) {
+      return in.readAllBytes();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {5, 101, 500})
+  void aShredOfAnotherVersionDoesNotMoveTheLedger(long slot) throws IOException {
+    write(Optional.empty());
+    try (ShredStore store = ShredStore.open(directory, OPTIONS)) {
+      byte[] shred = TestBlock.of(slot, slot - 1, 1).shreds().getLast();
+      shred[ShredLayout.VERSION_OFFSET] = 9;
+      store.append(1L << 60, shred, 0, shred.length);
+    }
+    assertEquals(SLOTS, slotsAfterStart(7, Optional.empty()));
+    assertWhole(directory);
+    assertEquals(Set.of(), slotsAfterStart(9, Optional.empty()));
+  }
+
+  @Test
+  void aRestoredLedgerKeepsItsCheckpoint() throws IOException {
+    write(Optional.empty());
+    assertEquals(Set.of(), slotsAfterStart(8, Optional.empty()));
+    assertEquals(SLOTS, slotsAfterStart(7, Optional.empty()));
+    assertWhole(directory);
+  }
+
+  @Test
+  void anotherGenesisHashMovesTheLedgerUntilTheRightOneReturns() throws IOException {
+    write(GENESIS);
+    assertArrayEquals(
+        sample("genesis-v1.dat"), Files.readAllBytes(directory.resolve("index/genesis")));
+    assertEquals(SLOTS, slotsAfterStart(7, Optional.empty()));
+    assertEquals(Set.of(), slotsAfterStart(7, OTHER_GENESIS));
+    assertEquals(Set.of(), slotsAfterStart(7, OTHER_GENESIS));
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+    assertWhole(directory);
+    assertEquals(Set.of(), slotsAfterStart(7, OTHER_GENESIS));
+  }
+
+  @Test
+  void aRunThatStoresNothingRecordsNoGenesisHash() throws IOException {
+    write(Optional.empty());
+    assertEquals(SLOTS, slotsAfterStart(7, OTHER_GENESIS));
+    assertFalse(Files.exists(directory.resolve("index/genesis")));
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+  }
+
+  @Test
+  void theGenesisHashOfAnotherShredVersionIsIgnored() throws IOException {
+    write(Optional.empty());
+    new ClusterIdentity(OptionalInt.of(6), OTHER_GENESIS).save(directory);
+    assertEquals(SLOTS, slotsAfterStart(7, GENESIS));
+  }
+
+  @Test
+  void aMarkerOfVersion1MovesTheSegmentsBeforeIt() throws IOException {
+    write(Optional.empty());
+    Files.write(directory.resolve("index/moving"), sample("moving-v1.dat"));
+    assertEquals(Set.of(101L), slotsAfterStart(7, Optional.empty()));
+  }
+
+  /// Fails each write of a move in turn. The move is then retried, or left to the next start.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anInterruptedMoveIsFinished(boolean isRetried) throws IOException {
+    Path root = directory;
+    int failures = 0;
+    for (boolean hasFailed = true; hasFailed; failures++) {
+      directory = root.resolve("ledger-" + failures);
+      write(GENESIS);
+      var remainingWrites = new AtomicInteger(failures);
+      try (ShredStore store = open(7, GENESIS)) {
+        disk.inject(
+            (operation, _) -> {
+              if (operation == FaultyFileSystem.Operation.WRITE
+                  && remainingWrites.getAndDecrement() == 0) {
+                throw new IOException("Input/output error");
+              }
+            });
+        try {
+          store.moveAside("is another cluster's");
+        } catch (IOException _) {
+          if (isRetried) {
+            store.moveAside("is another cluster's");
+          }
+        }
+        disk.inject(FaultyFileSystem.Fault.NONE);
+        hasFailed = remainingWrites.get() < 0;
+      }
+      if (!isRetried) {
+        ShredStore.open(disk.wrap(directory), OPTIONS).close();
+      }
+      StoreContent content = StoreContent.open(directory);
+      if (isRetried || content.finality().last().isEmpty()) {
+        assertEquals(Set.of(), content.shredCounts(0, 200).keySet());
+        assertWhole(directory.resolve(OtherClusterLedger.DIRECTORY_NAME));
+      } else {
+        assertWhole(directory); // the move failed before it changed the ledger
+      }
+    }
+    assertTrue(failures > 5);
+  }
+}
