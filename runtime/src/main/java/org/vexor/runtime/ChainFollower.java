@@ -22,6 +22,7 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.entries.internal.ChainReader;
+import org.vexor.turbine.entries.internal.FutureSlotCheck;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -43,6 +44,8 @@ final class ChainFollower {
   private final ChainReader reader;
   private final Consumers consumers;
   private final LongSupplier clockNs;
+  private final LongSupplier clusterSlot;
+  private final FutureSlotCheck startCheck;
   private final boolean hasNamedSlot;
   private final EntryBatchReader batchReader = new EntryBatchReader();
   private final AtomicLong nextSlot;
@@ -56,7 +59,15 @@ final class ChainFollower {
   /// Creates a follower.
   ///
   /// @param firstSlot negative to begin with the first entry passed to [#onFinalized]
-  ChainFollower(StoreContent ledger, long firstSlot, Consumers consumers, LongSupplier clockNs) {
+  /// @param clusterSlot supplies the cluster's current slot; called only after [#onFinalized]
+  ChainFollower(
+      StoreContent ledger,
+      long firstSlot,
+      Consumers consumers,
+      LongSupplier clusterSlot,
+      LongSupplier clockNs) {
+    this.clusterSlot = clusterSlot;
+    startCheck = new FutureSlotCheck(firstSlot);
     this.ledger = ledger;
     this.consumers = consumers;
     this.clockNs = clockNs;
@@ -81,6 +92,14 @@ final class ChainFollower {
               .formatted(nextSlot.get()));
     }
     lastChainEndSlot = chainEndSlot;
+    if (finalizedSlot >= 0) {
+      startCheck
+          .failure(Math.max(clusterSlot.getAsLong(), chainEndSlot), clockNs.getAsLong())
+          .ifPresent(
+              reason -> {
+                throw new IllegalStateException("finalized transactions: " + reason);
+              });
+    }
     // A chain that is ahead of this run may be that of another cluster, and about to be replaced.
     if (!hasNamedSlot && chainEndSlot > finalizedSlot) {
       return 0;

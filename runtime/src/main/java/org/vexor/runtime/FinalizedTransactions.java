@@ -19,8 +19,8 @@ import org.vexor.turbine.store.StoreContent;
 /// nothing across restarts, save a checkpoint in [#onBlockEnd] and resume with [#fromSlot].
 ///
 /// Delivery waits for the repair of a damaged block, and retries after a read error. The node fails
-/// if the ledger stays unreadable for a minute, or if the cluster restarts below a slot named with
-/// [#fromSlot].
+/// if the ledger stays unreadable for a minute, or if a slot named with [#fromSlot] is from before
+/// a cluster reset: the ledger is replaced, or that slot stays over 512 slots ahead of the cluster.
 public final class FinalizedTransactions implements Service {
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -79,6 +79,7 @@ public final class FinalizedTransactions implements Service {
             ledger,
             firstSlot,
             new ChainFollower.Consumers(transactions, blockEnds, gaps),
+            () -> node.receiver().newestSlot(),
             node.environment()::nanoTime);
     node.subscribe().chain(follower::onFinalized);
     node.supervisor()

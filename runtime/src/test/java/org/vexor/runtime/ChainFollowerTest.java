@@ -2,6 +2,7 @@ package org.vexor.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,7 @@ final class ChainFollowerTest {
   private final FaultyFileSystem disk = new FaultyFileSystem();
   private final List<String> events = new ArrayList<>();
   private long nowNs = 7_000_000_000_000L;
+  private long clusterSlot;
   private ShredStore store;
   private StoreRecorder recorder;
 
@@ -111,6 +113,7 @@ final class ChainFollowerTest {
             (_, slot) -> events.add("T" + slot),
             slot -> events.add("E" + slot),
             gap -> events.add("G" + gap.firstSlot() + "-" + gap.lastSlot())),
+        () -> clusterSlot,
         () -> nowNs);
   }
 
@@ -194,6 +197,35 @@ final class ChainFollowerTest {
     assertEquals("", drain(follower));
     nowNs += ChainFollower.READ_TIMEOUT_NS;
     assertThrows(UncheckedIOException.class, follower::deliverNext);
+  }
+
+  @Test
+  void aSlotFarBeyondTheAdvancingClusterFails() throws IOException {
+    var stale = follower(1_000);
+    var near = follower(500);
+    ChainEntry first = storeAndRecord(block(5, 4, 1));
+    stale.onFinalized(first);
+    near.onFinalized(first);
+    clusterSlot = 5;
+    assertEquals("", drain(stale) + drain(near));
+    nowNs += 3_600_000_000_000L;
+    assertEquals("", drain(stale) + drain(near), "a stalled node may only be offline");
+
+    clusterSlot = 30;
+    assertEquals("", drain(near));
+    String message = assertThrows(IllegalStateException.class, stale::deliverNext).getMessage();
+    assertTrue(String.valueOf(message).contains("discard the checkpoint"), message);
+  }
+
+  @Test
+  void aNodeThatIsBackfillingWaitsForTheNamedSlot() throws IOException {
+    var follower = follower(1_000);
+    for (long slot = 20; slot < 100; slot += 20) {
+      clusterSlot = 1_000 + slot;
+      nowNs += 3_600_000_000_000L;
+      follower.onFinalized(storeAndRecord(block(slot, slot - 20, 1)));
+      assertEquals("", drain(follower));
+    }
   }
 
   @Test
