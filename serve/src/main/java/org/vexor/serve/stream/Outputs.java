@@ -106,6 +106,7 @@ final class Outputs implements ComponentSource {
             stored,
             inputs.tables(),
             inputs.clusterSlot(),
+            inputs.finality()::canVerify,
             config.buffers().logBytes(),
             threads.stream());
     streamingCalls =

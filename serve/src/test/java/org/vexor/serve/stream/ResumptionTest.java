@@ -192,6 +192,24 @@ final class ResumptionTest {
   }
 
   @Test
+  void withoutFinalityTheEventIdStopsAtAMissingParent() throws Exception {
+    storeInLedger(TestBlock.of(9, 8));
+    try (var rig = new StreamRig(directory)) {
+      rig.finalityFailure = Optional.of("no rank map method");
+      var sseLines = rig.events("").body();
+      rig.receive(TestBlock.of(10, 9).shreds());
+      rig.receive(TestBlock.of(12, 11).shreds());
+      rig.receive(TestBlock.of(13, 12).shreds());
+      assertEquals(
+          List.of("id: 11", "id: 11"),
+          sseLines
+              .takeWhile(line -> !line.contains("\"slot\":13"))
+              .filter(line -> line.startsWith("id:"))
+              .toList());
+    }
+  }
+
+  @Test
   void finalizedSubscribersShareTheBlockInMemory() throws Exception {
     try (var rig = new StreamRig(directory)) {
       var calls =
@@ -304,8 +322,12 @@ final class ResumptionTest {
     storeInLedger(TestBlock.of(500, 9)); // records slot 10 as skipped
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
+      var sseLines = rig.events("", "Last-Event-ID", "501").body();
       rig.receiveAndFinalize(TestBlock.of(10, 9));
       call.assertEnds(Status.Code.UNAVAILABLE, "restarted");
+      assertEquals(
+          List.of("event: reset", "id:"),
+          sseLines.filter(line -> line.matches("(event|id):.*")).toList());
     }
   }
 }

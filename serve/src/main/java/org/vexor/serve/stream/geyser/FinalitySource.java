@@ -16,4 +16,9 @@ public record FinalitySource(boolean isConfigured, LongFunction<Optional<String>
   Optional<String> failure(long slot) {
     return isConfigured ? failures.apply(slot) : Optional.empty();
   }
+
+  /// Whether the validator set of `slot` is known or still expected to arrive.
+  public boolean canVerify(long slot) {
+    return isConfigured && failure(slot).isEmpty();
+  }
 }

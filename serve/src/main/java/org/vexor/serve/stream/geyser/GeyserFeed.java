@@ -62,9 +62,9 @@ final class GeyserFeed extends SubscriberFeed {
   /// Ends the call. A client library must not retry it, since it would resume at a slot of the old
   /// chain, and wait for that slot without notice.
   @Override
-  public void onChainReset(Subscriber subscriber) {
+  public void onChainReset(Subscriber subscriber, String reason) {
     subscriber.autoReconnect.onChainReset();
-    super.onChainReset(subscriber);
+    super.onChainReset(subscriber, reason);
   }
 
   @Override

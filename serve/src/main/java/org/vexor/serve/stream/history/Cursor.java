@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.history;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +43,11 @@ final class Cursor<S> {
   /// settled.
   private static final int MAX_UNFINALIZED = 16_384;
 
+  /// How many slots before a missing block are examined for a fork.
+  private static final int MAX_FORK_SLOTS = 32;
+
   final Position<S> position;
+  private final History history;
   private final LiveBlocks live;
   private final StoredBlocks stored;
   private final LedgerReads.Holder reads;
@@ -74,15 +80,20 @@ final class Cursor<S> {
   /// Whether `nextSlot` has been compared with the ledger's oldest slot.
   private boolean isStartChecked;
 
+  /// Whether a block or gap has been delivered. Until then, live events might not link to the slot
+  /// that the consumer named.
+  private boolean hasAdvanced;
+
   Cursor(
       Position<S> position,
       long firstSlot,
       boolean isFinalizedOnly,
-      LiveBlocks live,
+      History history,
       StoredBlocks stored) {
     this.position = position;
     this.isFinalizedOnly = isFinalizedOnly;
-    this.live = live;
+    this.history = history;
+    live = history.live();
     this.stored = stored;
     reads = Objects.requireNonNull(position.reads);
     nextSlot = firstSlot;
@@ -248,6 +259,20 @@ final class Cursor<S> {
         previousDeliveredSlot == null ? nextSlot : previousDeliveredSlot + 1, lastSlot, mayArrive);
   }
 
+  /// Returns the recent slots before `gap` that only unfinalized blocks have skipped. Those blocks
+  /// may be on a dead fork, so the ancestors of the missing block may be in these slots.
+  List<ChainEntry.Gap> skippedBefore(ChainEntry.Gap gap) {
+    List<ChainEntry.Gap> skipped = new ArrayList<>();
+    long fromSlot = gap.firstSlot() - MAX_FORK_SLOTS;
+    for (long slot : delivered.subMap(fromSlot, gap.firstSlot()).keySet()) {
+      long firstSlot = Objects.requireNonNullElse(delivered.lowerKey(slot), nextSlot - 1) + 1;
+      if (firstSlot < slot) {
+        skipped.add(new ChainEntry.Gap(firstSlot, slot - 1, ChainEntry.Reason.NOT_STORED));
+      }
+    }
+    return skipped;
+  }
+
   private static Step notStored(long first, long last, boolean mayArrive) {
     return new Step.Missing(
         new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED), mayArrive);
@@ -258,9 +283,9 @@ final class Cursor<S> {
   private boolean canSwitchToLive() {
     boolean mayBeRepairedAgain =
         nextSlot <= stored.lastSlotAtStart()
-            && (stored.ledger().finality().last().isPresent()
-                || stored.ledger().isBeingRepaired(stored.lastSlotAtStart()));
-    return live.complete().containsKey(lastSlot())
+            && (history.hasFinality() || stored.ledger().isBeingRepaired(stored.lastSlotAtStart()));
+    return hasAdvanced
+        && live.complete().containsKey(lastSlot())
         && nextSlot > live.finalizedSlot()
         && !mayBeRepairedAgain
         && live.open().tailMap(nextSlot).values().stream()
@@ -286,6 +311,7 @@ final class Cursor<S> {
   void markUnfinalizedDelivered(StreamBlock block) {
     delivered.put(block.slot(), block.blockhash());
     searchSlot = block.slot() + 1;
+    hasAdvanced = true;
     if (delivered.size() > MAX_UNFINALIZED) {
       settle(delivered.firstKey());
     }
@@ -295,6 +321,7 @@ final class Cursor<S> {
   /// Advances past `slot`: nothing more is delivered for it or for earlier slots.
   void settle(long slot) {
     nextSlot = slot + 1;
+    hasAdvanced = true;
     delivered.headMap(nextSlot).clear();
     clearWait();
   }

@@ -51,10 +51,7 @@ public final class Feed<S> {
   /// Starts a consumer at the next live event.
   public void start(S consumer) {
     long finalizedSlot = history.finalizedSlot();
-    Position<S> position =
-        add(
-            consumer,
-            new Coverage(history.live(), finalizedSlot < 0 ? -1 : finalizedSlot + 1, false));
+    Position<S> position = add(consumer, finalizedSlot < 0 ? -1 : finalizedSlot + 1, false);
     position.sequence = log.end();
     position.joinedSlot = history.live().newestSlot();
   }
@@ -68,7 +65,7 @@ public final class Feed<S> {
   ///   to continue with unfinalized blocks and then live events
   public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
     long firstSlot = fromSlot.orElseGet(history::chainEnd);
-    Position<S> position = add(consumer, new Coverage(history.live(), firstSlot, true));
+    Position<S> position = add(consumer, firstSlot, true);
     if (replays.isPresent() || isFinalizedOnly) {
       replays.orElseThrow().start(position, firstSlot, isFinalizedOnly);
       return;
@@ -92,20 +89,26 @@ public final class Feed<S> {
   }
 
   /// The slot after the last finalized block or in-order gap that the consumer has received, or the
-  /// slot at which it started. Negative if the consumer is absent, or started before the finalized
-  /// chain did.
+  /// slot at which it started. Negative if the consumer is absent, or no block has arrived yet.
   public long firstUnsettledSlot(S consumer) {
     Position<S> position = positions.get(consumer);
-    return position == null ? -1 : position.coverage.firstUnsettledSlot();
+    if (position == null) {
+      return -1;
+    }
+    long slot = position.coverage.firstUnsettledSlot();
+    StreamEvent next = position.peek(log);
+    return slot < 0 && next != null ? next.slot() : slot;
   }
 
-  private Position<S> add(S consumer, Coverage coverage) {
+  /// The slot from which a consumer that has just received `block` can resume without finality. It
+  /// advances only over blocks that are linked by their parents, and over reported gaps.
+  public long resumeSlot(S consumer, StreamEvent.Completed block) {
+    return Objects.requireNonNull(positions.get(consumer)).coverage.resumeSlot(block);
+  }
+
+  private Position<S> add(S consumer, long firstSlot, boolean isNamed) {
     stop(consumer);
-    var position =
-        new Position<>(
-            consumer,
-            coverage,
-            history.stored().map(stored -> stored.consumerReads.new Holder()).orElse(null));
+    var position = new Position<>(consumer, history, firstSlot, isNamed);
     positions.put(consumer, position);
     return position;
   }
@@ -157,7 +160,7 @@ public final class Feed<S> {
       if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
         if (!position.accepts(event, isOrdered)) {
           position.advance(event);
-        } else if (position.queueGapBefore(event)) {
+        } else if (position.queueGapBefore(event) || history.readFailure(event).isPresent()) {
           wake();
         } else if (output.hasRoom(position.consumer)) {
           position.advance(event);
@@ -239,6 +242,10 @@ public final class Feed<S> {
       return null;
     }
     position.stalledTicks = 0;
+    if (next != null && history.readFailure(next).isPresent()) {
+      failRead(position, history.readFailure(next).orElseThrow());
+      return null;
+    }
     return next != null && position.queueGapBefore(next) ? position.peek(log) : next;
   }
 
@@ -339,7 +346,11 @@ public final class Feed<S> {
         position.reads.refresh(position.awaitsLedger);
       }
       position.ledgerWaitTicks += position.awaitsLedger ? 1 : 0;
-      if (position.peek(log) == null) {
+      Optional<String> startFailure = history.startFailure(position.startCheck);
+      if (startFailure.isPresent()) {
+        stop(position.consumer);
+        output.onChainReset(position.consumer, startFailure.get());
+      } else if (position.peek(log) == null) {
         if (position.sequence != Position.REPLAYING || isShortOfMemory) {
           position.releaseBlock();
         }
@@ -377,14 +388,7 @@ public final class Feed<S> {
         stop(position.consumer);
         continue;
       }
-      LongSummaryStatistics missedSlots = new LongSummaryStatistics();
-      for (; position.sequence < sequence; position.sequence++) {
-        StreamEvent event = log.get(position.sequence);
-        missedSlots.accept(
-            event instanceof StreamEvent.Gap gapEvent ? gapEvent.gap().firstSlot() : event.slot());
-        missedSlots.accept(event.slot());
-        position.skipSlot(event.slot());
-      }
+      LongSummaryStatistics missedSlots = position.skipTo(sequence, log);
       position.backlog.add(
           history.gap(missedSlots.getMin(), missedSlots.getMax(), ChainEntry.Reason.OVERLOADED));
     }

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.turbine.entries.internal.FutureSlotCheck;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -23,12 +26,16 @@ public final class History {
   private final Executor streamThread;
   private final List<Feed<?>> feeds = new ArrayList<>();
   private final Gaps gaps = new Gaps();
+  private final Optional<SettledSlots> settledSlots;
+  private final LongPredicate canVerifyFinality;
+  private long clockNs;
 
   /// Creates an empty history.
   ///
   /// @param stored the ledger's blocks; empty without a ledger
   /// @param clusterSlot supplies the cluster's current slot, which caps [LiveBlocks#newestSlot];
   ///   must be thread-safe
+  /// @param canVerifyFinality whether this run of the node can verify the finality of a slot
   /// @param memoryBytes the limit for the entry batches that the log keeps for consumers that are
   ///   behind; recent complete blocks have a separate limit of half this size
   /// @param streamThread runs a task on the stream thread, after the tasks that are already queued
@@ -36,6 +43,7 @@ public final class History {
       Optional<StoredBlocks> stored,
       LookupTableResolver tables,
       LongSupplier clusterSlot,
+      LongPredicate canVerifyFinality,
       long memoryBytes,
       Executor streamThread) {
     this.stored = stored;
@@ -43,6 +51,8 @@ public final class History {
     this.streamThread = streamThread;
     log = new EventLog(memoryBytes);
     live = new LiveBlocks(this::append, clusterSlot, memoryBytes / 2);
+    this.canVerifyFinality = canVerifyFinality;
+    settledSlots = stored.map(blocks -> new SettledSlots(live, blocks));
   }
 
   /// Adds an output, and returns the feed that delivers events to it. Live events reach the outputs
@@ -54,13 +64,18 @@ public final class History {
   }
 
   private void append(StreamEvent event) {
+    if (settledSlots.isPresent() && !settledSlots.get().admit(event)) {
+      return;
+    }
     // If the log is full, drop its oldest quarter, even if consumers still need those events.
     if (log.end() - log.first() == EventLog.CAPACITY) {
       long sequence = log.first() + EventLog.CAPACITY / 4;
       feeds.forEach(feed -> feed.overrun(sequence));
       log.trim(sequence);
     }
-    if (event instanceof StreamEvent.Gap(var gap, boolean isInOrder) && !isInOrder) {
+    if (event instanceof StreamEvent.Gap(var gap, boolean isInOrder)
+        && !isInOrder
+        && readFailure(event).isEmpty()) {
       gaps.add(gap);
     }
     if (event instanceof StreamEvent.Completed) {
@@ -70,6 +85,16 @@ public final class History {
     for (Feed<?> feed : feeds) {
       feed.onAppended(event);
     }
+  }
+
+  /// Returns the read error that caused `event`, if it is the gap of a failed refill. Consumers get
+  /// the error instead, because the block may be intact.
+  Optional<Exception> readFailure(StreamEvent event) {
+    return event instanceof StreamEvent.Gap(var gap, boolean _)
+            && gap.reason() == ChainEntry.Reason.OVERLOADED
+            && gap.firstSlot() == gap.lastSlot()
+        ? stored.flatMap(blocks -> blocks.refillFailure(gap.firstSlot()))
+        : Optional.empty();
   }
 
   /// Creates a gap event for a single consumer, and records the gap in [#gaps].
@@ -82,6 +107,7 @@ public final class History {
   /// Advances the timeouts of all feeds, and drops the events that every consumer has received.
   /// Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
+    settledSlots.ifPresent(SettledSlots::tick);
     long oldestSequence = log.end();
     for (Feed<?> feed : feeds) {
       feed.tick();
@@ -90,6 +116,7 @@ public final class History {
     log.trim(oldestSequence);
     stored.ifPresent(StoredBlocks::tick);
     gaps.tick();
+    clockNs += TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
   }
 
   /// The blocks that are arriving or were completed recently.
@@ -151,6 +178,19 @@ public final class History {
   /// The last slot of the finalized chain; negative if it is unknown. Thread-safe.
   public long finalizedSlot() {
     return live.finalizedSlot() >= 0 ? live.finalizedSlot() : Math.max(-1, chainEnd() - 1);
+  }
+
+  /// Whether the finalized chain has begun and can continue. A chain in the ledger is not enough,
+  /// since an earlier run may have recorded it.
+  public boolean hasFinality() {
+    return finalizedSlot() >= 0 && canVerifyFinality.test(newestSlot());
+  }
+
+  /// Returns the error message if a consumer's start slot is too far beyond both the cluster's slot
+  /// and the recorded chain.
+  Optional<String> startFailure(FutureSlotCheck check) {
+    long slot = live.newestSlot();
+    return check.failure(slot < 0 ? -1 : Math.max(slot, chainEnd()), clockNs);
   }
 
   /// The first slot of the finalized chain in the ledger or, if no chain is recorded, the first

@@ -34,8 +34,8 @@ public interface Output<S> {
   void failed(S consumer, String reason);
 
   /// Called when the feed has removed the consumer because the cluster restarted at a lower slot,
-  /// which invalidates the consumer's position.
-  default void onChainReset(S consumer) {
-    failed(consumer, "the cluster restarted at a lower slot; subscribe again without from_slot");
+  /// or is far behind the slot that the consumer named. It must not resume at its position.
+  default void onChainReset(S consumer, String reason) {
+    failed(consumer, reason);
   }
 }

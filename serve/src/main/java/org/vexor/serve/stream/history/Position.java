@@ -2,12 +2,15 @@ package org.vexor.serve.stream.history;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.LongSummaryStatistics;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.entries.internal.FutureSlotCheck;
+import org.vexor.turbine.store.ChainEntry;
 
 /// One consumer's position in the event stream. The consumer first receives the events in its
 /// `backlog`, and then those of the live event log from `sequence` on.
@@ -22,6 +25,7 @@ final class Position<S> {
 
   final S consumer;
   final Coverage coverage;
+  final FutureSlotCheck startCheck;
 
   /// The events to deliver before those of the live log: the events of replayed blocks, gaps and
   /// retractions.
@@ -59,10 +63,12 @@ final class Position<S> {
   /// The bank IDs (block versions) whose `Completed` event is withheld; see [#withholdCompletion].
   private final NavigableSet<Long> incompleteBankIds = new TreeSet<>();
 
-  Position(S consumer, Coverage coverage, LedgerReads.@Nullable Holder reads) {
-    this.reads = reads;
+  /// Creates a position; see [Coverage] for `firstSlot` and `isNamed`.
+  Position(S consumer, History history, long firstSlot, boolean isNamed) {
+    reads = history.stored().map(stored -> stored.consumerReads.new Holder()).orElse(null);
     this.consumer = consumer;
-    this.coverage = coverage;
+    coverage = new Coverage(history.live(), firstSlot, isNamed);
+    startCheck = new FutureSlotCheck(isNamed ? firstSlot : -1);
   }
 
   /// Queues what a node without a ledger has from `firstSlot` on, except the open blocks: the
@@ -87,6 +93,18 @@ final class Position<S> {
     if (skippedSlots.size() > MAX_SET_SIZE) {
       skippedSlots.pollFirst();
     }
+  }
+
+  /// Skips the live events before `newSequence`, and returns the range of their slots.
+  LongSummaryStatistics skipTo(long newSequence, EventLog log) {
+    var slots = new LongSummaryStatistics();
+    for (; sequence < newSequence; sequence++) {
+      StreamEvent event = log.get(sequence);
+      slots.accept(event instanceof StreamEvent.Gap gap ? gap.gap().firstSlot() : event.slot());
+      slots.accept(event.slot());
+      skipSlot(event.slot());
+    }
+    return slots;
   }
 
   /// Withholds the `Completed` event of the batch's block. Used when the batch was not delivered
@@ -135,8 +153,18 @@ final class Position<S> {
     return backlog.isEmpty() && sequence < log.end() ? log.get(sequence) : backlog.peek();
   }
 
-  /// Queues the gap that must precede `event`, the next event, if there is one; see [Coverage].
+  /// Queues the gap that must precede `event`, the next event, if there is one; see [Coverage]. If
+  /// `event` is a gap that begins before `firstLiveSlot`, its remainder is queued in its place.
   boolean queueGapBefore(StreamEvent event) {
+    if (event instanceof StreamEvent.Gap(var range, boolean isInOrder)
+        && range.firstSlot() < firstLiveSlot
+        && range.lastSlot() >= firstLiveSlot) {
+      advance(event);
+      backlog.addFirst(
+          new StreamEvent.Gap(
+              new ChainEntry.Gap(firstLiveSlot, range.lastSlot(), range.reason()), isInOrder));
+      return true;
+    }
     StreamEvent.Gap gap = coverage.gapBefore(event);
     if (gap != null) {
       backlog.addFirst(gap);

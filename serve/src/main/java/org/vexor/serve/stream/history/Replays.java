@@ -19,8 +19,8 @@ final class Replays<S> {
   private static final int TABLE_TIMEOUT_TICKS =
       LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
-  /// How long to wait for a missing parent when the ledger records a finalized chain: five minutes.
-  /// Normally the block or a gap is added to the chain sooner.
+  /// How long to wait for a missing parent while the node verifies finality: five minutes. Normally
+  /// the block or a gap is added to the chain sooner.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
 
   /// How long to wait for a missing block, which may just be arriving out of order, when there is
@@ -50,7 +50,7 @@ final class Replays<S> {
   /// Starts a replay; see [Feed#start(Object, OptionalLong, boolean)] for the parameters.
   void start(Position<S> position, long firstSlot, boolean isFinalizedOnly) {
     cursors.put(
-        position.consumer, new Cursor<>(position, firstSlot, isFinalizedOnly, live, stored));
+        position.consumer, new Cursor<>(position, firstSlot, isFinalizedOnly, history, stored));
     wake();
   }
 
@@ -101,7 +101,8 @@ final class Replays<S> {
       S consumer = cursor.position.consumer;
       if (cursor.isStale()) {
         feed.stop(consumer);
-        output.onChainReset(consumer);
+        output.onChainReset(
+            consumer, "the cluster restarted at a lower slot; subscribe again without from_slot");
         continue;
       }
       if (!cursor.position.backlog.isEmpty()) {
@@ -164,9 +165,10 @@ final class Replays<S> {
   /// timed out. Does not block.
   private void awaitBlocks(Cursor<S> cursor, Cursor.Step.Missing step) {
     cursor.isWaiting = true;
-    boolean hasChain = stored.ledger().finality().last().isPresent();
-    // Do not time out while the block is being repaired; repair has its own timeout.
-    if (!hasChain && stored.ledger().isBeingRepaired(step.gap().lastSlot())) {
+    boolean hasChain = history.hasFinality();
+    long slot = step.gap().lastSlot();
+    // Do not time out while the block is arriving or being repaired; both have their own timeouts.
+    if (!hasChain && (live.open().containsKey(slot) || stored.ledger().isBeingRepaired(slot))) {
       cursor.waitedTicks = 0;
     }
     int timeout = hasChain ? REPAIR_TIMEOUT_TICKS : REORDER_TIMEOUT_TICKS;
@@ -177,6 +179,9 @@ final class Replays<S> {
 
   /// Queues a gap event for the consumer, and moves the cursor past the gap.
   private void skipGap(Cursor<S> cursor, ChainEntry.Gap gap) {
+    for (ChainEntry.Gap skipped : cursor.skippedBefore(gap)) {
+      cursor.position.backlog.add(new StreamEvent.Gap(skipped, true));
+    }
     cursor.position.backlog.add(new StreamEvent.Gap(gap, true));
     cursor.settle(gap.lastSlot());
     feed.wake();

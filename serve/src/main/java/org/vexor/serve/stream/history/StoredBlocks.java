@@ -2,7 +2,9 @@ package org.vexor.serve.stream.history;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.entries.internal.ChainReader;
@@ -31,6 +34,7 @@ public final class StoredBlocks implements EntryStream.Store {
   /// a block that has arrived.
   static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
 
+  private static final int MAX_REFILL_FAILURES = 8_192;
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
 
   final LedgerReads consumerReads;
@@ -51,6 +55,10 @@ public final class StoredBlocks implements EntryStream.Store {
   /// are no longer retried, since the live stream pauses during a refill. The count is shared by
   /// all refills, so a ledger that lacks many blocks delays the stream only once.
   private final AtomicInteger refillAttempts = new AtomicInteger();
+
+  /// The read error of each recent slot whose refill ended with one.
+  private final Map<Long, Exception> refillFailures =
+      Collections.synchronizedMap(BoundedMaps.lru(MAX_REFILL_FAILURES));
 
   /// Creates a reader for `ledger`.
   ///
@@ -122,6 +130,7 @@ public final class StoredBlocks implements EntryStream.Store {
 
   private void attemptRefill(Refill refill) {
     boolean isLastAttempt = refillAttempts.get() >= LAG_TICKS;
+    refillFailures.remove(refill.slot());
     try {
       ChainReader.Result result =
           refill.block().isPresent()
@@ -136,6 +145,7 @@ public final class StoredBlocks implements EntryStream.Store {
       LOG.log(
           isLastAttempt ? Level.WARNING : Level.DEBUG,
           "cannot read slot %d from the ledger: %s".formatted(refill.slot(), e));
+      refillFailures.put(refill.slot(), e);
     }
     if (isLastAttempt) {
       refill.shreds().complete(List.of());
@@ -143,6 +153,11 @@ public final class StoredBlocks implements EntryStream.Store {
       refillAttempts.incrementAndGet();
       pendingRetry = refill;
     }
+  }
+
+  /// The read error with which the slot's latest refill failed, if any.
+  Optional<Exception> refillFailure(long slot) {
+    return Optional.ofNullable(refillFailures.get(slot));
   }
 
   /// Advances the timeouts, and retries the refill that is waiting for the ledger, if any. Call it

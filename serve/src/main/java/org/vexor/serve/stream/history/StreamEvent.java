@@ -87,9 +87,8 @@ public sealed interface StreamEvent {
   /// @param voidBefore the shred index before which an `UpdateParent` marker has retracted all
   ///   batches; 0 without such a marker
   /// @param isValid false if the block failed verification, for example of its proof of history
-  /// @param resumeSlot the slot from which a consumer can resume without missing a block: `slot +
-  ///   1`, or the lowest slot whose block was still arriving if that is lower; never far beyond the
-  ///   cluster's slot
+  /// @param resumeSlot the upper bound of [Feed#resumeSlot]: `slot + 1`, or the lowest slot whose
+  ///   block was still arriving if that is lower; never far beyond the cluster's slot
   record Completed(
       long slot,
       long bankId,

@@ -140,7 +140,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     if (event instanceof StreamEvent.Started && nextLiveSlot < 0) {
       nextLiveSlot = event.slot();
     } else if (event instanceof StreamEvent.Completed block) {
-      nextLiveSlot = block.resumeSlot();
+      nextLiveSlot = feed.resumeSlot(Lane.LIVE, block);
       failure = ticksUntilRetry > 0 || hasChain() ? failure : Optional.empty();
     }
     switch (event) {
@@ -206,7 +206,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   }
 
   @Override
-  public void onChainReset(Lane lane) {
+  public void onChainReset(Lane lane, String reason) {
     nextLiveSlot = -1;
     if (lane == Lane.LIVE) {
       feed.start(lane);

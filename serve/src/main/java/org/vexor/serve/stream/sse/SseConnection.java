@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -194,6 +195,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     if (channel.isActive()) {
       Objects.requireNonNull(permit).recordDisconnect(reason);
       send(List.of(this), ": " + text + "\n\n");
+      var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
       close();
     }
   }

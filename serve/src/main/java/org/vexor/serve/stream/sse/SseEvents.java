@@ -16,7 +16,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// Formats entry batches and slot statuses as server-sent events with JSON data. Some events have
 /// an ID, which is the slot from which a client should resume after that event. Not thread-safe.
 final class SseEvents {
-  private static final long NO_ID = -1;
+  static final long NO_ID = -1;
 
   private final LookupTableResolver tables;
   private final EntryBatchReader reader = new EntryBatchReader();
@@ -28,18 +28,16 @@ final class SseEvents {
 
   /// Formats one event; returns an empty string for an event that is not sent.
   ///
-  /// @param hasFinality whether the node reports finalized blocks. If it does, the `complete`
-  ///   status carries no event ID, since a complete block may still be replaced.
-  String render(StreamEvent event, boolean hasFinality) {
+  /// @param completeId the event ID of a `complete` status, or [#NO_ID]
+  String render(StreamEvent event, long completeId) {
     ObjectNode data = JsonNodeFactory.instance.objectNode().put("slot", event.slot());
     return switch (event) {
       case StreamEvent.Batch batch -> formatEvent("entries", writeJson(batch, data), NO_ID);
       case StreamEvent.ParentUpdated update ->
           formatEvent("taken_back", data.put("before_shred", update.firstShred()), NO_ID);
       case StreamEvent.Dead _ -> formatEvent("taken_back", data, NO_ID);
-      case StreamEvent.Completed block ->
-          formatEvent(
-              "slot", data.put("status", "complete"), hasFinality ? NO_ID : block.resumeSlot());
+      case StreamEvent.Completed _ ->
+          formatEvent("slot", data.put("status", "complete"), completeId);
       case StreamEvent.Finalized _ ->
           formatEvent("slot", data.put("status", "final"), event.slot() + 1);
       case StreamEvent.Gap(var gap, boolean isInOrder) ->
@@ -47,6 +45,13 @@ final class SseEvents {
               "gap", GapJson.write(gap, data.removeAll()), isInOrder ? event.slot() + 1 : NO_ID);
       case StreamEvent.Started _, StreamEvent.Evicted _ -> "";
     };
+  }
+
+  /// Formats the `reset` event. Its empty ID makes an `EventSource` reconnect without
+  /// `Last-Event-ID`.
+  static String reset(String reason) {
+    ObjectNode data = JsonNodeFactory.instance.objectNode().put("reason", reason);
+    return "event: reset\ndata: " + data + "\nid:\n\n";
   }
 
   private ObjectNode writeJson(StreamEvent.Batch batch, ObjectNode json) {

@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.history.Feed;
@@ -100,12 +101,21 @@ public final class SseFeed implements Output<SseConnection> {
     if (event instanceof StreamEvent.Started) {
       return;
     }
-    List<SseConnection> recipients = List.copyOf(consumers);
-    boolean hasFinality = history.finalizedSlot() >= 0;
+    // With finality, a `complete` status has no ID, since its block may still be replaced.
+    if (event instanceof StreamEvent.Completed block && !history.hasFinality()) {
+      consumers.stream()
+          .collect(Collectors.groupingBy(connection -> feed.resumeSlot(connection, block)))
+          .forEach((id, recipients) -> send(recipients, event, id));
+    } else {
+      send(List.copyOf(consumers), event, SseEvents.NO_ID);
+    }
+  }
+
+  private void send(List<SseConnection> recipients, StreamEvent event, long completeId) {
     recipients.forEach(SseConnection::onEventQueued);
     eventLoop.execute(
         () -> {
-          SseConnection.send(recipients, formatter.render(event, hasFinality));
+          SseConnection.send(recipients, formatter.render(event, completeId));
           recipients.forEach(SseConnection::onEventWritten);
         });
   }
@@ -119,5 +129,11 @@ public final class SseFeed implements Output<SseConnection> {
   @Override
   public void failed(SseConnection connection, String reason) {
     eventLoop.execute(() -> connection.disconnect(Disconnect.UNAVAILABLE, reason));
+  }
+
+  @Override
+  public void onChainReset(SseConnection connection, String reason) {
+    eventLoop.execute(() -> SseConnection.send(List.of(connection), SseEvents.reset(reason)));
+    failed(connection, reason);
   }
 }

@@ -28,6 +28,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     private final List<String> events = new ArrayList<>();
     int room = Integer.MAX_VALUE;
     int batches;
+    long resumeSlot = -1;
 
     String trace() {
       return String.join(" ", events);
@@ -39,6 +40,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   final Feed<Consumer> feed;
   public boolean isDiskFailing;
   long clusterSlot = Long.MAX_VALUE;
+  boolean verifiesFinality = true;
   private final StoreRecorder recorder;
   private final ArrayDeque<Runnable> streamTasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();
@@ -73,6 +75,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
             Optional.of(stored).filter(_ -> usesLedger),
             new LookupTableResolver(),
             () -> clusterSlot,
+            _ -> verifiesFinality,
             memoryBytes,
             streamTasks::add);
     feed = history.feed(this);
@@ -108,6 +111,12 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
 
   Consumer start(long slot, boolean isFinalizedOnly) {
     return start(slot, isFinalizedOnly, Integer.MAX_VALUE);
+  }
+
+  Consumer startLive() {
+    var consumer = new Consumer();
+    run(() -> feed.start(consumer));
+    return consumer;
   }
 
   void resume(Consumer consumer) {
@@ -179,7 +188,10 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
       consumer.room--;
       switch (event) {
         case StreamEvent.Batch _ -> consumer.batches++;
-        case StreamEvent.Completed _ -> consumer.events.add("C" + event.slot());
+        case StreamEvent.Completed block -> {
+          consumer.events.add("C" + event.slot());
+          consumer.resumeSlot = feed.resumeSlot(consumer, block);
+        }
         case StreamEvent.Finalized _ -> consumer.events.add("F" + event.slot());
         case StreamEvent.Dead _ -> consumer.events.add("D" + event.slot());
         case StreamEvent.Gap(var gap, boolean _) ->

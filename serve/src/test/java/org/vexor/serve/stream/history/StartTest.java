@@ -1,6 +1,7 @@
 package org.vexor.serve.stream.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +86,92 @@ final class StartTest {
       var consumer = rig.start(5, false);
       rig.receive(6, 5);
       rig.finalizeBlock(rig.receive(5, 4));
-      assertEquals("C6 C5 F5", consumer.trace());
+      assertEquals(usesLedger ? "C5 C6 F5" : "C6 C5 F5", consumer.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOpenParentIsNoGapWithoutFinality(boolean usesLedger) throws IOException {
+    try (var rig = open(usesLedger)) {
+      rig.receive(10, 9);
+      rig.begin(TestBlock.of(11, 10));
+      var consumer = rig.start(11, false);
+      rig.receive(12, 11);
+      rig.tick(100);
+      rig.complete(TestBlock.of(11, 10));
+      assertEquals(usesLedger ? "C11 C12" : "C12 C11", consumer.trace());
+    }
+  }
+
+  @Test
+  void aRepairableParentIsNoGapWithoutFinality() throws IOException {
+    try (var rig = open(true)) {
+      rig.store.content().repairsFrom(0);
+      rig.receive(10, 9);
+      var consumer = rig.start(11, false);
+      rig.receive(12, 11);
+      rig.tick(100);
+      rig.receive(11, 10);
+      assertEquals("C11 C12", consumer.trace());
+    }
+  }
+
+  @Test
+  void aLiveGapBeginsAtTheNamedSlot() throws IOException {
+    try (var rig = open(false)) {
+      rig.finalizeBlock(rig.receive(10, 9));
+      var consumer = rig.start(15, false);
+      var slow = rig.start(16, false, 0);
+      rig.run(
+          () -> rig.history.live().gap(new ChainEntry.Gap(11, 20, ChainEntry.Reason.UNAVAILABLE)));
+      rig.resume(slow);
+      assertEquals("G15-20", consumer.trace());
+      assertEquals("G16-20", slow.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, Integer.MAX_VALUE})
+  void aChangeToFinalizedBeforeTheChainBeginsReportsTheEarlierBlocks(int room) throws IOException {
+    try (var rig = open(true)) {
+      var consumer = rig.startLive();
+      consumer.room = room;
+      rig.receive(5, 4);
+      var finalized = rig.start(rig.feed.firstUnsettledSlot(consumer), true);
+      rig.finalizeBlock(rig.receive(8, 7));
+      assertEquals("G5-7 C8 F8", finalized.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSlotFarBeyondTheAdvancingClusterFails(boolean usesLedger) throws IOException {
+    try (var rig = open(usesLedger)) {
+      var stale = rig.start(1_000, false);
+      var near = rig.start(500, false);
+      rig.receive(5, 4);
+      rig.tick(200);
+      assertEquals("", stale.trace(), "a stalled node may only be offline");
+
+      rig.receive(30, 5);
+      rig.tick(1);
+      assertTrue(stale.trace().startsWith("cannot start at slot 1000"), stale.trace());
+      assertEquals("", near.trace());
+    }
+  }
+
+  @Test
+  void oldBlocksAfterAStartDoNotFailACurrentSlot() throws IOException {
+    try (var rig = open(false)) {
+      var consumer = rig.start(1_000, false);
+      rig.receive(5, 4);
+      rig.tick(30);
+      rig.receive(30, 5);
+      rig.tick(30);
+      rig.receive(1_000, 999);
+      rig.tick(200);
+      assertEquals("C1000", consumer.trace());
     }
   }
 
@@ -116,7 +202,9 @@ final class StartTest {
       var consumer = rig.start(5, false);
       rig.begin(TestBlock.of(5, 4));
       rig.receive(6, 5);
-      assertEquals("G5-5 C6", consumer.trace());
+      rig.run(() -> rig.history.live().abandoned(5));
+      rig.receive(7, 6);
+      assertEquals("C6 D5 G5-5 C7", consumer.trace());
     }
   }
 

@@ -1,0 +1,131 @@
+package org.vexor.serve.stream.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.serve.stream.TestBlock;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Tests a stream across holes, forks, read errors and restarts. See [FeedRig.Consumer] for the
+/// notation of traces.
+final class ContinuityTest {
+  @TempDir private Path directory;
+
+  private FeedRig open() throws IOException {
+    return new FeedRig(directory, true, 1 << 20, 1 << 20);
+  }
+
+  /// Opens a ledger in which an earlier run has finalized 10, 11 and 13.
+  private FeedRig restart() throws IOException {
+    try (var rig = open()) {
+      rig.storeChain(10, 11);
+      rig.store(TestBlock.of(13, 11).shreds());
+      rig.record(TestBlock.of(13, 11).chainEntry());
+    }
+    return open();
+  }
+
+  private static void reportOverload(FeedRig rig, long slot) {
+    var gap = new ChainEntry.Gap(slot, slot, ChainEntry.Reason.OVERLOADED);
+    rig.run(() -> rig.history.live().gap(gap));
+  }
+
+  @Test
+  void theResumeSlotAdvancesOnlyOverLinkedBlocksAndGaps() throws IOException {
+    try (var rig = open()) {
+      var consumer = rig.startLive();
+      rig.receive(10, 9);
+      rig.receive(12, 11);
+      assertEquals(11, consumer.resumeSlot);
+      rig.receive(11, 10);
+      rig.receive(14, 12);
+      assertEquals(15, consumer.resumeSlot);
+
+      rig.begin(TestBlock.of(17, 14));
+      rig.run(() -> rig.history.live().abandoned(17));
+      rig.receive(18, 17);
+      assertEquals(15, consumer.resumeSlot);
+      reportOverload(rig, 17);
+      rig.receive(19, 18);
+      assertEquals(20, consumer.resumeSlot);
+    }
+  }
+
+  @Test
+  void slotsThatAPossibleForkSkipsAreReportedWithAMissingBlock() throws IOException {
+    try (var rig = open()) {
+      rig.store(TestBlock.of(5, 4).shreds());
+      rig.store(TestBlock.of(8, 5).shreds());
+      rig.store(TestBlock.of(10, 9).shreds());
+      var consumer = rig.start(5, false);
+      rig.tick(100);
+      assertEquals("C5 C8 G6-7 G9-9 C10", consumer.trace());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRefillIsAGapOnlyIfTheLedgerIsReadable(boolean isDiskFailing) throws IOException {
+    try (var rig = open()) {
+      var consumer = rig.startLive();
+      rig.store(TestBlock.of(10, 9).shreds().subList(0, 64));
+      rig.isDiskFailing = isDiskFailing;
+      var refill = rig.stored().block(TestBlock.of(10, 9).chainEntry().block());
+      rig.tick(StoredBlocks.LAG_TICKS + 2);
+      assertEquals(List.of(), refill.getNow(null));
+
+      reportOverload(rig, 10);
+      String expected = isDiskFailing ? "cannot read the ledger" : "G10-10";
+      assertTrue(consumer.trace().startsWith(expected), consumer.trace());
+    }
+  }
+
+  @Test
+  void anOldChainDoesNotDelayAReplayWithoutFinality() throws IOException {
+    try (var rig = restart()) {
+      assertTrue(rig.history.hasFinality());
+      rig.verifiesFinality = false;
+      assertFalse(rig.history.hasFinality());
+
+      rig.receive(50, 49);
+      var consumer = rig.start(14, false);
+      rig.tick(100);
+      assertEquals("G14-49 C50", consumer.trace());
+    }
+  }
+
+  @Test
+  void blocksThatTheRecordedChainContradictsAreRetractedOrWithheld() throws IOException {
+    try (var rig = restart()) {
+      var consumer = rig.startLive();
+      rig.receive(11, 10);
+      rig.receive(12, 11);
+      rig.receive(13, 12);
+      rig.finalizeBlock(rig.receive(14, 13));
+      rig.receive(10, 8);
+      rig.tick(3);
+      assertEquals("C11 C12 C13 C14 F14 D12 D13", consumer.trace());
+    }
+  }
+
+  @Test
+  void blocksOfAResetClusterPass() throws IOException {
+    try (var rig = restart()) {
+      var consumer = rig.startLive();
+      TestBlock first = rig.receive(10, 8);
+      rig.tick(3);
+      rig.run(() -> rig.history.live().finalized(10, first.chainEntry().block().id()));
+      rig.receive(12, 10);
+      rig.tick(3);
+      assertEquals("C10 F10 C12", consumer.trace());
+    }
+  }
+}
