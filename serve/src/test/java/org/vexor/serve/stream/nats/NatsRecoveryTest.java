@@ -75,6 +75,7 @@ final class NatsRecoveryTest {
 
   @Test
   void aStalledNodeDoesNotPublishBlocksThatExpiredBeforeItReadThem() throws Exception {
+    rig.broker.setLimits(Duration.ofHours(1), Duration.ZERO);
     rig.broker.setMaxMessages(MAX_MESSAGES);
     var stalled = rig.start("a", LEDGER).chain(10, 10).publish().chain(11, 25);
     publishOneByOne(rig.start("b", NO_LEDGER), 11, 25);
