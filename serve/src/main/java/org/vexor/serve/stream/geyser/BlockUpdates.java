@@ -1,9 +1,7 @@
 package org.vexor.serve.stream.geyser;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdate;
@@ -22,15 +20,11 @@ import org.vexor.solana.entry.EntryBatchReader;
 /// A topic is a kind of update: a [Filters.Topic] or a [SlotStatus]. A bank ID distinguishes the
 /// versions of a slot's block, since a block can be replaced or change its parent.
 final class BlockUpdates {
-  private static final int MAX_BLOCKHASHES = 1_024;
-
   private final TransactionRouter router;
   private final WholeBlocks wholeBlocks;
   private final BlockHeights heights;
   private final EntryBatchReader reader = new EntryBatchReader();
-
-  /// The blockhashes of recent blocks, which supply the parent blockhash of a block meta update.
-  private final LinkedHashMap<Long, Hash> blockhashBySlot = new LinkedHashMap<>();
+  private final Blockhashes blockhashes = new Blockhashes();
 
   BlockUpdates(TransactionRouter router, WholeBlocks wholeBlocks, BlockHeights heights) {
     this.wholeBlocks = wholeBlocks;
@@ -58,6 +52,7 @@ final class BlockUpdates {
           sendCompleted(wholeBlocks.send(subscribers, block, () -> meta(block)), block);
       case StreamEvent.Finalized block -> sendFinalized(subscribers, block);
       case StreamEvent.Dead dead -> {
+        blockhashes.onDead(dead.slot());
         retract(subscribers, dead.slot());
         sendDead(subscribers, dead.slot(), dead.bankId(), dead.reason());
       }
@@ -113,10 +108,7 @@ final class BlockUpdates {
   private void sendCompleted(List<Subscriber> subscribers, StreamEvent.Completed block) {
     long slot = block.slot();
     long bankId = block.bankId();
-    blockhashBySlot.putLast(slot, block.blockhash());
-    if (blockhashBySlot.size() > MAX_BLOCKHASHES) {
-      blockhashBySlot.pollFirstEntry();
-    }
+    blockhashes.add(block);
     if (block.footer().isPresent()) {
       Footer footer = block.footer().get();
       for (var topic : List.of(Filters.Topic.FOOTER, Filters.Topic.FOOTER_WITH_CERTIFICATES)) {
@@ -159,7 +151,7 @@ final class BlockUpdates {
   private SubscribeUpdateBlockMeta meta(StreamEvent.Completed block) {
     SubscribeUpdateBlockMeta.Builder meta = Updates.meta(block);
     heights.height(block).ifPresent(height -> meta.getBlockHeightBuilder().setBlockHeight(height));
-    return meta.setParentBlockhash(Objects.toString(blockhashBySlot.get(block.parent()), ""))
+    return meta.setParentBlockhash(blockhashes.parentOf(block).map(Hash::toString).orElse(""))
         .build();
   }
 
