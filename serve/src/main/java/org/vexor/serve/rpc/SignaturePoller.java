@@ -131,7 +131,7 @@ final class SignaturePoller {
 
   private void onRoundLate() {
     isRoundLate = true;
-    subscriptions.onRoundEnded(false);
+    subscriptions.onRoundLate();
   }
 
   private void startGapTimer() {

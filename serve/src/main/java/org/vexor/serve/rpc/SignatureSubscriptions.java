@@ -36,6 +36,9 @@ final class SignatureSubscriptions {
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
 
+  /// Whether a poll has passed its deadline and not succeeded yet.
+  private boolean isPollOverdue;
+
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
     this.feed = feed;
   }
@@ -92,8 +95,14 @@ final class SignatureSubscriptions {
     return next;
   }
 
-  /// Reports that the requests of a poll have ended, or have passed their common deadline.
+  /// Reports that the requests of a poll have passed their common deadline.
+  void onRoundLate() {
+    isPollOverdue = true;
+  }
+
+  /// Reports that the requests of a poll have succeeded.
   void onRoundEnded(boolean isTimely) {
+    isPollOverdue = false;
     watches.forEach(watch -> watch.isPollLate = !isTimely);
   }
 
@@ -124,7 +133,10 @@ final class SignatureSubscriptions {
             watch ->
                 watch.hasGap
                     || watch.searchesLeft > 0
-                    || ((watch.hasMissedPoll || watch.isSkipped || watch.isPollLate)
+                    || ((watch.hasMissedPoll
+                            || watch.isSkipped
+                            || watch.isPollLate
+                            || isPollOverdue)
                         && !(isResponsive && watch.isForwarded)));
   }
 

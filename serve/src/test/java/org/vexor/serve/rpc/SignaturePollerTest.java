@@ -84,6 +84,20 @@ final class SignaturePollerTest {
   }
 
   @Test
+  void aHungPollCountsAgainstASubscriptionThatBeginsMeanwhile() {
+    subscribeAll(false);
+    proxy.duringPoll =
+        () -> {
+          proxy.advance(SignaturePoller.MAX_DELAY);
+          assertFalse(proxy.subscribers.mayOweConfirmation());
+          wallet.start("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
+          assertTrue(proxy.subscribers.mayOweConfirmation());
+        };
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("256"), proxy.polls);
+  }
+
+  @Test
   void aStaleResponseDeliversItsStatusesAndCountsAsMissed() {
     subscribeAll(true);
     List<Optional<TransactionStatus>> statuses =

@@ -152,7 +152,7 @@ public final class RpcFollower implements LeaderContacts {
     if (isStuck || isRecheckDue) {
       lastComparisonNs = nowNs;
       // Slot notifications suspend the polls, so `lastSlot` may be old.
-      long recentSlot = clock.lastReportedSlot() - RECOVERED_LAG_SLOTS;
+      long recentSlot = Math.max(lastSlot, clock.lastReportedSlot()) - RECOVERED_LAG_SLOTS;
       slot = rpc.pollSlot(Math.max(recentSlot, isStuck ? lastSlot + 1 : 0));
     } else {
       slot = rpc.slot();
