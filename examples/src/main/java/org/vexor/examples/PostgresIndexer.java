@@ -80,14 +80,16 @@ public final class PostgresIndexer {
 
   /// @param blockhash of the block before `nextSlot`; empty before the first block
   private record Checkpoint(long nextSlot, String blockhash) {
-    /// Whether a block cannot descend from the stored ones, as after a cluster restart.
+    /// The last stored block is requested again, to compare its hash.
+    long fromSlot() {
+      return blockhash.isEmpty() ? nextSlot : nextSlot - 1;
+    }
+
+    /// Whether a block is on another chain than the stored ones, as after a cluster restart.
     boolean contradicts(SubscribeUpdateBlockMeta block) {
-      if (blockhash.isEmpty() || block.getParentSlot() >= nextSlot) {
-        return false;
-      }
-      String parentHash = block.getParentBlockhash(); // empty if the node does not know it
-      return block.getParentSlot() != nextSlot - 1
-          || (!parentHash.isEmpty() && !parentHash.equals(blockhash));
+      return block.getSlot() < nextSlot
+          ? !block.getBlockhash().equals(blockhash)
+          : !blockhash.isEmpty() && block.getParentSlot() < nextSlot - 1;
     }
   }
 
@@ -153,7 +155,7 @@ public final class PostgresIndexer {
     long deadlineNs = System.nanoTime() + BLOCK_TIMEOUT.toNanos();
     List<SubscribeUpdateTransactionInfo> transactions = new ArrayList<>();
     try {
-      long fromSlot = Math.max(checkpoint.nextSlot(), skipToSlot);
+      long fromSlot = Math.max(checkpoint.fromSlot(), skipToSlot);
       call.write(request(fromSlot), BLOCK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       SubscribeUpdate update;
       while ((update = call.read(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) != null) {
@@ -218,6 +220,9 @@ public final class PostgresIndexer {
           .asException();
     }
     long nextSlot = previous.nextSlot();
+    if (block.getSlot() < nextSlot) {
+      return previous;
+    }
     var next = new Checkpoint(block.getSlot() + 1, block.getBlockhash());
     String advance =
         "UPDATE checkpoints SET next_slot = ?, blockhash = ? WHERE program = ? AND next_slot = ?";
