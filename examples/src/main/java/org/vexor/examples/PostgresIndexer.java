@@ -162,9 +162,11 @@ public final class PostgresIndexer {
         if (update.hasTransaction()) {
           transactions.add(update.getTransaction().getTransaction());
         } else if (update.hasBlockMeta()) { // follows the block's last transaction
+          if (update.getBlockMeta().getSlot() >= checkpoint.nextSlot()) { // not the repeated block
+            slotsAfterGap.clear();
+          }
           checkpoint = store(database, checkpoint, update.getBlockMeta(), transactions);
           transactions.clear();
-          slotsAfterGap.clear();
           deadlineNs = System.nanoTime() + BLOCK_TIMEOUT.toNanos();
         }
       }
