@@ -291,6 +291,11 @@ final class BlockHeights implements Output<BlockHeights> {
   }
 
   @Override
+  public boolean failsOnReadError() {
+    return false;
+  }
+
+  @Override
   public boolean hasRoom(BlockHeights consumer) {
     return true;
   }

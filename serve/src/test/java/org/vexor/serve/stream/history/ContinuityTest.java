@@ -89,6 +89,20 @@ final class ContinuityTest {
   }
 
   @Test
+  void anOutputThatToleratesGapsSurvivesAReadError() throws IOException {
+    try (var rig = open()) {
+      rig.failsOnReadError = false;
+      var consumer = rig.startLive();
+      rig.store(TestBlock.of(10, 9).shreds().subList(0, 64));
+      rig.isDiskFailing = true;
+      var _ = rig.stored().block(TestBlock.of(10, 9).chainEntry().block());
+      rig.tick(StoredBlocks.LAG_TICKS + 2);
+      reportOverload(rig, 10);
+      assertEquals("G10-10", consumer.trace());
+    }
+  }
+
+  @Test
   void anOldChainDoesNotDelayAReplayWithoutFinality() throws IOException {
     try (var rig = restart()) {
       assertTrue(rig.history.hasFinality());

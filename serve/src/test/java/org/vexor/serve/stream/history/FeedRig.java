@@ -39,6 +39,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   public final History history;
   final Feed<Consumer> feed;
   public boolean isDiskFailing;
+  boolean failsOnReadError = true;
   long clusterSlot = Long.MAX_VALUE;
   boolean verifiesFinality = true;
   private final StoreRecorder recorder;
@@ -170,6 +171,11 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     var ref = block.chainEntry().block();
     run(() -> history.live().finalized(ref.slot(), ref.id()));
     record(block.chainEntry());
+  }
+
+  @Override
+  public boolean failsOnReadError() {
+    return failsOnReadError;
   }
 
   @Override
