@@ -251,26 +251,25 @@ final class Cursor<S> {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
-  /// Returns the step that reports as missing the slots from after the preceding delivered block up
-  /// to `lastSlot`.
+  /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown. The
+  /// gap begins after the preceding delivered block, or at the first of the recent slots that only
+  /// unfinalized blocks have skipped: those blocks may be on a dead fork. It is a single range, so
+  /// that a consumer that ends at it has been told everything and resumes after `lastSlot`.
   private Step missingUpTo(long lastSlot, boolean mayArrive) {
-    Long previousDeliveredSlot = delivered.lowerKey(lastSlot);
-    return notStored(
-        previousDeliveredSlot == null ? nextSlot : previousDeliveredSlot + 1, lastSlot, mayArrive);
-  }
-
-  /// Returns the recent slots before `gap` that only unfinalized blocks have skipped. Those blocks
-  /// may be on a dead fork, so the ancestors of the missing block may be in these slots.
-  List<ChainEntry.Gap> skippedBefore(ChainEntry.Gap gap) {
-    List<ChainEntry.Gap> skipped = new ArrayList<>();
-    long fromSlot = gap.firstSlot() - MAX_FORK_SLOTS;
-    for (long slot : delivered.subMap(fromSlot, gap.firstSlot()).keySet()) {
-      long firstSlot = Objects.requireNonNullElse(delivered.lowerKey(slot), nextSlot - 1) + 1;
-      if (firstSlot < slot) {
-        skipped.add(new ChainEntry.Gap(firstSlot, slot - 1, ChainEntry.Reason.NOT_STORED));
+    long holeSlot = firstUndeliveredSlotBefore(lastSlot);
+    for (long slot : delivered.subMap(holeSlot - MAX_FORK_SLOTS, holeSlot).keySet()) {
+      long skippedSlot = firstUndeliveredSlotBefore(slot);
+      if (skippedSlot < slot) {
+        return notStored(skippedSlot, lastSlot, mayArrive);
       }
     }
-    return skipped;
+    return notStored(holeSlot, lastSlot, mayArrive);
+  }
+
+  /// The slot after the last block that was delivered or settled before `slot`.
+  private long firstUndeliveredSlotBefore(long slot) {
+    Long previousSlot = delivered.lowerKey(slot);
+    return previousSlot == null ? nextSlot : previousSlot + 1;
   }
 
   private static Step notStored(long first, long last, boolean mayArrive) {

@@ -179,9 +179,6 @@ final class Replays<S> {
 
   /// Queues a gap event for the consumer, and moves the cursor past the gap.
   private void skipGap(Cursor<S> cursor, ChainEntry.Gap gap) {
-    for (ChainEntry.Gap skipped : cursor.skippedBefore(gap)) {
-      cursor.position.backlog.add(new StreamEvent.Gap(skipped, true));
-    }
     cursor.position.backlog.add(new StreamEvent.Gap(gap, true));
     cursor.settle(gap.lastSlot());
     feed.wake();

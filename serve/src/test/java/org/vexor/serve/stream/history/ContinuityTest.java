@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,14 +61,32 @@ final class ContinuityTest {
   }
 
   @Test
-  void slotsThatAPossibleForkSkipsAreReportedWithAMissingBlock() throws IOException {
+  void oneGapCoversAMissingBlockAndTheSlotsThatAPossibleForkSkips() throws IOException {
     try (var rig = open()) {
       rig.store(TestBlock.of(5, 4).shreds());
       rig.store(TestBlock.of(8, 5).shreds());
       rig.store(TestBlock.of(10, 9).shreds());
       var consumer = rig.start(5, false);
       rig.tick(100);
-      assertEquals("C5 C8 G6-7 G9-9 C10", consumer.trace());
+      assertEquals("C5 C8 G6-9 C10", consumer.trace());
+      assertEquals("C10", rig.start(10, false).trace());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"39, 6", "40, 40"})
+  void onlyRecentSkippedSlotsExtendAGap(long missingSlot, long firstGapSlot) throws IOException {
+    try (var rig = open()) {
+      rig.store(TestBlock.of(5, 4).shreds());
+      for (long slot = 7; slot < missingSlot; slot++) {
+        rig.store(TestBlock.of(slot, slot == 7 ? 5 : slot - 1).shreds());
+      }
+      rig.store(TestBlock.of(missingSlot + 1, missingSlot).shreds());
+      var consumer = rig.start(5, false);
+      rig.tick(100);
+      assertEquals(
+          "G%d-%d C%d".formatted(firstGapSlot, missingSlot, missingSlot + 1),
+          consumer.trace().substring(consumer.trace().indexOf('G')));
     }
   }
 
