@@ -207,7 +207,7 @@ final class Cursor<S> {
   private Step nextUnfinalized(long chainStartSlot) {
     boolean isPastRecordedChain = chainStartSlot == Long.MAX_VALUE;
     for (long slot = Math.max(nextSlot, searchSlot); slot < chainStartSlot; slot++) {
-      if (delivered.containsKey(slot) || live.open().containsKey(slot)) {
+      if (isDeliveredOrSkipped(slot) || live.open().containsKey(slot)) {
         continue;
       }
       StreamBlock block = live.complete().get(slot);
@@ -232,7 +232,7 @@ final class Cursor<S> {
         }
         block = read.join().block();
       }
-      if (block != null && isParentSettledOrDelivered(block)) {
+      if (block != null && isDeliverable(block)) {
         return deliverOrMissing(block, slot, Optional.empty());
       }
       if (block != null) {
@@ -246,9 +246,13 @@ final class Cursor<S> {
     return canSwitchToLive() ? new Step.Live() : WAIT;
   }
 
-  /// Whether the block can be delivered now, because its parent is settled or was delivered.
-  private boolean isParentSettledOrDelivered(StreamBlock block) {
-    return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
+  /// Whether the block can be delivered now, because its parent is not awaited.
+  private boolean isDeliverable(StreamBlock block) {
+    return block.parent() < nextSlot || block.slot() == 0 || isDeliveredOrSkipped(block.parent());
+  }
+
+  private boolean isDeliveredOrSkipped(long slot) {
+    return delivered.containsKey(slot) || live.isSkipped(slot);
   }
 
   /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown. The
@@ -291,7 +295,7 @@ final class Cursor<S> {
             .allMatch(
                 block ->
                     !delivered.containsKey(block.slot())
-                        && (isParentSettledOrDelivered(block)
+                        && (isDeliverable(block)
                             || live.open().containsKey(block.parent())));
   }
 

@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.history;
 
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +35,9 @@ public final class LiveBlocks implements EntryListener {
   /// The maximum size of each of `complete`, `generations` and `invalidSlots`.
   private static final int MAX_SLOTS = 1_024;
 
+  /// The maximum size of `skippedSlots`.
+  private static final int MAX_SKIPPED_SLOTS = 65_536;
+
   /// How far a block may be ahead of the estimate of the cluster's slot.
   private static final int MAX_SLOTS_AHEAD = 32;
 
@@ -53,8 +58,10 @@ public final class LiveBlocks implements EntryListener {
   /// For each slot, the number of times that its block was replaced or changed its parent.
   private final NavigableMap<Long, Integer> generations = new TreeMap<>();
 
-  private final NavigableSet<Long> invalidSlots =
-      new java.util.concurrent.ConcurrentSkipListSet<>();
+  /// See [#isSkipped].
+  private final NavigableSet<Long> skippedSlots = new TreeSet<>();
+
+  private final NavigableSet<Long> invalidSlots = new ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
   private volatile long highestSlot = -1;
@@ -84,6 +91,7 @@ public final class LiveBlocks implements EntryListener {
   public void started(long slot, long parentSlot) {
     var block = new StreamBlock(slot, parentSlot);
     open.put(slot, block);
+    skippedSlots.remove(slot);
     if (slot > highestSlot) {
       highestSlot = slot;
     }
@@ -213,6 +221,12 @@ public final class LiveBlocks implements EntryListener {
 
   @Override
   public void abandoned(long slot) {
+    // An open block may only have lost shreds, and still be complete in the ledger.
+    if (!open.containsKey(slot)
+        && skippedSlots.add(slot)
+        && skippedSlots.size() > MAX_SKIPPED_SLOTS) {
+      skippedSlots.pollFirst();
+    }
     retractBlock(slot, ABANDONED, Optional.empty());
   }
 
@@ -284,6 +298,12 @@ public final class LiveBlocks implements EntryListener {
   /// Recent complete blocks, by slot. Do not modify.
   NavigableMap<Long, StreamBlock> complete() {
     return complete;
+  }
+
+  /// Whether the slot's complete block was retracted because the chain does not contain it. The
+  /// ledger keeps such a block, and records no chain while finality cannot be verified.
+  boolean isSkipped(long slot) {
+    return skippedSlots.contains(slot);
   }
 
   /// The block of a slot, if it is arriving or was completed recently.

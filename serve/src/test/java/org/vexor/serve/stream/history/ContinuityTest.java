@@ -122,6 +122,44 @@ final class ContinuityTest {
   }
 
   @Test
+  void aReplayOmitsABlockThatTheUnverifiedChainSkipped() throws IOException {
+    try (var rig = open()) {
+      rig.receive(5, 4);
+      rig.receive(6, 5);
+      rig.receive(7, 5);
+      rig.run(() -> rig.history.live().abandoned(6));
+      rig.receive(8, 6);
+      assertEquals("C5 C7 C8", rig.start(5, false).trace());
+      rig.receive(6, 5);
+      assertEquals("C5 C6 C7 C8", rig.start(5, false).trace());
+    }
+  }
+
+  @Test
+  void aReplayDoesNotRepeatABlockThatItHasRetracted() throws IOException {
+    try (var rig = open()) {
+      rig.store(TestBlock.of(5, 4).shreds());
+      rig.store(TestBlock.of(6, 5).shreds());
+      rig.store(TestBlock.of(7, 5).shreds());
+      var consumer = rig.start(5, false);
+      rig.run(() -> rig.history.live().abandoned(6));
+      rig.receive(8, 6);
+      rig.tick(100);
+      assertEquals("C5 C6 C7 D6 C8", consumer.trace());
+    }
+  }
+
+  @Test
+  void aReplayHasABlockThatOnlyTheLiveStreamLost() throws IOException {
+    try (var rig = open()) {
+      rig.store(TestBlock.of(5, 4).shreds());
+      rig.begin(TestBlock.of(5, 4));
+      rig.run(() -> rig.history.live().abandoned(5));
+      assertEquals("C5", rig.start(5, false).trace());
+    }
+  }
+
+  @Test
   void anOldChainDoesNotDelayAReplayWithoutFinality() throws IOException {
     try (var rig = restart()) {
       assertTrue(rig.history.hasFinality());
