@@ -322,12 +322,18 @@ final class ResumptionTest {
     storeInLedger(TestBlock.of(500, 9)); // records slot 10 as skipped
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
-      var sseLines = rig.events("", "Last-Event-ID", "501").body();
+      var sseLines = rig.events("?from_slot=501").body();
       rig.receiveAndFinalize(TestBlock.of(10, 9));
       call.assertEnds(Status.Code.UNAVAILABLE, "restarted");
       assertEquals(
-          List.of("event: reset", "id:"),
+          List.of("event: reset", "id: live"),
           sseLines.filter(line -> line.matches("(event|id):.*")).toList());
+
+      // An EventSource reconnects to the same URL.
+      var reconnection = rig.events("?from_slot=501", "Last-Event-ID", "live");
+      assertEquals(200, reconnection.statusCode());
+      rig.receiveAndFinalize(TestBlock.of(11, 10));
+      assertTrue(reconnection.body().anyMatch("id: 12"::equals));
     }
   }
 }

@@ -18,6 +18,10 @@ import org.vexor.solana.transaction.TransactionView;
 final class SseEvents {
   static final long NO_ID = -1;
 
+  /// The ID of a `reset` event, with which a client reconnects at the next live event. After an empty
+  /// ID, an `EventSource` would return to the `from_slot` of its URL.
+  static final String LIVE_ID = "live";
+
   private final LookupTableResolver tables;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final TransactionAccounts accounts = new TransactionAccounts();
@@ -47,11 +51,10 @@ final class SseEvents {
     };
   }
 
-  /// Formats the `reset` event. Its empty ID makes an `EventSource` reconnect without
-  /// `Last-Event-ID`.
+  /// Formats the `reset` event.
   static String reset(String reason) {
     ObjectNode data = JsonNodeFactory.instance.objectNode().put("reason", reason);
-    return "event: reset\ndata: " + data + "\nid:\n\n";
+    return "event: reset\ndata: " + data + "\nid: " + LIVE_ID + "\n\n";
   }
 
   private ObjectNode writeJson(StreamEvent.Batch batch, ObjectNode json) {
