@@ -45,7 +45,7 @@ final class UnverifiedFinalityTest {
       }
     }
     int completion = events.indexOf("{\"slot\":%d,\"status\":\"complete\"}".formatted(deadFork));
-    int retraction = events.indexOf("taken_back\ndata: {\"slot\":%d}".formatted(deadFork));
+    int retraction = events.indexOf("taken_back\ndata: {\"slot\":%d,".formatted(deadFork));
     assertTrue(completion >= 0 && retraction > completion, completion + ", " + retraction);
     assertEquals(-1, events.indexOf("\"final\""));
   }

@@ -60,11 +60,15 @@ final class FaultyLeaderTest {
   void anAbortedBlockIsDeadAndNeverComplete() throws Exception {
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(all());
+      var sseLines = rig.events("").body();
       rig.receive(TestBlock.aborted(10, 9));
       rig.receive(TestBlock.of(11, 9).shreds());
       SubscribeUpdate outcome =
           call.until(status(10, SLOT_DEAD).or(SubscribeUpdate::hasBlockMeta)).getLast();
       assertEquals(LiveBlocks.ABORTED, outcome.getSlot().getDeadError());
+      assertEquals(
+          List.of("data: {\"slot\":10,\"reason\":\"" + LiveBlocks.ABORTED + "\"}"),
+          sseLines.dropWhile(line -> !line.equals("event: taken_back")).skip(1).limit(1).toList());
       assertEquals("11/0 11/1", trace(call.until(status(11, SLOT_PROCESSED))));
       assertEquals(0, rig.metric("gaps"));
       assertEquals(0, rig.metric("unknown_formats"));

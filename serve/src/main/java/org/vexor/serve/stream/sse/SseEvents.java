@@ -39,7 +39,7 @@ final class SseEvents {
       case StreamEvent.Batch batch -> formatEvent("entries", writeJson(batch, data), NO_ID);
       case StreamEvent.ParentUpdated update ->
           formatEvent("taken_back", data.put("before_shred", update.firstShred()), NO_ID);
-      case StreamEvent.Dead _ -> formatEvent("taken_back", data, NO_ID);
+      case StreamEvent.Dead dead -> formatEvent("taken_back", data.put("reason", dead.reason()), NO_ID);
       case StreamEvent.Completed _ ->
           formatEvent("slot", data.put("status", "complete"), completeId);
       case StreamEvent.Finalized _ ->
