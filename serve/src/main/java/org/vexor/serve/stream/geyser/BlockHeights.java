@@ -26,9 +26,9 @@ import org.vexor.turbine.store.FinalityLog;
 /// blocks and along the ledger's finalized chain, and never across a missing block. Blocks of Tower
 /// consensus have no IDs, and so get no height.
 ///
-/// It follows the live events as an [Output]. Confined to the stream thread, except for the
+/// Confined to the stream thread, except for the
 /// background task that queries the RPC node and reads the ledger.
-final class BlockHeights implements Output<BlockHeights> {
+final class BlockHeights {
   private static final System.Logger LOG = System.getLogger(BlockHeights.class.getName());
   private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
   private static final int MAX_QUERY_INTERVAL_SECONDS = 32;
@@ -134,8 +134,7 @@ final class BlockHeights implements Output<BlockHeights> {
     table.get(link.parent()).ifPresent(height -> table.put(link.block(), height + 1));
   }
 
-  @Override
-  public void deliver(List<BlockHeights> consumers, StreamEvent event) {
+  void onLiveEvent(StreamEvent event) {
     if (event instanceof StreamEvent.Completed block) {
       link(block).ifPresent(this::onCompleted);
     } else if (event instanceof StreamEvent.Finalized block) {
@@ -283,30 +282,5 @@ final class BlockHeights implements Output<BlockHeights> {
     return log.read(slot).orElse(null) instanceof ChainEntry.Block block && block.lastSlot() == slot
         ? Optional.of(block)
         : Optional.empty();
-  }
-
-  @Override
-  public boolean isOrdered() {
-    return true;
-  }
-
-  @Override
-  public boolean failsOnReadError() {
-    return false;
-  }
-
-  @Override
-  public boolean hasRoom(BlockHeights consumer) {
-    return true;
-  }
-
-  @Override
-  public boolean overrun(BlockHeights consumer) {
-    return false;
-  }
-
-  @Override
-  public void failed(BlockHeights consumer, String reason) {
-    throw new IllegalStateException("a consumer that is never behind has failed: " + reason);
   }
 }

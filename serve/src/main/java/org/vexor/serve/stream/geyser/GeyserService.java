@@ -36,12 +36,11 @@ public final class GeyserService {
       Optional<Supplier<List<KnownContact>>> contacts,
       Executor background,
       GrpcConfig config) {
-    // Feeds receive each event in the order of their creation. The most latency-sensitive one comes
-    // first, and a block's height is counted before the block is sent.
+    // Feeds receive each event in the order of their creation, so the most latency-sensitive one comes first.
     deshredFeed = new DeshredFeed(history);
     heights = new BlockHeights(rpc.map(BlockHeights.Source::of), chain, finality, background);
     if (rpc.isPresent()) {
-      history.feed(heights).start(heights);
+      history.addListener(heights::onLiveEvent);
     }
     subscribeFeed = new GeyserFeed(history, finality, heights, config);
     gossipFeed = new GossipFeed(contacts);

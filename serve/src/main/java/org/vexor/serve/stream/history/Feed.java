@@ -242,7 +242,7 @@ public final class Feed<S> {
       return null;
     }
     position.stalledTicks = 0;
-    if (next != null && output.failsOnReadError() && history.readFailure(next).isPresent()) {
+    if (next != null && history.readFailure(next).isPresent()) {
       failRead(position, history.readFailure(next).orElseThrow());
       return null;
     }

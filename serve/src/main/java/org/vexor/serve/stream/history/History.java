@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.history;
 
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class History {
   private final LookupTableResolver tables;
   private final Executor streamThread;
   private final List<Feed<?>> feeds = new ArrayList<>();
+  private final List<Consumer<StreamEvent>> listeners = new ArrayList<>();
   private final Gaps gaps = new Gaps();
   private final Optional<SettledSlots> settledSlots;
   private final LongPredicate canVerifyFinality;
@@ -63,6 +65,12 @@ public final class History {
     return feed;
   }
 
+  /// Adds a listener that receives each live event before any output does. It has no position, so it
+  /// cannot fall behind or fail.
+  public void addListener(Consumer<StreamEvent> listener) {
+    listeners.add(listener);
+  }
+
   private void append(StreamEvent event) {
     if (settledSlots.isPresent() && !settledSlots.get().admit(event)) {
       return;
@@ -82,6 +90,9 @@ public final class History {
       stored.ifPresent(blocks -> blocks.consumerReads.invalidate(event.slot()));
     }
     log.append(event);
+    for (Consumer<StreamEvent> listener : listeners) {
+      listener.accept(event);
+    }
     for (Feed<?> feed : feeds) {
       feed.onAppended(event);
     }

@@ -19,12 +19,6 @@ public interface Output<S> {
     return false;
   }
 
-  /// Whether a block that cannot be read from the ledger fails the consumers. Otherwise they get a
-  /// gap.
-  default boolean failsOnReadError() {
-    return true;
-  }
-
   /// Sends an event to several consumers at once, so that it needs to be serialized only once. The
   /// list is valid only during the call.
   void deliver(List<S> consumers, StreamEvent event);

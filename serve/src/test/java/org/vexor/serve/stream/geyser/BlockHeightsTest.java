@@ -74,11 +74,11 @@ final class BlockHeightsTest {
   }
 
   private void receive(StreamEvent.Completed... blocks) {
-    Stream.of(blocks).forEach(block -> heights.deliver(List.of(), block));
+    Stream.of(blocks).forEach(heights::onLiveEvent);
   }
 
   private void finalizeSlot(long slot) {
-    heights.deliver(List.of(), new StreamEvent.Finalized(slot, 0, -1, id(slot, 0)));
+    heights.onLiveEvent(new StreamEvent.Finalized(slot, 0, -1, id(slot, 0)));
   }
 
   private void answer(long slot, long height) {

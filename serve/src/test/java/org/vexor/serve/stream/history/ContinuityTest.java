@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,16 +109,20 @@ final class ContinuityTest {
   }
 
   @Test
-  void anOutputThatToleratesGapsSurvivesAReadError() throws IOException {
+  void aListenerKeepsReceivingEventsAtOnceAfterAReadError() throws IOException {
     try (var rig = open()) {
-      rig.failsOnReadError = false;
-      var consumer = rig.startLive();
+      List<Long> slots = new ArrayList<>();
+      rig.history.addListener(event -> slots.add(event.slot()));
       rig.store(TestBlock.of(10, 9).shreds().subList(0, 64));
       rig.isDiskFailing = true;
       var _ = rig.stored().block(TestBlock.of(10, 9).chainEntry().block());
       rig.tick(StoredBlocks.LAG_TICKS + 2);
-      reportOverload(rig, 10);
-      assertEquals("G10-10", consumer.trace());
+      rig.run(
+          () -> {
+            rig.history.live().gap(new ChainEntry.Gap(10, 10, ChainEntry.Reason.OVERLOADED));
+            rig.history.live().started(11, 10);
+            assertEquals(List.of(10L, 11L), slots);
+          });
     }
   }
 

@@ -39,7 +39,6 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   public final History history;
   final Feed<Consumer> feed;
   public boolean isDiskFailing;
-  boolean failsOnReadError = true;
   long clusterSlot = Long.MAX_VALUE;
   boolean verifiesFinality = true;
   private final StoreRecorder recorder;
@@ -171,11 +170,6 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     var ref = block.chainEntry().block();
     run(() -> history.live().finalized(ref.slot(), ref.id()));
     record(block.chainEntry());
-  }
-
-  @Override
-  public boolean failsOnReadError() {
-    return failsOnReadError;
   }
 
   @Override
