@@ -1,5 +1,11 @@
 package org.vexor.serve.stream.history;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Optional;
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.CompletableFuture;
+import org.vexor.solana.Hash;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -14,7 +20,11 @@ import org.vexor.turbine.store.ChainEntry;
 /// chain. From then on, new ones are withheld, and those that passed are retracted if the chain
 /// contradicts them.
 final class SettledSlots {
-  private static final int MAX_SLOTS = 1_024;
+  /// The maximum size of `suspects`.
+  static final int MAX_SUSPECTS = 1_024;
+
+  /// A complete block, and the read of the chain's entry for its slot.
+  private record Suspect(Optional<Hash> id, CompletableFuture<Optional<ChainEntry>> entry) {}
 
   private final LiveBlocks live;
   private final StoredBlocks stored;
@@ -23,11 +33,14 @@ final class SettledSlots {
   /// The last slot of the recorded chain at start-up; negative if there was none.
   private final long lastSlot;
 
-  /// The slots whose blocks started before this run continued the chain.
-  private final NavigableSet<Long> passed = new TreeSet<>();
+  /// The slots of the blocks that have passed and are still arriving.
+  private final Set<Long> openSlots = new HashSet<>();
 
-  /// The complete blocks in `passed` that have not been compared with the chain yet.
-  private final NavigableMap<Long, StreamEvent.Completed> unchecked = new TreeMap<>();
+  /// The complete blocks that have passed, and that the chain contradicts or may contradict.
+  private final NavigableMap<Long, Suspect> suspects = new TreeMap<>();
+
+  /// The slots that did not fit into `suspects`. Their range is reported as a gap instead.
+  private LongSummaryStatistics evictedSlots = new LongSummaryStatistics();
 
   SettledSlots(LiveBlocks live, StoredBlocks stored) {
     this.live = live;
@@ -39,50 +52,70 @@ final class SettledSlots {
   /// Records a live event, and returns whether consumers may receive it.
   boolean admit(StreamEvent event) {
     long slot = event.slot();
-    if (slot > lastSlot || event instanceof StreamEvent.Gap) {
+    if (slot > lastSlot || event instanceof StreamEvent.Gap || stored.resets() > 0) {
       return true;
     }
-    if (isChainContinued() && !passed.contains(slot)) {
+    if (isChainContinued() && !openSlots.contains(slot) && !suspects.containsKey(slot)) {
       return false;
     }
     switch (event) {
-      case StreamEvent.Started _ -> {
-        if (passed.add(slot) && passed.size() > MAX_SLOTS) {
-          unchecked.remove(passed.removeFirst());
-        }
+      case StreamEvent.Started _ -> openSlots.add(slot);
+      case StreamEvent.Completed block -> {
+        openSlots.remove(slot);
+        addSuspect(slot, block.id());
       }
-      case StreamEvent.Completed block when passed.contains(slot) -> unchecked.put(slot, block);
-      case StreamEvent.Dead _ -> unchecked.remove(slot);
+      case StreamEvent.Dead _ -> {
+        openSlots.remove(slot);
+        suspects.remove(slot);
+      }
       default -> {}
     }
     return true;
+  }
+
+  private void addSuspect(long slot, Optional<Hash> id) {
+    suspects.put(slot, new Suspect(id, reads.entry(slot)));
+    reads.releaseAll();
+    if (suspects.size() > MAX_SUSPECTS) {
+      evictedSlots.accept(suspects.pollFirstEntry().getKey());
+    }
   }
 
   private boolean isChainContinued() {
     return live.finalizedSlot() > lastSlot && stored.resets() == 0;
   }
 
-  /// Retracts the blocks that the chain contradicts, and retries failed reads. Call it once per
-  /// timer tick.
+  /// Compares the suspects with the chain, and retries failed reads. Call it once per timer tick.
   void tick() {
-    if (unchecked.isEmpty() || !isChainContinued()) {
-      return;
+    if (stored.resets() > 0) {
+      suspects.clear();
     }
-    List.copyOf(unchecked.keySet()).forEach(this::check);
-    reads.refresh(false);
+    List.copyOf(suspects.keySet()).forEach(this::check);
+    if (evictedSlots.getCount() > 0 && isChainContinued()) {
+      live.unverifiedGap(
+          new ChainEntry.Gap(
+              evictedSlots.getMin(), evictedSlots.getMax(), ChainEntry.Reason.NOT_STORED));
+      evictedSlots = new LongSummaryStatistics();
+    }
   }
 
   private void check(long slot) {
-    var read = reads.entry(slot);
-    if (!read.isDone() || read.isCompletedExceptionally()) {
+    Suspect suspect = suspects.get(slot);
+    if (suspect == null || !suspect.entry().isDone()) {
       return;
     }
-    StreamEvent.Completed block = unchecked.remove(slot);
-    if (block != null
-        && read.join().orElse(null) instanceof ChainEntry.Block entry
-        && entry.firstSlot() <= slot
-        && block.id().filter(entry.block().id()::equals).isEmpty()) {
+    if (suspect.entry().isCompletedExceptionally()) {
+      addSuspect(slot, suspect.id());
+    } else if (!isContradicted(slot, suspect)) {
+      suspects.remove(slot);
+    } else if (isChainContinued()) {
       live.abandoned(slot);
     }
+  }
+
+  private static boolean isContradicted(long slot, Suspect suspect) {
+    return suspect.entry().join().orElse(null) instanceof ChainEntry.Block entry
+        && entry.firstSlot() <= slot
+        && !suspect.id().equals(Optional.of(entry.block().id()));
   }
 }

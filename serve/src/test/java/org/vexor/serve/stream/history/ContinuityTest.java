@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
+import org.vexor.solana.Hash;
 import java.util.ArrayList;
 import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
@@ -189,6 +191,64 @@ final class ContinuityTest {
       rig.receive(10, 8);
       rig.tick(3);
       assertEquals("C11 C12 C13 C14 F14 D12 D13", consumer.trace());
+    }
+  }
+
+  /// Streams empty blocks that each have the same ID.
+  private static void receiveEmpty(FeedRig rig, long firstSlot, int count) {
+    for (long slot = firstSlot; slot < firstSlot + count; slot++) {
+      long blockSlot = slot;
+      rig.run(
+          () -> {
+            rig.history.live().started(blockSlot, blockSlot - 1);
+            rig.history.live().finished(blockSlot, Optional.of(Hash.ZERO));
+          });
+      rig.tick(1);
+    }
+  }
+
+  @Test
+  void aContradictedBlockIsRetractedAfterAnyNumberOfOtherOldBlocks() throws IOException {
+    try (var rig = open()) {
+      rig.storeChain(10, 10);
+      rig.record(new ChainEntry.Gap(11, 2_000, ChainEntry.Reason.UNAVAILABLE));
+    }
+    try (var rig = open()) {
+      var consumer = rig.startLive();
+      rig.receive(10, 8);
+      receiveEmpty(rig, 11, SettledSlots.MAX_SUSPECTS + 1);
+      rig.finalizeBlock(rig.receive(2_001, 2_000));
+      rig.tick(3);
+      assertTrue(consumer.trace().endsWith("F2001 D10"), consumer.trace());
+    }
+  }
+
+  @Test
+  void contradictedBlocksBeyondTheLimitAreAGap() throws IOException {
+    try (var rig = open()) {
+      rig.store(TestBlock.of(2_000, 9).shreds());
+      rig.record(TestBlock.of(2_000, 9).chainEntry());
+    }
+    try (var rig = open()) {
+      var consumer = rig.startLive();
+      receiveEmpty(rig, 10, SettledSlots.MAX_SUSPECTS + 2);
+      rig.finalizeBlock(rig.receive(2_001, 2_000));
+      rig.tick(3);
+      assertTrue(consumer.trace().contains("F2001 D12 D13"), consumer.trace());
+      assertTrue(consumer.trace().endsWith("D1035 G10-11"), consumer.trace());
+    }
+  }
+
+  @Test
+  void aContradictedBlockIsRetractedAfterAReadError() throws IOException {
+    try (var rig = restart()) {
+      var consumer = rig.startLive();
+      rig.isDiskFailing = true;
+      receiveEmpty(rig, 10, 1);
+      rig.isDiskFailing = false;
+      rig.finalizeBlock(rig.receive(14, 13));
+      rig.tick(3);
+      assertEquals("C10 C14 F14 D10", consumer.trace());
     }
   }
 
