@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.vexor.base.BoundedMaps;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.serve.stream.access.Disconnect;
 
@@ -141,8 +142,8 @@ final class AutoReconnect {
   /// Records that the slot's block was retracted.
   void onDead(long slot) {
     blockMetaOrder.onDead(slot);
-    if (mode != Mode.OFF && deadSlots.add(slot) && deadSlots.size() > MAX_DEAD_SLOTS) {
-      deadSlots.pollFirst();
+    if (mode != Mode.OFF) {
+      BoundedMaps.addEvictingLowest(deadSlots, slot, MAX_DEAD_SLOTS);
     }
   }
 

@@ -2,7 +2,6 @@ package org.vexor.serve.stream.geyser;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -12,8 +11,8 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.base.BoundedMaps;
 import org.vexor.serve.stream.history.Feed;
-import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -26,8 +25,8 @@ import org.vexor.turbine.store.FinalityLog;
 /// blocks and along the ledger's finalized chain, and never across a missing block. Blocks of Tower
 /// consensus have no IDs, and so get no height.
 ///
-/// Confined to the stream thread, except for the
-/// background task that queries the RPC node and reads the ledger.
+/// Confined to the stream thread, except for the background task that queries the RPC node and
+/// reads the ledger.
 final class BlockHeights {
   private static final System.Logger LOG = System.getLogger(BlockHeights.class.getName());
   private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
@@ -145,22 +144,15 @@ final class BlockHeights {
         links.clear();
         table.clear();
       }
-      putRecent(finalizedIds, block.slot(), block.id());
+      BoundedMaps.putEvictingLowest(finalizedIds, block.slot(), block.id(), MAX_RECENT);
       count();
     }
   }
 
   private void onCompleted(Link link) {
     lastCompleted = Optional.of(link.block());
-    putRecent(links, link.block().slot(), link);
+    BoundedMaps.putEvictingLowest(links, link.block().slot(), link, MAX_RECENT);
     count();
-  }
-
-  private static <V> void putRecent(NavigableMap<Long, V> map, long slot, V value) {
-    map.put(slot, value);
-    if (map.size() > MAX_RECENT) {
-      map.pollFirstEntry();
-    }
   }
 
   /// Applies the anchors whose block is known, and counts from all known heights through `links`.
@@ -218,7 +210,7 @@ final class BlockHeights {
         secondsUntilQuery = queryIntervalSeconds;
         queryIntervalSeconds = Math.min(2 * queryIntervalSeconds, MAX_QUERY_INTERVAL_SECONDS);
         Anchor anchor = source.orElseThrow().query();
-        putRecent(anchors, anchor.slot(), anchor.height());
+        BoundedMaps.putEvictingLowest(anchors, anchor.slot(), anchor.height(), MAX_RECENT);
         hasLoggedFailure = false;
       }
       if (chain.isPresent()) {

@@ -36,7 +36,8 @@ public final class GeyserService {
       Optional<Supplier<List<KnownContact>>> contacts,
       Executor background,
       GrpcConfig config) {
-    // Feeds receive each event in the order of their creation, so the most latency-sensitive one comes first.
+    // Feeds receive each event in the order of their creation, so the most latency-sensitive one
+    // comes first.
     deshredFeed = new DeshredFeed(history);
     heights = new BlockHeights(rpc.map(BlockHeights.Source::of), chain, finality, background);
     if (rpc.isPresent()) {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.serve.stream.table.Resolution;
@@ -53,8 +54,6 @@ final class TransactionRouter {
       byte[] bytes,
       List<Subscriber> recipients,
       long deadlineTick) {}
-
-  static final int TIMEOUT_TICKS = LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
   /// How often deferred transactions are retried even if no lookup table has changed: every 500 ms.
   static final int RETRY_TICKS = 500 / Feed.TICK_MS;
@@ -243,7 +242,7 @@ final class TransactionRouter {
               transactionIndex,
               bytes,
               waitingSubscribers,
-              ticks + TIMEOUT_TICKS));
+              ticks + History.TABLE_TIMEOUT_TICKS));
       deferredCount.incrementAndGet();
     }
   }

@@ -152,7 +152,7 @@ final class WholeBlocks {
       }
       return true;
     }
-    boolean isExpired = job.waitedTicks >= TransactionRouter.TIMEOUT_TICKS;
+    boolean isExpired = job.waitedTicks >= History.TABLE_TIMEOUT_TICKS;
     if (isExpired) {
       job.recipients.forEach(each -> each.fail(LookupTableResolver.timeoutMessage(slot)));
     }

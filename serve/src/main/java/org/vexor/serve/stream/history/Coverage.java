@@ -6,6 +6,7 @@ import com.google.common.collect.TreeRangeSet;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Tracks which slots one consumer has received, and enforces the rule for starting: a consumer
@@ -122,10 +123,7 @@ final class Coverage {
         hasStartedBlock = true;
         lowerProvisionalStart(block.slot());
         nextSlot = nextSlot < 0 ? block.slot() : nextSlot;
-        parents.put(block.slot(), block.parent());
-        if (parents.size() > MAX_ENTRIES) {
-          parents.pollFirstEntry();
-        }
+        BoundedMaps.putEvictingLowest(parents, block.slot(), block.parent(), MAX_ENTRIES);
       }
       case StreamEvent.ParentUpdated update -> parents.replace(update.slot(), update.parent());
       case StreamEvent.Completed block -> {

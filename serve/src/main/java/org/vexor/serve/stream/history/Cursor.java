@@ -1,7 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -255,10 +253,11 @@ final class Cursor<S> {
     return delivered.containsKey(slot) || live.isSkipped(slot);
   }
 
-  /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown. The
-  /// gap begins after the preceding delivered block, or at the first of the recent slots that only
-  /// unfinalized blocks have skipped: those blocks may be on a dead fork. It is a single range, so
-  /// that a consumer that ends at it has been told everything and resumes after `lastSlot`.
+  /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown.
+  /// The gap begins after the preceding delivered block, or at the first of the recent slots that
+  /// only unfinalized blocks have skipped: those blocks may be on a dead fork. It is a single
+  /// range, so that a consumer that ends at it has been told everything and resumes after
+  /// `lastSlot`.
   private Step missingUpTo(long lastSlot, boolean mayArrive) {
     long holeSlot = firstUndeliveredSlotBefore(lastSlot);
     for (long slot : delivered.subMap(holeSlot - MAX_FORK_SLOTS, holeSlot).keySet()) {
@@ -295,8 +294,7 @@ final class Cursor<S> {
             .allMatch(
                 block ->
                     !delivered.containsKey(block.slot())
-                        && (isDeliverable(block)
-                            || live.open().containsKey(block.parent())));
+                        && (isDeliverable(block) || live.open().containsKey(block.parent())));
   }
 
   /// The highest slot that was delivered or settled.

@@ -242,8 +242,9 @@ public final class Feed<S> {
       return null;
     }
     position.stalledTicks = 0;
-    if (next != null && history.readFailure(next).isPresent()) {
-      failRead(position, history.readFailure(next).orElseThrow());
+    Optional<Exception> failure = next == null ? Optional.empty() : history.readFailure(next);
+    if (failure.isPresent()) {
+      failRead(position, failure.get());
       return null;
     }
     return next != null && position.queueGapBefore(next) ? position.peek(log) : next;
@@ -318,7 +319,7 @@ public final class Feed<S> {
   public void reportLostBlock(S consumer, long slot) {
     Position<S> position = Objects.requireNonNull(positions.get(consumer));
     var reason = replays.isPresent() ? ChainEntry.Reason.NOT_STORED : ChainEntry.Reason.OVERLOADED;
-    position.skipSlot(slot);
+    position.withholdSlot(slot);
     position.backlog.addFirst(history.gap(slot, slot, reason));
     wake();
   }

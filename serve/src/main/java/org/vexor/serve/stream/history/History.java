@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.table.LookupTableResolver;
@@ -20,6 +20,10 @@ import org.vexor.turbine.store.StoreContent;
 /// in-memory log, and provides older blocks from the ledger. Unless noted, it is confined to the
 /// stream thread, the single thread that delivers all events.
 public final class History {
+  /// How many timer ticks a consumer waits for an address lookup table.
+  public static final int TABLE_TIMEOUT_TICKS =
+      LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+
   private final LiveBlocks live;
   private final EventLog log;
   private final Optional<StoredBlocks> stored;
@@ -65,8 +69,8 @@ public final class History {
     return feed;
   }
 
-  /// Adds a listener that receives each live event before any output does. It has no position, so it
-  /// cannot fall behind or fail.
+  /// Adds a listener that receives each live event before any output does. It has no position, so
+  /// it cannot fall behind or fail.
   public void addListener(Consumer<StreamEvent> listener) {
     listeners.add(listener);
   }

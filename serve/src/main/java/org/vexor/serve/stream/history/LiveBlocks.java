@@ -1,7 +1,5 @@
 package org.vexor.serve.stream.history;
 
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,9 +9,12 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
@@ -81,10 +82,7 @@ public final class LiveBlocks implements EntryListener {
 
   /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
   public void markInvalid(long slot) {
-    invalidSlots.add(slot);
-    if (invalidSlots.size() > MAX_SLOTS) {
-      invalidSlots.pollFirst();
-    }
+    BoundedMaps.addEvictingLowest(invalidSlots, slot, MAX_SLOTS);
   }
 
   @Override
@@ -222,10 +220,8 @@ public final class LiveBlocks implements EntryListener {
   @Override
   public void abandoned(long slot) {
     // An open block may only have lost shreds, and still be complete in the ledger.
-    if (!open.containsKey(slot)
-        && skippedSlots.add(slot)
-        && skippedSlots.size() > MAX_SKIPPED_SLOTS) {
-      skippedSlots.pollFirst();
+    if (!open.containsKey(slot)) {
+      BoundedMaps.addEvictingLowest(skippedSlots, slot, MAX_SKIPPED_SLOTS);
     }
     retractBlock(slot, ABANDONED, Optional.empty());
   }
@@ -248,10 +244,8 @@ public final class LiveBlocks implements EntryListener {
   }
 
   private void nextGeneration(long slot) {
-    generations.merge(slot, 1, Integer::sum);
-    if (generations.size() > MAX_SLOTS) {
-      generations.pollFirstEntry();
-    }
+    BoundedMaps.putEvictingLowest(
+        generations, slot, generations.getOrDefault(slot, 0) + 1, MAX_SLOTS);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 import org.vexor.turbine.entries.internal.FutureSlotCheck;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -19,7 +20,7 @@ final class Position<S> {
   /// reads nothing from the live log.
   static final long REPLAYING = Long.MAX_VALUE;
 
-  /// The maximum size of `skippedSlots` and of `incompleteBankIds`; the lowest entry is dropped
+  /// The maximum size of `withheldSlots` and of `incompleteBankIds`; the lowest entry is dropped
   /// first.
   private static final int MAX_SET_SIZE = 4_096;
 
@@ -58,7 +59,7 @@ final class Position<S> {
 
   /// The slots in which this consumer lost events. Their further events, except gaps, are withheld
   /// until a `Dead` event retracts the slot.
-  private final NavigableSet<Long> skippedSlots = new TreeSet<>();
+  private final NavigableSet<Long> withheldSlots = new TreeSet<>();
 
   /// The bank IDs (block versions) whose `Completed` event is withheld; see [#withholdCompletion].
   private final NavigableSet<Long> incompleteBankIds = new TreeSet<>();
@@ -88,11 +89,8 @@ final class Position<S> {
     blocks.forEach(block -> backlog.addAll(live.events(block)));
   }
 
-  void skipSlot(long slot) {
-    skippedSlots.add(slot);
-    if (skippedSlots.size() > MAX_SET_SIZE) {
-      skippedSlots.pollFirst();
-    }
+  void withholdSlot(long slot) {
+    BoundedMaps.addEvictingLowest(withheldSlots, slot, MAX_SET_SIZE);
   }
 
   /// Skips the live events before `newSequence`, and returns the range of their slots.
@@ -102,7 +100,7 @@ final class Position<S> {
       StreamEvent event = log.get(sequence);
       slots.accept(event instanceof StreamEvent.Gap gap ? gap.gap().firstSlot() : event.slot());
       slots.accept(event.slot());
-      skipSlot(event.slot());
+      withholdSlot(event.slot());
     }
     return slots;
   }
@@ -110,10 +108,7 @@ final class Position<S> {
   /// Withholds the `Completed` event of the batch's block. Used when the batch was not delivered
   /// because a later event retracts it.
   void withholdCompletion(StreamEvent.Batch batch) {
-    incompleteBankIds.add(batch.bankId());
-    if (incompleteBankIds.size() > MAX_SET_SIZE) {
-      incompleteBankIds.pollFirst();
-    }
+    BoundedMaps.addEvictingLowest(incompleteBankIds, batch.bankId(), MAX_SET_SIZE);
   }
 
   /// Drops the held block and the contents of the batches in the backlog, to free memory. They are
@@ -144,7 +139,7 @@ final class Position<S> {
       case StreamEvent.Batch batch when isOrdered ? batch.firstEntry() < 0 : !batch.isArrival() ->
           false;
       case StreamEvent.Completed block when incompleteBankIds.contains(block.bankId()) -> false;
-      default -> skippedSlots.isEmpty() || !skippedSlots.contains(event.slot());
+      default -> withheldSlots.isEmpty() || !withheldSlots.contains(event.slot());
     };
   }
 
@@ -181,7 +176,7 @@ final class Position<S> {
       case StreamEvent.Started _, StreamEvent.Batch _, StreamEvent.Evicted _ ->
           joinedSlot = Math.min(joinedSlot, event.slot());
       case StreamEvent.Dead dead -> {
-        skippedSlots.remove(dead.slot());
+        withheldSlots.remove(dead.slot());
         incompleteBankIds.remove(dead.bankId());
       }
       default -> {}

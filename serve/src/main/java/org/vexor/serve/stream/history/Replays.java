@@ -16,9 +16,6 @@ import org.vexor.turbine.store.ChainEntry;
 /// which selects one block at a time for the consumer's backlog. Consumers at the same block share
 /// its events, so that each event is serialized only once.
 final class Replays<S> {
-  private static final int TABLE_TIMEOUT_TICKS =
-      LookupTableResolver.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
-
   /// How long to wait for a missing parent while the node verifies finality: five minutes. Normally
   /// the block or a gap is added to the chain sooner.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
@@ -143,7 +140,7 @@ final class Replays<S> {
   /// after a timeout. Does not block.
   private void awaitTables(Cursor<S> cursor, long slot) {
     cursor.isWaiting = true;
-    if (cursor.waitedTicks > TABLE_TIMEOUT_TICKS) {
+    if (cursor.waitedTicks > History.TABLE_TIMEOUT_TICKS) {
       feed.fail(cursor.position, LookupTableResolver.timeoutMessage(slot));
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2

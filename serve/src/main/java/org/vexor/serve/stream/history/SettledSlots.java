@@ -1,16 +1,14 @@
 package org.vexor.serve.stream.history;
 
 import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
+import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Hash;
-import java.util.List;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Handles live blocks of slots that an earlier run of the node has finalized or skipped, such as

@@ -67,7 +67,9 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     }
     var uri = new QueryStringDecoder(request.uri());
     Optional<String> resumeSlot =
-        header(request, "Last-Event-ID").or(() -> parameter(uri, "from_slot")).filter(id -> !id.equals(SseEvents.LIVE_ID));
+        header(request, "Last-Event-ID")
+            .or(() -> parameter(uri, "from_slot"))
+            .filter(id -> !id.equals(SseEvents.LIVE_ID));
     Optional<String> token =
         header(request, "x-token")
             .or(

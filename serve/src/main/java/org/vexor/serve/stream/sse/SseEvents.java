@@ -18,8 +18,8 @@ import org.vexor.solana.transaction.TransactionView;
 final class SseEvents {
   static final long NO_ID = -1;
 
-  /// The ID of a `reset` event, with which a client reconnects at the next live event. After an empty
-  /// ID, an `EventSource` would return to the `from_slot` of its URL.
+  /// The ID of a `reset` event, with which a client reconnects at the next live event. After an
+  /// empty ID, an `EventSource` would return to the `from_slot` of its URL.
   static final String LIVE_ID = "live";
 
   private final LookupTableResolver tables;
@@ -39,7 +39,8 @@ final class SseEvents {
       case StreamEvent.Batch batch -> formatEvent("entries", writeJson(batch, data), NO_ID);
       case StreamEvent.ParentUpdated update ->
           formatEvent("taken_back", data.put("before_shred", update.firstShred()), NO_ID);
-      case StreamEvent.Dead dead -> formatEvent("taken_back", data.put("reason", dead.reason()), NO_ID);
+      case StreamEvent.Dead dead ->
+          formatEvent("taken_back", data.put("reason", dead.reason()), NO_ID);
       case StreamEvent.Completed _ ->
           formatEvent("slot", data.put("status", "complete"), completeId);
       case StreamEvent.Finalized _ ->
