@@ -131,7 +131,7 @@ final class SignaturePoller {
 
   private void onRoundLate() {
     isRoundLate = true;
-    subscriptions.onRoundLate();
+    subscriptions.onPollOverdue();
   }
 
   private void startGapTimer() {
@@ -195,6 +195,7 @@ final class SignaturePoller {
   private void onLate() {
     isLate = true;
     failure = Optional.of("no response within " + MAX_DELAY.toSeconds() + " s");
+    subscriptions.onPollOverdue();
     subscriptions.onPollFailed();
   }
 }

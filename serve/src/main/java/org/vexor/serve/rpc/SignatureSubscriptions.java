@@ -36,7 +36,7 @@ final class SignatureSubscriptions {
 
   private final Set<Watch> awaitingReceipt = new LinkedHashSet<>();
 
-  /// Whether a poll has passed its deadline and not succeeded yet.
+  /// Whether a request has passed its deadline, and no poll has succeeded since.
   private boolean isPollOverdue;
 
   SignatureSubscriptions(Optional<UpstreamFeed> feed) {
@@ -62,6 +62,7 @@ final class SignatureSubscriptions {
 
   /// Forwards the subscriptions that were refused while there was no connection.
   void onUpstreamOpen() {
+    watches.forEach(watch -> watch.hasGap |= watch.lacksRecentPoll());
     watches.stream().filter(watch -> watch.isRefused).toList().forEach(Watch::forward);
   }
 
@@ -95,8 +96,8 @@ final class SignatureSubscriptions {
     return next;
   }
 
-  /// Reports that the requests of a poll have passed their common deadline.
-  void onRoundLate() {
+  /// Reports that a poll, or a search that delays the next one, has passed its deadline.
+  void onPollOverdue() {
     isPollOverdue = true;
   }
 
@@ -133,11 +134,7 @@ final class SignatureSubscriptions {
             watch ->
                 watch.hasGap
                     || watch.searchesLeft > 0
-                    || ((watch.hasMissedPoll
-                            || watch.isSkipped
-                            || watch.isPollLate
-                            || isPollOverdue)
-                        && !(isResponsive && watch.isForwarded)));
+                    || (watch.lacksRecentPoll() && !(isResponsive && watch.isForwarded)));
   }
 
   private boolean isResponsive() {
@@ -180,6 +177,10 @@ final class SignatureSubscriptions {
 
     Signature signature() {
       return params.signature();
+    }
+
+    private boolean lacksRecentPoll() {
+      return hasMissedPoll || isSkipped || isPollLate || isPollOverdue;
     }
 
     private void forward() {

@@ -98,6 +98,47 @@ final class SignaturePollerTest {
   }
 
   @Test
+  void aReconnectionDoesNotExcuseAHungPoll() {
+    subscribeAll(false);
+    proxy.duringPoll =
+        () -> {
+          proxy.advance(SignaturePoller.MAX_DELAY);
+          wallet.disconnect();
+          proxy.fail(false);
+          proxy.client().subscribe("signatureSubscribe", "['%s']".formatted(signature(COUNT)));
+          proxy.open();
+          proxy.flush();
+        };
+    proxy.subscribers.pollSignatures();
+    assertTrue(proxy.subscribers.mayOweConfirmation());
+    proxy.duringPoll = () -> {};
+    proxy.subscribers.pollSignatures();
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void aHungHistorySearchCountsAgainstASubscriptionThatBeginsMeanwhile() {
+    proxy.fail(false);
+    wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(0)));
+    proxy.pollFailures.add(new IOException("failed"));
+    proxy.subscribers.pollSignatures();
+    proxy.advance(SignaturePoller.LONG_GAP);
+    proxy.duringPoll =
+        () -> {
+          if (proxy.polls.getLast().equals("1h")) {
+            proxy.advance(SignaturePoller.MAX_DELAY);
+            wallet.disconnect();
+            proxy.client().subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
+            assertTrue(proxy.subscribers.mayOweConfirmation());
+          }
+        };
+    proxy.subscribers.pollSignatures();
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("1", "1", "1h", "1"), proxy.polls);
+    assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
   void aStaleResponseDeliversItsStatusesAndCountsAsMissed() {
     subscribeAll(true);
     List<Optional<TransactionStatus>> statuses =
