@@ -59,9 +59,7 @@ final class SignaturePoller {
 
   void poll() {
     if (isRateLimited) {
-      synchronized (lock) {
-        subscriptions.onPollFailed(); // also for the subscriptions that began since
-      }
+      onPollFailed(); // also for the subscriptions that began since
       return;
     }
     try {
@@ -111,12 +109,7 @@ final class SignaturePoller {
         throw stale.get();
       }
     } catch (IOException e) {
-      synchronized (lock) {
-        subscriptions.onPollFailed();
-        if (cancelGapTimer.isEmpty()) {
-          startGapTimer();
-        }
-      }
+      onPollFailed();
       throw e;
     } finally {
       cancelDeadline.run();
@@ -127,6 +120,15 @@ final class SignaturePoller {
       cancelGapTimer = Optional.empty();
     }
     return isTimely;
+  }
+
+  private void onPollFailed() {
+    synchronized (lock) {
+      subscriptions.onPollFailed();
+      if (cancelGapTimer.isEmpty()) {
+        startGapTimer();
+      }
+    }
   }
 
   private void onRoundLate() {
@@ -196,6 +198,6 @@ final class SignaturePoller {
     isLate = true;
     failure = Optional.of("no response within " + MAX_DELAY.toSeconds() + " s");
     subscriptions.onPollOverdue();
-    subscriptions.onPollFailed();
+    onPollFailed();
   }
 }

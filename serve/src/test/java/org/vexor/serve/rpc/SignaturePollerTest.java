@@ -2,10 +2,15 @@ package org.vexor.serve.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.rpc.PubSubFixture.signature;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.vexor.serve.rpc.SubscriptionSource.StaleResponseException;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
 
 /// Tests polls of more subscriptions than fit in one call.
 final class SignaturePollerTest {
@@ -136,6 +143,47 @@ final class SignaturePollerTest {
     proxy.subscribers.pollSignatures();
     assertEquals(List.of("1", "1", "1h", "1"), proxy.polls);
     assertFalse(proxy.subscribers.mayOweConfirmation());
+  }
+
+  @Test
+  void theDelayOfARateLimitCountsTowardsALongGap() throws IOException {
+    proxy.fail(false);
+    wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(0)));
+    proxy.pollFailures.add(new IOException("failed"));
+    proxy.subscribers.pollSignatures();
+    proxy.advance(SignaturePoller.LONG_GAP);
+    RpcException rateLimit = rateLimit(Duration.ofSeconds(90));
+    proxy.duringPoll =
+        () -> {
+          if (proxy.polls.getLast().equals("1h")) {
+            proxy.pollFailures.add(rateLimit);
+          }
+        };
+    proxy.subscribers.pollSignatures();
+    wallet.subscribe("signatureSubscribe", "['%s']".formatted(signature(1)));
+    proxy.subscribers.pollSignatures();
+    proxy.advance(Duration.ofSeconds(90));
+    proxy.subscribers.pollSignatures();
+    assertEquals(List.of("1", "1", "1h", "2", "2h"), proxy.polls);
+  }
+
+  /// Returns the exception that a client throws for HTTP 429.
+  private static RpcException rateLimit(Duration retryAfter) throws IOException {
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("Retry-After", Long.toString(retryAfter.toSeconds()));
+          exchange.sendResponseHeaders(429, -1);
+          exchange.close();
+        });
+    server.start();
+    URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    try (var client = new RpcClient(url, Duration.ofSeconds(30))) {
+      return assertThrows(RpcException.class, () -> client.withoutWaiting().call("getSlot"));
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test
