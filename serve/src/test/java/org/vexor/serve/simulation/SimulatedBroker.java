@@ -1,5 +1,7 @@
 package org.vexor.serve.simulation;
 
+import java.util.Set;
+import java.util.HashSet;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ public final class SimulatedBroker {
   private final List<Stored> log = new ArrayList<>();
 
   private final Map<String, Integer> sequencesById = new HashMap<>();
+  private final Set<Long> deletedSequences = new HashSet<>();
   private long maxAgeNs = Long.MAX_VALUE;
   private long duplicateWindowNs = Long.MAX_VALUE;
   private int maxMessages = Integer.MAX_VALUE;
@@ -51,11 +54,17 @@ public final class SimulatedBroker {
     maxMessages = count;
   }
 
+  /// Deletes a message in the middle of the stream, as `nats stream rmm` does.
+  public void deleteMessage(long sequence) {
+    deletedSequences.add(sequence);
+  }
+
   /// Deletes the stream. The next message has the sequence number 1.
   public void delete() {
     connections.forEach(Connection::disconnect);
     log.clear();
     sequencesById.clear();
+    deletedSequences.clear();
     removedCount = 0;
   }
 
@@ -101,7 +110,7 @@ public final class SimulatedBroker {
 
   /// The message with this sequence number; empty if it was removed or does not exist yet.
   public Optional<Broker.Message> get(long sequence) {
-    return sequence < firstSequence() || sequence > log.size()
+    return sequence < firstSequence() || sequence > log.size() || deletedSequences.contains(sequence)
         ? Optional.empty()
         : Optional.of(log.get((int) sequence - 1).message());
   }
@@ -110,7 +119,9 @@ public final class SimulatedBroker {
   public NavigableMap<Long, Broker.Message> messagesFrom(long sequence) {
     NavigableMap<Long, Broker.Message> messages = new TreeMap<>();
     for (long each = Math.max(sequence, firstSequence()); each <= log.size(); each++) {
-      messages.put(each, get(each).orElseThrow());
+      if (!deletedSequences.contains(each)) {
+        messages.put(each, get(each).orElseThrow());
+      }
     }
     return messages;
   }
@@ -243,13 +254,16 @@ public final class SimulatedBroker {
         throw new ReadDeniedException("Permissions Violation");
       }
       nextSequence = Math.max(sequence, firstSequence());
-      return lastSequence() + 1 - nextSequence;
+      return messagesFrom(nextSequence).size();
     }
 
     @Override
     public Optional<Envelope> next(Duration timeout) throws IOException {
       requireConnection();
       nextSequence = Math.max(nextSequence, firstSequence());
+      while (deletedSequences.contains(nextSequence)) {
+        nextSequence++;
+      }
       return get(nextSequence).map(message -> envelope(nextSequence++, message));
     }
 

@@ -157,20 +157,31 @@ final class StreamFollower {
     lastStatusSlot = StreamContents.statusSlot(message).orElse(lastStatusSlot);
   }
 
-  private void addFollowed(Broker.Envelope message) {
+  private void addFollowed(Broker.Envelope message) throws IOException {
     if (message.sequence() > followedSequence) {
-      isAfterRemoval |= message.sequence() > followedSequence + 1;
+      isAfterRemoval |= message.sequence() > followedSequence + 1 && isRemovedBefore(message);
       isAfterRemoval = isAfterRemoval && contents.addAfterRemoval(message);
       followedSequence = message.sequence();
     }
     add(message);
   }
 
+  /// Whether the stream has removed every earlier message. A skipped sequence number alone does not
+  /// show that, since an operator or a per-subject limit can delete a message in the middle.
+  private boolean isRemovedBefore(Broker.Envelope message) throws IOException {
+    if (firstSequence < message.sequence()) {
+      firstSequence = broker.sequences().first();
+    }
+    return firstSequence >= message.sequence();
+  }
+
   /// Records the next message of the stream, and returns whether one arrived in time.
   private boolean next(Duration timeout) throws IOException, InterruptedException {
     try {
       Optional<Broker.Envelope> message = isFollowing ? broker.next(timeout) : Optional.empty();
-      message.ifPresent(this::addFollowed);
+      if (message.isPresent()) {
+        addFollowed(message.get());
+      }
       return message.isPresent();
     } catch (Broker.ReadDeniedException e) {
       onDenied(e);

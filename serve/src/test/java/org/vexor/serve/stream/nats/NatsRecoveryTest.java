@@ -99,6 +99,15 @@ final class NatsRecoveryTest {
   }
 
   @Test
+  void aDeletedMessageDoesNotMakeEarlierSlotsExpire() throws Exception {
+    rig.start("a", LEDGER).chain(10, 10).publish().chain(11, 12).stop();
+    rig.start("b", NO_LEDGER).chain(13, 14).publish();
+    rig.deleteStatus("gap");
+    rig.start("a", LEDGER).publish();
+    assertEquals("10 11-12 13 14 11 12", rig.consume(10));
+  }
+
+  @Test
   void blocksThatNoNodePublishedAreReplayedAfterTheWholeStreamHasExpired() throws Exception {
     rig.start("a", LEDGER).chain(10, 10).publish().chain(11, 12).stop();
     rig.broker.purge();

@@ -127,6 +127,18 @@ final class NatsRig implements AutoCloseable {
     return String.join(" ", found);
   }
 
+  /// Deletes every status with this name from the stream.
+  void deleteStatus(String name) {
+    broker
+        .messagesFrom(1)
+        .forEach(
+            (sequence, message) -> {
+              if (message.id().contains(name)) {
+                broker.deleteMessage(sequence);
+              }
+            });
+  }
+
   /// What the reference consumer receives: `SLOT` for a block, and `FIRST-LAST` for a gap.
   String consume(long firstSlot) throws IOException, InterruptedException {
     storedCheckpoint = Checkpoint.at(firstSlot);
