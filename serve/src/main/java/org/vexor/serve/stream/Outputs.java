@@ -143,7 +143,6 @@ final class Outputs implements ComponentSource {
                         natsConfig,
                         broker.orElseThrow(),
                         history,
-                        inputs.finality().isConfigured(),
                         threads.stream()));
     services =
         Stream.concat(

@@ -64,18 +64,15 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private @Nullable NatsEvent currentEvent;
 
   /// Creates the feed. It must be created before `history` receives its first live event.
-  ///
-  /// @param verifiesFinality whether the node has a source of validator sets
   public NatsFeed(
       NatsConfig config,
       Broker broker,
       History history,
-      boolean verifiesFinality,
       Executor streamThread) {
     this.config = config;
     this.broker = broker;
     this.history = history;
-    queue = new NatsQueue(history, verifiesFinality, streamThread);
+    queue = new NatsQueue(history, streamThread);
     checkpointFile =
         history
             .stored()

@@ -54,8 +54,11 @@ final class NatsPublisher {
   /// The slot of this process's first live event; negative before it.
   private long firstLiveSlot = -1;
 
-  /// Where the live blocks in the stream end, if no finalized chain in the ledger continues them;
-  /// otherwise negative.
+  /// Where the live blocks in the stream end, until the finalized chain or the live events continue
+  /// them; otherwise negative. A node learns only after its start that it cannot verify finality.
+  private long resumeSlot = -1;
+
+  /// The [#resumeSlot] at which the live events have continued; negative if they have not.
   private long firstMissingSlot = -1;
 
   /// Whether the next block that starts determines the gap from [#firstMissingSlot].
@@ -84,7 +87,7 @@ final class NatsPublisher {
     follower = new StreamFollower(broker, subjectPrefix);
     stream = follower.contents;
     writer = new NatsWriter(broker, subjectPrefix, follower, this::position);
-    blocks = new BlockPublisher(writer, follower, hasLedger, () -> hasLedger && hasAdvanced);
+    blocks = new BlockPublisher(writer, follower, hasLedger, () -> hasAdvanced && queue.hasChain());
   }
 
   long checkpoint() {
@@ -154,7 +157,8 @@ final class NatsPublisher {
       queue.rewind(checkpoint < 0 ? -1 : checkpoint + 1);
     }
     if (hasLostMessages || !hasConnected) {
-      resumeLiveBlocks(hasLostMessages, knowsWholeStream);
+      findResumeSlot(hasLostMessages, knowsWholeStream);
+      resumeLiveBlocks();
     }
     hasConnected = true;
   }
@@ -169,9 +173,8 @@ final class NatsPublisher {
     }
   }
 
-  /// Arranges that the slots after the stream's last block are replayed or reported, unless the
-  /// replay of the finalized chain does that.
-  private void resumeLiveBlocks(boolean hasLostMessages, boolean knowsWholeStream) {
+  /// Sets [#resumeSlot] to the slot after the stream's last block.
+  private void findResumeSlot(boolean hasLostMessages, boolean knowsWholeStream) {
     long lastSlot = follower.lastStatusSlot();
     if (lastSlot < 0) {
       lastSlot = hasLostMessages ? firstLiveSlot - 1 : lastStatusSlot;
@@ -185,11 +188,23 @@ final class NatsPublisher {
         Math.min(
             lastSlot < 0 ? Long.MAX_VALUE : lastSlot + 1,
             stream.firstOpenSlotAfter(stream.position(Long.MAX_VALUE)));
-    firstMissingSlot = queue.hasChain() || firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
-    awaitsFirstBlock = firstMissingSlot >= 0;
-    if (awaitsFirstBlock && hasLedger && history.newestSlot() > 0) {
-      awaitsFirstBlock = false;
+    resumeSlot = firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
+    firstMissingSlot = -1;
+    awaitsFirstBlock = false;
+  }
+
+  /// Arranges that the slots from [#resumeSlot] on are replayed or reported, unless the replay of
+  /// the finalized chain does that.
+  private void resumeLiveBlocks() {
+    if (resumeSlot < 0 || queue.hasChain()) {
+      return;
+    }
+    firstMissingSlot = resumeSlot;
+    resumeSlot = -1;
+    if (hasLedger && history.newestSlot() > 0) {
       queue.rewindLive(Math.min(firstMissingSlot, history.newestSlot() + 1));
+    } else {
+      awaitsFirstBlock = true;
     }
   }
 
@@ -198,6 +213,7 @@ final class NatsPublisher {
     switch (event) {
       case NatsEvent.Live(StreamEvent live) -> publishLive(live);
       case NatsEvent.FinalizedBlock entry -> {
+        resumeSlot = entry.isFromLedger() ? resumeSlot : -1;
         long parent = entry.block().parent();
         if ((entry.isFromLedger() || !hasLedger || (checkpoint >= 0 && parent >= 0))
             && continuesChain(parent + 1, entry.block().slot())) {
@@ -218,6 +234,7 @@ final class NatsPublisher {
         checkpoint = -1;
         initialCheckpoint = -1;
         lostRange = Range.closedOpen(-1L, -1L);
+        resumeSlot = -1;
         firstMissingSlot = -1;
         awaitsFirstBlock = false;
         stream.clear();
@@ -228,6 +245,7 @@ final class NatsPublisher {
 
   /// Publishes the queued messages. Call when no event is waiting.
   void flush() throws IOException, InterruptedException {
+    resumeLiveBlocks();
     blocks.flush();
     follower.poll();
     lastStatusSlot = follower.lastStatusSlot() < 0 ? lastStatusSlot : follower.lastStatusSlot();

@@ -39,7 +39,6 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private static final int RETRY_DELAY_TICKS = 5_000 / Feed.TICK_MS;
 
   private final History history;
-  private final boolean verifiesFinality;
   private final Executor streamThread;
   private final Feed<Lane> feed;
   private final LinkedBlockingQueue<Queued> events = new LinkedBlockingQueue<>();
@@ -60,8 +59,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private volatile Optional<String> failure = Optional.empty();
 
   /// Creates the queue. It must be created before `history` receives its first live event.
-  NatsQueue(History history, boolean verifiesFinality, Executor streamThread) {
-    this.verifiesFinality = verifiesFinality;
+  NatsQueue(History history, Executor streamThread) {
     this.history = history;
     this.streamThread = streamThread;
     feed = history.feed(this);
@@ -88,7 +86,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   /// Whether the `CHAIN` lane supplies the blocks that the `LIVE` lane misses. Thread-safe.
   boolean hasChain() {
-    return verifiesFinality && history.stored().isPresent() && history.finalizedSlot() >= 0;
+    return history.stored().isPresent() && history.hasFinality();
   }
 
   private void startReplay(long slot) {

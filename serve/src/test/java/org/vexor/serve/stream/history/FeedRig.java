@@ -40,7 +40,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
   final Feed<Consumer> feed;
   public boolean isDiskFailing;
   long clusterSlot = Long.MAX_VALUE;
-  boolean verifiesFinality = true;
+  public boolean verifiesFinality = true;
   private final StoreRecorder recorder;
   private final ArrayDeque<Runnable> streamTasks = new ArrayDeque<>();
   private final ArrayDeque<Runnable> diskTasks = new ArrayDeque<>();

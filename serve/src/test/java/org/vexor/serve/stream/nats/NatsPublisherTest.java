@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.nats;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER;
@@ -115,6 +116,20 @@ final class NatsPublisherTest {
     rig.broker.purge();
     rig.start("a", LEDGER_WITHOUT_FINALITY).publish().receive(15, 15).publish();
     assertEquals("complete:11 complete:12 gap:13-14 complete:15", rig.statuses("complete", "gap"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aChainThatCannotContinueDoesNotHideTheSlotsOfARestart(boolean isKnownAtStart)
+      throws Exception {
+    rig.start("a", LEDGER).chain(10, 10).publish().receive(11, 12).stop();
+    var node = rig.start("a", LEDGER);
+    node.streams.verifiesFinality = !isKnownAtStart;
+    node.publish().receive(15, 15).publish();
+    node.streams.verifiesFinality = false;
+    node.publish();
+    assertEquals("gap:13-14", rig.statuses("gap"));
+    assertTrue(rig.statuses("complete").contains("complete:11 complete:12"));
   }
 
   @Test

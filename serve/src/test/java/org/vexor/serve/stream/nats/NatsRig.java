@@ -42,8 +42,8 @@ final class NatsRig implements AutoCloseable {
 
     private Node(String name, Mode mode) throws IOException {
       streams = new FeedRig(directory.resolve(name), mode != Mode.NO_LEDGER, 1 << 20, 1 << 20);
-      boolean verifiesFinality = mode != Mode.LEDGER_WITHOUT_FINALITY;
-      feed = new NatsFeed(CONFIG, connection, streams.history, verifiesFinality, streamTasks::add);
+      streams.verifiesFinality = mode != Mode.LEDGER_WITHOUT_FINALITY;
+      feed = new NatsFeed(CONFIG, connection, streams.history, streamTasks::add);
     }
 
     /// Receives and finalizes consecutive blocks, without publishing them.
