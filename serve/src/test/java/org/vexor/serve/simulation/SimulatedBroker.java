@@ -1,5 +1,6 @@
 package org.vexor.serve.simulation;
 
+import java.time.Instant;
 import java.util.Set;
 import java.util.HashSet;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class SimulatedBroker {
   private long duplicateWindowNs = Long.MAX_VALUE;
   private int maxMessages = Integer.MAX_VALUE;
   private int removedCount;
+  private Instant created = Instant.EPOCH;
 
   /// Creates a stream that keeps everything, until [#setLimits] is called.
   public SimulatedBroker(LongSupplier clock) {
@@ -66,6 +68,7 @@ public final class SimulatedBroker {
     sequencesById.clear();
     deletedSequences.clear();
     removedCount = 0;
+    created = created.plusSeconds(1);
   }
 
   /// Simulates a power failure that loses up to `maxLostMessages` of the newest messages. All
@@ -163,6 +166,7 @@ public final class SimulatedBroker {
     private boolean isDown;
     private boolean isConnected;
     private boolean deniesConsumers;
+    private long failingRoundTrip = -1;
     private long roundTripNs;
     private long blockedUntilNs = Long.MIN_VALUE;
     private long roundTrips;
@@ -177,6 +181,11 @@ public final class SimulatedBroker {
 
     public void setDeniesConsumers(boolean denies) {
       deniesConsumers = denies;
+    }
+
+    /// Makes one request fail, after `count` further requests.
+    public void failAfter(int count) {
+      failingRoundTrip = roundTrips + count;
     }
 
     public void setRoundTrip(Duration roundTrip) {
@@ -200,7 +209,9 @@ public final class SimulatedBroker {
 
     private void request() throws IOException {
       requireConnection();
-      roundTrips++;
+      if (roundTrips++ == failingRoundTrip) {
+        throw new IOException("Connection reset");
+      }
       blockedUntilNs = Math.max(blockedUntilNs, clock.getAsLong()) + roundTripNs;
     }
 
@@ -217,9 +228,9 @@ public final class SimulatedBroker {
     }
 
     @Override
-    public Sequences sequences() throws IOException {
+    public StreamInfo streamInfo() throws IOException {
       request();
-      return new Sequences(firstSequence(), lastSequence());
+      return new StreamInfo(firstSequence(), lastSequence(), created, maxMessages < Integer.MAX_VALUE);
     }
 
     @Override

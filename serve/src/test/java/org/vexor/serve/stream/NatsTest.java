@@ -214,6 +214,20 @@ final class NatsTest {
   }
 
   @Test
+  void aDeletedStreamWithASizeLimitContinuesAfterAGap() throws Exception {
+    startServer("");
+    try (var node = startNode("node", true)) {
+      node.receiveAndFinalize(TestBlock.of(10, 9));
+      awaitStream("final:10");
+      Connection admin = Nats.connect("nats://127.0.0.1:" + port);
+      assertTrue(admin.jetStreamManagement().deleteStream("vexor"));
+      admin.close();
+      node.receiveAndFinalize(TestBlock.of(11, 10));
+      await(() -> streamContents().matches("gap:10 .*final:11"));
+    }
+  }
+
+  @Test
   void anNKeyWithTheDocumentedPermissionsPublishesToADomain() throws Exception {
     Path seedFile = Files.writeString(directory.resolve("user.nk"), "SU" + "A".repeat(56) + "\n");
     startServer(

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.nats;
 
+import java.time.Instant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +35,11 @@ public interface Broker {
     }
   }
 
-  /// The sequence numbers of the stream's oldest and latest message; `last` is 0 in a new stream.
-  record Sequences(long first, long last) {}
+  /// The state and configuration of the stream.
+  ///
+  /// @param lastSequence 0 in a new stream
+  /// @param hasSizeLimit whether the number of bytes or messages is limited
+  record StreamInfo(long firstSequence, long lastSequence, Instant created, boolean hasSizeLimit) {}
 
   /// The server does not let this user read the stream. The connection can still publish.
   final class ReadDeniedException extends IOException {
@@ -53,7 +57,7 @@ public interface Broker {
   /// Sends messages in order, and then waits for the server's response to each.
   List<Ack> publish(List<Message> messages) throws IOException, InterruptedException;
 
-  Sequences sequences() throws IOException;
+  StreamInfo streamInfo() throws IOException;
 
   /// The first message of a subject at or after `sequence`; empty if there is none.
   Optional<Envelope> first(String subject, long sequence) throws IOException, InterruptedException;

@@ -131,25 +131,15 @@ final class NatsPublisher {
 
   /// Reads the end of the stream, and restarts the replays from there. Call after each connect.
   void onConnected() throws IOException, InterruptedException {
-    boolean hasLostMessages = follower.open(checkpoint);
-    if (hasLostMessages) {
-      rollbacks.incrementAndGet();
-      LOG.log(
-          Level.WARNING,
-          "NATS: the server lost acknowledged messages; "
-              + (hasLedger ? "publishing them again from the ledger" : "publishing a gap"));
-      blocks.discard(_ -> true);
-    }
-    blocks.discard(this::isExpired);
-    boolean knowsWholeStream =
-        hasLostMessages && !follower.hasRemovedMessages() && follower.denial().isEmpty();
-    if (knowsWholeStream) {
-      rewindToLostSlots();
-    }
+    follower.open(checkpoint);
+    boolean hasLostMessages = follower.hasLostMessages();
+    blocks.discard(slot -> hasLostMessages || isExpired(slot));
     if (streamPosition() >= 0) {
       checkpoint = Math.min(checkpoint, streamPosition());
-    } else if (hasLostMessages) {
-      checkpoint = initialCheckpoint;
+    }
+    boolean restartsAtFirstSlot = hasLostMessages && recoverFirstSlots();
+    if (hasLostMessages && streamPosition() < 0) {
+      checkpoint = Math.min(checkpoint, initialCheckpoint);
     }
     if (hasLedger) {
       checkpoint = Math.max(checkpoint, Math.min(expiredSlot(), history.finalizedSlot()));
@@ -157,28 +147,61 @@ final class NatsPublisher {
       queue.rewind(checkpoint < 0 ? -1 : checkpoint + 1);
     }
     if (hasLostMessages || !hasConnected) {
-      findResumeSlot(hasLostMessages, knowsWholeStream);
+      findResumeSlot(hasLostMessages, restartsAtFirstSlot);
       resumeLiveBlocks();
+    }
+    if (hasLostMessages) {
+      follower.clearLoss();
+      rollbacks.incrementAndGet();
+      LOG.log(
+          Level.WARNING,
+          "NATS: the server lost acknowledged messages; publishing their slots as blocks or gaps");
     }
     hasConnected = true;
   }
 
-  /// Moves the checkpoint before the first slot of this process that the stream does not cover.
-  private void rewindToLostSlots() {
+  /// Recovers the slots of this process that precede what a loss has left in the stream. They are a
+  /// permanent gap if a replay could evict newer messages, or repeat expired ones. Otherwise the
+  /// checkpoint moves before the first slot that the stream is not known to cover.
+  ///
+  /// @return whether those slots are still to be published
+  private boolean recoverFirstSlots() throws IOException, InterruptedException {
     long firstSlot = initialCheckpoint < 0 ? firstLiveSlot : initialCheckpoint + 1;
-    List<Range<Long>> lost = firstSlot < 0 ? List.of() : stream.unsettled(firstSlot, position());
+    boolean hasStatus = follower.lastStatusSlot() >= 0;
+    boolean hasExpired = hasStatus && follower.hasRemovedMessages();
+    boolean isPartlyKnown = hasExpired || (hasStatus && follower.denial().isPresent());
+    if (firstSlot < 0 || (isPartlyKnown && !follower.isRecreated())) {
+      return false; // only the end of the stream was lost
+    }
+    if (hasExpired || follower.hasSizeLimit()) {
+      publishStreamLost(firstSlot);
+      return false;
+    }
+    List<Range<Long>> lost = stream.unsettled(firstSlot, position());
     if (!lost.isEmpty()) {
       lostRange = lost.getFirst().span(lost.getLast());
       checkpoint = Math.min(checkpoint, lostRange.lowerEndpoint() - 1);
     }
+    return true;
+  }
+
+  private void publishStreamLost(long firstSlot) throws IOException, InterruptedException {
+    long lastSlot = position();
+    if (!history.hasFinality()) {
+      long endSlot = stream.firstReportedSlot().orElse(lastStatusSlot + 1);
+      lastSlot = Math.max(lastSlot, Math.min(endSlot - 1, history.newestSlot()));
+    }
+    for (Range<Long> range : stream.unsettled(firstSlot, lastSlot)) {
+      blocks.lostSlots.addAndGet(publishGap(range, NatsWriter.STREAM_LOST, true));
+    }
   }
 
   /// Sets [#resumeSlot] to the slot after the stream's last block.
-  private void findResumeSlot(boolean hasLostMessages, boolean knowsWholeStream) {
+  private void findResumeSlot(boolean hasLostMessages, boolean restartsAtFirstSlot) {
     long lastSlot = follower.lastStatusSlot();
     if (lastSlot < 0) {
       lastSlot = hasLostMessages ? firstLiveSlot - 1 : lastStatusSlot;
-    } else if (knowsWholeStream
+    } else if (restartsAtFirstSlot
         && firstLiveSlot > 0
         && !stream.unreported(firstLiveSlot, firstLiveSlot).isEmpty()) {
       lastSlot =
@@ -326,14 +349,22 @@ final class NatsPublisher {
       throws IOException, InterruptedException {
     long slotCount = 0;
     for (Range<Long> range : ranges) {
-      var gap = new ChainEntry.Gap(range.lowerEndpoint(), range.upperEndpoint() - 1, reason);
-      writer.publishGap(gap, advancesPosition);
-      if (reason == ChainEntry.Reason.NOT_STORED) {
-        LOG.log(Level.WARNING, "NATS: published a " + gap.describe());
-      }
-      gaps.incrementAndGet();
-      slotCount += gap.lastSlot() - gap.firstSlot() + 1;
+      slotCount += publishGap(range, reason.label(), advancesPosition);
     }
     return slotCount;
+  }
+
+  private long publishGap(Range<Long> range, String reason, boolean advancesPosition)
+      throws IOException, InterruptedException {
+    long firstSlot = range.lowerEndpoint();
+    long lastSlot = range.upperEndpoint() - 1;
+    writer.publishGap(firstSlot, lastSlot, reason, advancesPosition);
+    if (reason.equals(ChainEntry.Reason.NOT_STORED.label()) || reason.equals(NatsWriter.STREAM_LOST)) {
+      LOG.log(
+          Level.WARNING,
+          "NATS: published a gap in slots %d to %d (%s)".formatted(firstSlot, lastSlot, reason));
+    }
+    gaps.incrementAndGet();
+    return lastSlot - firstSlot + 1;
   }
 }

@@ -213,10 +213,16 @@ public final class NatsSession implements Broker {
   }
 
   @Override
-  public Sequences sequences() throws IOException {
+  public StreamInfo streamInfo() throws IOException {
     try {
-      StreamState state = management().getStreamInfo(config.stream()).getStreamState();
-      return new Sequences(state.getFirstSequence(), state.getLastSequence());
+      var info = management().getStreamInfo(config.stream());
+      StreamState state = info.getStreamState();
+      StreamConfiguration limits = info.getConfiguration();
+      return new StreamInfo(
+          state.getFirstSequence(),
+          state.getLastSequence(),
+          info.getCreateTime().toInstant(),
+          limits.getMaxBytes() > 0 || limits.getMaxMsgs() > 0 || limits.getMaxMsgsPerSubject() > 0);
     } catch (IOException | JetStreamApiException | RuntimeException e) {
       throw toIoException(e);
     }

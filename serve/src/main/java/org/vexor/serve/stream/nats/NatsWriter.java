@@ -14,7 +14,6 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
-import org.vexor.turbine.store.ChainEntry;
 
 /// Builds NATS messages, and publishes all that are queued in one round trip. Only the counters are
 /// thread-safe.
@@ -32,6 +31,9 @@ final class NatsWriter {
 
   /// The digest of a batch. The CRC in its ID is not enough, since a leader can forge a collision.
   static final String SHA256_HEADER = "Vexor-Sha256";
+
+  /// The `reason` of a gap that no publisher fills, since the stream's limits rule out a replay.
+  static final String STREAM_LOST = "stream_lost";
 
   private static final int MAX_QUEUED = 128;
 
@@ -140,13 +142,13 @@ final class NatsWriter {
   /// Publishes the queue and then a `gap`.
   ///
   /// @param advancesPosition whether all slots before the gap are accounted for
-  void publishGap(ChainEntry.Gap gap, boolean advancesPosition)
+  void publishGap(long firstSlot, long lastSlot, String reason, boolean advancesPosition)
       throws IOException, InterruptedException {
     String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
-            .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
-    long newPosition = Math.max(advancesPosition ? gap.lastSlot() : -1, position.getAsLong());
-    if (!flushWith(status(json(gap.lastSlot(), "gap", fields), Optional.empty(), newPosition))) {
+            .formatted(firstSlot, lastSlot, reason);
+    long newPosition = Math.max(advancesPosition ? lastSlot : -1, position.getAsLong());
+    if (!flushWith(status(json(lastSlot, "gap", fields), Optional.empty(), newPosition))) {
       throw statusRefused();
     }
   }

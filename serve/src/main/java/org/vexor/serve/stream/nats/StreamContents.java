@@ -56,9 +56,11 @@ final class StreamContents {
   private final Map<Long, Slot> slots = BoundedMaps.lru(MAX_SLOTS);
   private final NavigableMap<Long, Final> finals = new TreeMap<>();
   private final NavigableSet<Long> positions = new TreeSet<>();
+
+  /// The slots in a `gap` that a publisher may fill.
   private final RangeSet<Long> gaps = TreeRangeSet.create();
 
-  /// The slots that a `final` status has finalized or skipped.
+  /// The slots that a `final` status has finalized or skipped, and those in a `stream_lost` gap.
   private final RangeSet<Long> decided = TreeRangeSet.create();
 
   /// The slots that a `complete`, `final`, `abandoned` or `gap` status accounts for.
@@ -124,7 +126,9 @@ final class StreamContents {
       case "complete" -> add(reported, parent + 1, slot);
       case "abandoned" -> add(reported, slot, slot);
       case "gap" -> {
-        add(gaps, Math.min(firstNumber, slot), slot);
+        boolean isPermanent = status.group().contains(NatsWriter.STREAM_LOST);
+        add(isPermanent ? decided : gaps, Math.min(firstNumber, slot), slot);
+        expiredSlot = Math.max(expiredSlot, isPermanent ? slot : -1);
         add(reported, Math.min(firstNumber, slot), slot);
       }
       case "replaced" -> slot(slot).isReplaced = true;
@@ -179,7 +183,7 @@ final class StreamContents {
   }
 
   /// The slot up to which `final` statuses may have been published and be unknown here, since the
-  /// stream's limits have removed them; negative if there is none.
+  /// stream's limits have removed them or the stream was lost; negative if there is none.
   long expiredSlot() {
     return expiredSlot;
   }
@@ -196,6 +200,13 @@ final class StreamContents {
   /// The first slot of the lowest gap; `Long.MAX_VALUE` if there is none.
   long firstGapSlot() {
     return gaps.isEmpty() ? Long.MAX_VALUE : gaps.span().lowerEndpoint();
+  }
+
+  /// The lowest slot that a status accounts for.
+  OptionalLong firstReportedSlot() {
+    return reported.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(reported.span().lowerEndpoint());
   }
 
   /// The lowest slot above `slot` that has batches and no status yet; `Long.MAX_VALUE` if none has.

@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.nats;
 
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -44,6 +46,12 @@ final class StreamFollower {
   /// Whether the next status follows messages that were removed before this node read them.
   private boolean isAfterRemoval;
 
+  /// The stream's creation time; null before the first connection.
+  private @Nullable Instant created;
+
+  private boolean hasSizeLimit;
+  private boolean hasLostMessages;
+  private boolean isRecreated;
   private long firstSequence;
   private long lastStatusSlot = -1;
 
@@ -53,75 +61,101 @@ final class StreamFollower {
   }
 
   /// Reads the stream from shortly before the status of `slot`, or before the last status if that
-  /// is earlier or `slot` is negative. After a loss, a stream that has removed nothing is read
-  /// whole. Call after each connect.
-  ///
-  /// @return whether the server has lost messages. JetStream acknowledges a message before it is on
-  ///   disk, so a power failure can do that.
-  boolean open(long slot) throws IOException, InterruptedException {
-    Broker.Sequences sequences = broker.sequences();
-    Broker.Envelope newestBefore = newest;
-    boolean hasLostMessages = sequences.last() < newestBefore.sequence();
-    firstSequence = sequences.first();
+  /// is earlier or `slot` is negative. After a loss, a stream that is new or has removed nothing is
+  /// read whole. Call after each connect.
+  void open(long slot) throws IOException, InterruptedException {
+    Broker.StreamInfo info = broker.streamInfo();
+    firstSequence = info.firstSequence();
+    hasSizeLimit = info.hasSizeLimit();
+    boolean isNewStream = created != null && !created.equals(info.created());
     contents.clearGaps();
     isFollowing = false;
+    if (hasLostMessages || isNewestLost(info, isNewStream)) {
+      hasLostMessages = true;
+      isRecreated |= isNewStream;
+      contents.clear();
+      newest = new Broker.Envelope(0, Map.of());
+      lastStatusSlot = -1;
+      followedSequence = 0;
+      isAfterRemoval = false;
+    }
+    created = info.created();
     try {
-      hasLostMessages = hasLostMessages || isOverwritten(newestBefore);
-      if (hasLostMessages) {
-        contents.clear();
-        newest = new Broker.Envelope(0, Map.of());
-        lastStatusSlot = -1;
-        followedSequence = 0;
-        isAfterRemoval = false;
-      }
-      read(sequences, slot, hasLostMessages && !hasRemovedMessages());
+      read(info, slot, isRecreated || (hasLostMessages && !hasRemovedMessages()));
       denial = Optional.empty();
     } catch (Broker.ReadDeniedException e) {
       onDenied(e);
-    } catch (IOException e) {
-      newest = newestBefore; // so that the next attempt detects the same loss
-      throw e;
     }
+  }
+
+  /// Whether the server has lost the newest known message. The stream's creation time decides only
+  /// if that message cannot be read, since the servers of a cluster may report different times.
+  private boolean isNewestLost(Broker.StreamInfo info, boolean isNewStream)
+      throws IOException, InterruptedException {
+    if (newest.sequence() == 0 || info.lastSequence() < newest.sequence()) {
+      return newest.sequence() > 0;
+    }
+    try {
+      return broker
+          .first(subjectPrefix + ".>", newest.sequence())
+          .filter(stored -> stored.sequence() == newest.sequence())
+          .map(stored -> !stored.id().equals(newest.id()))
+          .orElse(isNewStream);
+    } catch (Broker.ReadDeniedException e) {
+      onDenied(e);
+      return isNewStream;
+    }
+  }
+
+  /// Whether [#open] has found that the server lost messages, until [#clearLoss]. JetStream
+  /// acknowledges a message before it is on disk, so a power failure can do that.
+  boolean hasLostMessages() {
     return hasLostMessages;
   }
 
-  private boolean isOverwritten(Broker.Envelope message) throws IOException, InterruptedException {
-    return message.sequence() > 0
-        && broker
-            .first(subjectPrefix + ".>", message.sequence())
-            .filter(stored -> stored.sequence() == message.sequence())
-            .filter(stored -> !stored.id().equals(message.id()))
-            .isPresent();
+  /// Whether the server has lost the whole stream, which was then created again.
+  boolean isRecreated() {
+    return isRecreated;
   }
 
-  private void read(Broker.Sequences sequences, long slot, boolean readsAll)
+  /// Records that the caller has handled the loss.
+  void clearLoss() {
+    hasLostMessages = false;
+    isRecreated = false;
+  }
+
+  boolean hasSizeLimit() {
+    return hasSizeLimit;
+  }
+
+  private void read(Broker.StreamInfo info, long slot, boolean readsAll)
       throws IOException, InterruptedException {
-    if (sequences.first() > followedSequence + 1) {
+    if (info.firstSequence() > followedSequence + 1) {
       // The consumer reveals this too, but it may start later or be denied.
       broker
-          .first(subjectPrefix + ".slots", sequences.first())
+          .first(subjectPrefix + ".slots", info.firstSequence())
           .ifPresent(contents::addAfterRemoval);
     }
     broker.last(subjectPrefix + ".slots").ifPresent(this::add);
     long startSlot = (slot < 0 ? lastStatusSlot : Math.min(slot, lastStatusSlot)) - MARGIN_SLOTS;
-    long startSequence = readsAll ? 1 : search(sequences, startSlot);
+    long startSequence = readsAll ? 1 : search(info, startSlot);
     long pendingCount = broker.follow(startSequence);
-    if (startSequence > sequences.first()) {
+    if (startSequence > info.firstSequence()) {
       followedSequence = Math.max(followedSequence, startSequence - 1);
     }
     for (; pendingCount > 0; pendingCount--) {
       addFollowed(broker.next(TIMEOUT).orElseThrow(StreamFollower::timeout));
     }
-    followedSequence = Math.max(sequences.last(), newest.sequence());
+    followedSequence = Math.max(info.lastSequence(), newest.sequence());
     isFollowing = true;
   }
 
   /// Returns a sequence number before the statuses of `slot`, by binary search. Statuses are only
   /// roughly ordered by slot, but the server discards what is published again after a late start.
-  private long search(Broker.Sequences sequences, long slot)
+  private long search(Broker.StreamInfo info, long slot)
       throws IOException, InterruptedException {
-    long low = Math.max(1, sequences.first());
-    long high = sequences.last();
+    long low = Math.max(1, info.firstSequence());
+    long high = info.lastSequence();
     while (high - low > SEARCH_PRECISION) {
       long middle = (low + high) >>> 1;
       Optional<Broker.Envelope> status = broker.first(subjectPrefix + ".slots", middle);
@@ -170,7 +204,7 @@ final class StreamFollower {
   /// show that, since an operator or a per-subject limit can delete a message in the middle.
   private boolean isRemovedBefore(Broker.Envelope message) throws IOException {
     if (firstSequence < message.sequence()) {
-      firstSequence = broker.sequences().first();
+      firstSequence = broker.streamInfo().firstSequence();
     }
     return firstSequence >= message.sequence();
   }
@@ -219,7 +253,7 @@ final class StreamFollower {
   void checkRetention(long slot) throws IOException {
     if (contents.slot(slot).batches.values().stream()
         .anyMatch(batch -> newest.sequence() - batch.sequence() > RECENT_MESSAGES)) {
-      firstSequence = broker.sequences().first();
+      firstSequence = broker.streamInfo().firstSequence();
     }
   }
 

@@ -1,5 +1,7 @@
 package org.vexor.serve.stream.nats;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER_WITHOUT_FINALITY;
@@ -56,7 +58,7 @@ final class NatsRecoveryTest {
   private static void publishOneByOne(NatsRig.Node node, long firstSlot, long lastSlot)
       throws Exception {
     for (long slot = firstSlot; slot <= lastSlot; slot++) {
-      node.chain(slot, slot).publish();
+      (node.streams.verifiesFinality ? node.chain(slot, slot) : node.receive(slot, slot)).publish();
     }
   }
 
@@ -118,21 +120,98 @@ final class NatsRecoveryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LEDGER, final:15 final:10 final:11 final:12 final:13 final:14 final:16",
-    "NO_LEDGER, final:15 gap:10-12 final:13 final:14 final:16"
+    "LEDGER, false, final:15 final:10 final:11 final:12 final:13 final:14 final:16",
+    "LEDGER, true, final:15 final:10 final:11 final:12 final:13 final:14 final:16",
+    "NO_LEDGER, false, final:15 gap:10-12 final:13 final:14 final:16",
+    "NO_LEDGER, true, final:15 gap:10-12 final:13 final:14 final:16"
   })
-  void aLostStreamIsRestoredAlthoughANewNodePublishedFirst(NatsRig.Mode mode, String expected)
-      throws Exception {
+  void aLostStreamIsRestoredAlthoughANewNodePublishedFirst(
+      NatsRig.Mode mode, boolean deniesConsumers, String expected) throws Exception {
     var node = rig.start("a", mode).chain(10, 12).publish();
+    node.connection.setDeniesConsumers(deniesConsumers);
     rig.broker.delete();
     rig.start("b", NO_LEDGER).chain(15, 15).publish();
     node.chain(13, 16).publish();
     assertEquals(expected, rig.statuses("final", "gap"));
   }
 
-  @Test
-  void withoutFinalityALostStreamIsRestoredAlthoughANewNodePublishedFirst() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"LEDGER, 16", "LEDGER, 30", "NO_LEDGER, 16", "NO_LEDGER, 30"})
+  void aLostStreamIsAGapIfMessagesOfTheNewOneHaveExpired(NatsRig.Mode mode, long lastSlot)
+      throws Exception {
+    var node = rig.start("a", mode).chain(10, 12).publish();
+    rig.broker.delete();
+    var other = rig.start("b", NO_LEDGER).chain(15, lastSlot - 1).publish();
+    rig.broker.purge();
+    other.chain(lastSlot, lastSlot).publish();
+    node.chain(13, lastSlot).publish();
+    assertEquals(
+        "final:%d gap:10-%d".formatted(lastSlot, lastSlot - 1), rig.statuses("final", "gap"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void aFailedRequestDoesNotHideTheLossOfTheStream(int successfulRequests) throws Exception {
+    rig.broker.setMaxMessages(1_000);
+    var node = rig.start("a", LEDGER).chain(10, 12).publish();
+    rig.broker.delete();
+    rig.start("b", NO_LEDGER).chain(15, 15).publish();
+    node.connection.failAfter(successfulRequests);
+    node.chain(13, 16).publish();
+    assertEquals("final:15 gap:10-14 final:16", rig.statuses("final", "gap"));
+    assertEquals(1, node.metric("server_rollbacks"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LEDGER, final:21 gap:10-20 final:22",
+    "NO_LEDGER, final:21 gap:10-20 final:22",
+    "LEDGER_WITHOUT_FINALITY, final:21 gap:10-20"
+  })
+  void aLostStreamWithASizeLimitIsAGapThatNoNodeFills(NatsRig.Mode mode, String expected)
+      throws Exception {
+    rig.broker.setMaxMessages(MAX_MESSAGES);
+    rig.start("stopped", LEDGER).chain(10, 10).publish().chain(11, 20).stop();
+    var node = rig.start("a", mode);
+    publishOneByOne(node, 10, 20);
+    rig.broker.delete();
+    rig.start("b", NO_LEDGER).chain(21, 21).publish();
+    publishOneByOne(node, 21, 22);
+    rig.start("stopped", LEDGER).publish();
+    assertEquals(expected, rig.statuses("final", "gap"));
+    assertEquals(11, node.metric("lost_slots"));
+    assertTrue(rig.consume(21).startsWith("21"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anEmptyStreamWithASizeLimitContinuesAfterAGap(NatsRig.Mode mode) throws Exception {
+    rig.broker.setMaxMessages(MAX_MESSAGES);
+    var node = rig.start("a", mode);
+    publishOneByOne(node, 10, 20);
+    rig.broker.delete();
+    publishOneByOne(node, 21, 21);
+    assertEquals("gap:10-20 complete:21", rig.statuses("complete", "gap"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {MAX_MESSAGES, 1_000})
+  void theLostEndOfAStreamWithASizeLimitIsPublishedAgain(int maxMessages) throws Exception {
+    rig.broker.setMaxMessages(maxMessages);
+    var node = rig.start("a", LEDGER);
+    publishOneByOne(node, 10, 20);
+    rig.broker.rollBack(10);
+    node.publish();
+    assertEquals("18 19 20", rig.consume(18));
+    assertEquals(0, node.metric("gaps"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutFinalityALostStreamIsRestoredAlthoughANewNodePublishedFirst(boolean deniesConsumers)
+      throws Exception {
     var node = rig.start("a", LEDGER_WITHOUT_FINALITY).receive(10, 11).publish();
+    node.connection.setDeniesConsumers(deniesConsumers);
     rig.broker.delete();
     rig.start("b", NO_LEDGER).receive(12, 12).publish();
     node.receive(12, 12).publish();

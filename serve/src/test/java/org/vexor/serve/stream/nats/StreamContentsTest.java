@@ -53,9 +53,9 @@ final class StreamContentsTest {
     broker.connect();
     var gap = new ChainEntry.Gap(firstSlot, firstSlot + length, ChainEntry.Reason.UNAVAILABLE);
     new NatsWriter(broker, "vexor", new StreamFollower(broker, "vexor"), () -> -1)
-        .publishGap(gap, true);
+        .publishGap(firstSlot, gap.lastSlot(), gap.reason().label(), true);
     var follower = new StreamFollower(broker, "vexor");
-    boolean _ = follower.open(-1);
+    follower.open(-1);
     assertEquals(firstSlot, follower.contents.firstGapSlot());
     assertEquals(List.of(), follower.contents.unsettled(firstSlot, gap.lastSlot()));
     assertEquals(gap.lastSlot(), follower.contents.position(Long.MAX_VALUE));
