@@ -101,6 +101,15 @@ final class NatsPublisherTest {
   }
 
   @Test
+  void anAbortedBlockIsAbandoned() throws Exception {
+    var node = rig.start("a", NO_LEDGER);
+    node.streams.begin(TestBlock.of(10, 9));
+    node.streams.run(() -> node.streams.history.live().aborted(10));
+    node.publish();
+    assertEquals("abandoned:10", rig.statuses("abandoned", "complete", "gap"));
+  }
+
+  @Test
   void withoutFinalityARestartWithinABlockIsAGap() throws Exception {
     var node = rig.start("a", NO_LEDGER).receive(10, 10);
     node.streams.begin(TestBlock.of(11, 10));
