@@ -50,7 +50,7 @@ final class BlockPublisher {
   private final StreamFollower follower;
   private final StreamContents stream;
   private final boolean hasLedger;
-  private final BooleanSupplier isRefilled;
+  private final BooleanSupplier canRefill;
   private final Map<Long, LiveBlock> liveBlocks = BoundedMaps.lru(MAX_SLOTS);
 
   /// The complete blocks whose batches are not acknowledged yet.
@@ -61,14 +61,14 @@ final class BlockPublisher {
 
   /// Creates a publisher.
   ///
-  /// @param isRefilled whether the ledger supplies an incomplete block once it is finalized
+  /// @param canRefill whether the ledger supplies an incomplete block once it is finalized
   BlockPublisher(
-      NatsWriter writer, StreamFollower follower, boolean hasLedger, BooleanSupplier isRefilled) {
+      NatsWriter writer, StreamFollower follower, boolean hasLedger, BooleanSupplier canRefill) {
     this.writer = writer;
     this.follower = follower;
     this.stream = follower.contents;
     this.hasLedger = hasLedger;
-    this.isRefilled = isRefilled;
+    this.canRefill = canRefill;
   }
 
   private LiveBlock liveBlock(long slot) {
@@ -140,7 +140,7 @@ final class BlockPublisher {
         hasLoggedLostSlot = false;
       } else {
         writer.queueAbandoned(slot, block.replacement);
-        if (!isRefilled.getAsBoolean()) {
+        if (!canRefill.getAsBoolean()) {
           recordLostSlot(slot);
         }
       }

@@ -118,8 +118,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     try {
       if (readDeniedTicks.get() >= READ_RETRY_TICKS) {
         readDeniedTicks.set(0);
-        isConnected = false;
-        broker.disconnect();
+        disconnect();
       }
       if (!isConnected) {
         broker.connect();
@@ -148,10 +147,14 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         LOG.log(Level.WARNING, "NATS %s: %s; retrying".formatted(config, e.getMessage()));
         hasWarned = true;
       }
-      isConnected = false;
-      broker.disconnect();
+      disconnect();
       return false;
     }
+  }
+
+  private void disconnect() throws InterruptedException {
+    isConnected = false;
+    broker.disconnect();
   }
 
   private void clearFailure() {
@@ -159,7 +162,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     hasWarned = false;
   }
 
-  /// Advances the queue's retry timer, and updates the lag and the degraded state that [#status]
+  /// Advances the queue's retry timers, and updates the lag and the degraded state that [#status]
   /// reports. Call it every [Feed#TICK_MS] milliseconds on the stream thread.
   public void tick() {
     queue.tick();
@@ -245,7 +248,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     isClosed = true;
     try {
       if (thread.isAlive() && !thread.join(DRAIN_TIMEOUT)) {
-        LOG.log(Level.WARNING, "NATS: exiting with " + queue.size() + " messages still queued");
+        LOG.log(Level.WARNING, "NATS: exiting with " + queue.size() + " events still queued");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

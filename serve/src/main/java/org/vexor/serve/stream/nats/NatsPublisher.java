@@ -110,7 +110,8 @@ final class NatsPublisher {
     return Math.max(expiredSlot(), stream.position(Math.max(checkpoint, history.newestSlot())));
   }
 
-  /// The slot after which a gap may be needed; negative if it is unknown.
+  /// The slot after which a gap may be needed: [#position], except within [#lostRange]. Negative if
+  /// it is unknown.
   private long trustedPosition() {
     return checkpoint + 1 < lostRange.upperEndpoint()
         ? Math.max(Math.max(checkpoint, expiredSlot()), lostRange.lowerEndpoint() - 1)
@@ -144,7 +145,7 @@ final class NatsPublisher {
     if (hasLedger) {
       checkpoint = Math.max(checkpoint, Math.min(expiredSlot(), history.finalizedSlot()));
       checkpoint = Math.min(checkpoint, stream.firstGapSlot() - 1);
-      queue.rewind(checkpoint < 0 ? -1 : checkpoint + 1);
+      queue.rewindChain(checkpoint < 0 ? -1 : checkpoint + 1);
     }
     if (hasLostMessages || !hasConnected) {
       findResumeSlot(hasLostMessages, restartsAtFirstSlot);
@@ -204,8 +205,8 @@ final class NatsPublisher {
     } else if (restartsAtFirstSlot
         && firstLiveSlot > 0
         && !stream.unreported(firstLiveSlot, firstLiveSlot).isEmpty()) {
-      lastSlot =
-          Math.min(lastSlot, firstLiveSlot - 1); // another publisher has recreated the stream
+      // Another publisher has recreated the stream.
+      lastSlot = Math.min(lastSlot, firstLiveSlot - 1);
     }
     long firstSlot =
         Math.min(

@@ -49,12 +49,12 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private final List<StreamEvent> blockEvents = new ArrayList<>();
 
   /// The slot at which the ledger replay resumes after a failure.
-  private long nextReplaySlot;
+  private long nextChainSlot;
 
   /// The slot at which the `LIVE` lane resumes after a failure; negative before its first block.
   private long nextLiveSlot = -1;
 
-  private int ticksUntilRetry;
+  private int ticksUntilChainRetry;
   private int ticksUntilLiveRetry;
   private volatile Optional<String> failure = Optional.empty();
 
@@ -68,8 +68,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
 
   /// Restarts the ledger replay at `slot`, or at the ledger's first finalized block if `slot` is
   /// negative. Thread-safe.
-  void rewind(long slot) {
-    streamThread.execute(() -> startReplay(slot));
+  void rewindChain(long slot) {
+    streamThread.execute(() -> startChain(slot));
   }
 
   /// Moves the `LIVE` lane back to `slot`, to replay blocks that are stored without finality.
@@ -89,17 +89,17 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return history.stored().isPresent() && history.hasFinality();
   }
 
-  private void startReplay(long slot) {
+  private void startChain(long slot) {
     blockEvents.clear();
-    nextReplaySlot = slot;
-    ticksUntilRetry = 0;
+    nextChainSlot = slot;
+    ticksUntilChainRetry = 0;
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
   }
 
-  /// Counts down to the restart of a failed ledger replay. Call every [Feed#TICK_MS] milliseconds.
+  /// Counts down to the restart of a failed lane. Call every [Feed#TICK_MS] milliseconds.
   void tick() {
-    if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
-      startReplay(nextReplaySlot);
+    if (ticksUntilChainRetry > 0 && --ticksUntilChainRetry == 0) {
+      startChain(nextChainSlot);
     }
     if (ticksUntilLiveRetry > 0 && --ticksUntilLiveRetry == 0) {
       startLive(nextLiveSlot);
@@ -139,7 +139,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
       nextLiveSlot = event.slot();
     } else if (event instanceof StreamEvent.Completed block) {
       nextLiveSlot = feed.resumeSlot(Lane.LIVE, block);
-      failure = ticksUntilRetry > 0 || hasChain() ? failure : Optional.empty();
+      failure = ticksUntilChainRetry > 0 || hasChain() ? failure : Optional.empty();
     }
     switch (event) {
       case StreamEvent.Finalized block ->
@@ -159,17 +159,17 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     switch (event) {
       case StreamEvent.Finalized block ->
           addReplayedEvent(
-              block, new NatsEvent.FinalizedBlock(block, List.copyOf(blockEvents), true));
+              block.slot(), new NatsEvent.FinalizedBlock(block, List.copyOf(blockEvents), true));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
-          addReplayedEvent(event, new NatsEvent.ChainGap(gap));
+          addReplayedEvent(gap.lastSlot(), new NatsEvent.ChainGap(gap));
       case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
       default -> blockEvents.add(event);
     }
   }
 
-  private void addReplayedEvent(StreamEvent source, NatsEvent event) {
+  private void addReplayedEvent(long slot, NatsEvent event) {
     blockEvents.clear();
-    nextReplaySlot = source.slot() + 1;
+    nextChainSlot = slot + 1;
     failure = Optional.empty();
     add(event);
   }
@@ -192,7 +192,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.stop(lane);
     if (lane == Lane.CHAIN) {
       failure = Optional.of(reason);
-      ticksUntilRetry = RETRY_DELAY_TICKS;
+      ticksUntilChainRetry = RETRY_DELAY_TICKS;
     } else if (!hasChain() && nextLiveSlot >= 0) {
       failure = Optional.of(reason);
       ticksUntilLiveRetry = RETRY_DELAY_TICKS;
@@ -210,7 +210,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
       feed.start(lane);
     } else {
       add(new NatsEvent.Reset());
-      startReplay(-1);
+      startChain(-1);
     }
   }
 
@@ -244,7 +244,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return events.size();
   }
 
-  /// Why the ledger replay has failed; empty if it is working. Thread-safe.
+  /// Why a lane has failed; empty if both are working. Thread-safe.
   Optional<String> failure() {
     return failure;
   }

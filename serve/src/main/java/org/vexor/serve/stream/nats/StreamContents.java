@@ -38,9 +38,6 @@ final class StreamContents {
     long voidBefore;
   }
 
-  /// A `final` status.
-  private record Final(long parent, String blockId) {}
-
   private static final int MAX_SLOTS = 4_096;
 
   /// The limit for each collection with an element per status: some hours of statuses.
@@ -54,7 +51,10 @@ final class StreamContents {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   private final Map<Long, Slot> slots = BoundedMaps.lru(MAX_SLOTS);
-  private final NavigableMap<Long, Final> finals = new TreeMap<>();
+
+  /// The block ID of each `final` status, by slot.
+  private final NavigableMap<Long, String> finals = new TreeMap<>();
+
   private final NavigableSet<Long> positions = new TreeSet<>();
 
   /// The slots in a `gap` that a publisher may fill.
@@ -118,7 +118,7 @@ final class StreamContents {
     long firstNumber = number(status.group("number"), slot);
     switch (status.group("status")) {
       case "final" -> {
-        finals.putIfAbsent(slot, new Final(parent, String.valueOf(status.group("block"))));
+        finals.putIfAbsent(slot, String.valueOf(status.group("block")));
         slots.keySet().removeIf(each -> each > parent && each <= slot);
         add(decided, parent + 1, slot);
         add(reported, parent + 1, slot);
@@ -172,14 +172,12 @@ final class StreamContents {
 
   /// Whether the stream has the `final` status of this block.
   boolean isFinal(long slot, Hash blockId) {
-    Final status = finals.get(slot);
-    return status != null && status.blockId().equals(blockId.toString());
+    return blockId.toString().equals(finals.get(slot));
   }
 
-  /// Whether a `final` status has finalized or skipped the slot.
+  /// Whether the slot is finalized, skipped or in a `stream_lost` gap, and so needs no more messages.
   boolean isDecided(long slot) {
-    Map.Entry<Long, Final> next = finals.ceilingEntry(slot);
-    return next != null && next.getValue().parent() < slot;
+    return decided.contains(slot);
   }
 
   /// The slot up to which `final` statuses may have been published and be unknown here, since the
