@@ -139,11 +139,7 @@ final class Outputs implements ComponentSource {
             .nats()
             .map(
                 natsConfig ->
-                    new NatsFeed(
-                        natsConfig,
-                        broker.orElseThrow(),
-                        history,
-                        threads.stream()));
+                    new NatsFeed(natsConfig, broker.orElseThrow(), history, threads.stream()));
     services =
         Stream.concat(
                 geyser.map(service -> service.bind(streamingCalls)).stream(),

@@ -1,16 +1,16 @@
 package org.vexor.serve.simulation;
 
-import java.time.Instant;
-import java.util.Set;
-import java.util.HashSet;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.vexor.examples.nats.Checkpoint;
@@ -113,7 +113,9 @@ public final class SimulatedBroker {
 
   /// The message with this sequence number; empty if it was removed or does not exist yet.
   public Optional<Broker.Message> get(long sequence) {
-    return sequence < firstSequence() || sequence > log.size() || deletedSequences.contains(sequence)
+    return sequence < firstSequence()
+            || sequence > log.size()
+            || deletedSequences.contains(sequence)
         ? Optional.empty()
         : Optional.of(log.get((int) sequence - 1).message());
   }
@@ -230,7 +232,8 @@ public final class SimulatedBroker {
     @Override
     public StreamInfo streamInfo() throws IOException {
       request();
-      return new StreamInfo(firstSequence(), lastSequence(), created, maxMessages < Integer.MAX_VALUE);
+      return new StreamInfo(
+          firstSequence(), lastSequence(), created, maxMessages < Integer.MAX_VALUE);
     }
 
     @Override

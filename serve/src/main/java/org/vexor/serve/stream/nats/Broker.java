@@ -1,8 +1,8 @@
 package org.vexor.serve.stream.nats;
 
-import java.time.Instant;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

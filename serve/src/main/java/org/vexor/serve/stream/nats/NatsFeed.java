@@ -64,11 +64,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private @Nullable NatsEvent currentEvent;
 
   /// Creates the feed. It must be created before `history` receives its first live event.
-  public NatsFeed(
-      NatsConfig config,
-      Broker broker,
-      History history,
-      Executor streamThread) {
+  public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
     this.config = config;
     this.broker = broker;
     this.history = history;

@@ -360,7 +360,8 @@ final class NatsPublisher {
     long firstSlot = range.lowerEndpoint();
     long lastSlot = range.upperEndpoint() - 1;
     writer.publishGap(firstSlot, lastSlot, reason, advancesPosition);
-    if (reason.equals(ChainEntry.Reason.NOT_STORED.label()) || reason.equals(NatsWriter.STREAM_LOST)) {
+    if (reason.equals(ChainEntry.Reason.NOT_STORED.label())
+        || reason.equals(NatsWriter.STREAM_LOST)) {
       LOG.log(
           Level.WARNING,
           "NATS: published a gap in slots %d to %d (%s)".formatted(firstSlot, lastSlot, reason));

@@ -175,7 +175,8 @@ final class StreamContents {
     return blockId.toString().equals(finals.get(slot));
   }
 
-  /// Whether the slot is finalized, skipped or in a `stream_lost` gap, and so needs no more messages.
+  /// Whether the slot is finalized, skipped or in a `stream_lost` gap, and so needs no more
+  /// messages.
   boolean isDecided(long slot) {
     return decided.contains(slot);
   }

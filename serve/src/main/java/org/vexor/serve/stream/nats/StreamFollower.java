@@ -1,13 +1,13 @@
 package org.vexor.serve.stream.nats;
 
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps [StreamContents] up to date, from this node's acknowledgements and from a consumer of the
 /// stream's headers. If the server denies reads, only the acknowledgements remain, and [#denial]
@@ -152,8 +152,7 @@ final class StreamFollower {
 
   /// Returns a sequence number before the statuses of `slot`, by binary search. Statuses are only
   /// roughly ordered by slot, but the server discards what is published again after a late start.
-  private long search(Broker.StreamInfo info, long slot)
-      throws IOException, InterruptedException {
+  private long search(Broker.StreamInfo info, long slot) throws IOException, InterruptedException {
     long low = Math.max(1, info.firstSequence());
     long high = info.lastSequence();
     while (high - low > SEARCH_PRECISION) {

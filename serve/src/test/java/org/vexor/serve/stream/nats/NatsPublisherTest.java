@@ -1,6 +1,5 @@
 package org.vexor.serve.stream.nats;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.TestBlock;
 

@@ -1,8 +1,7 @@
 package org.vexor.serve.stream.nats;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.LEDGER_WITHOUT_FINALITY;
 import static org.vexor.serve.stream.nats.NatsRig.Mode.NO_LEDGER;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.examples.nats.Checkpoint;
 
