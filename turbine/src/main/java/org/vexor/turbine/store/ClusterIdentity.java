@@ -51,18 +51,23 @@ record ClusterIdentity(OptionalInt shredVersion, Optional<Hash> genesisHash) {
     return Optional.of(Hash.of(hash.array()));
   }
 
-  /// Records the genesis hash in a ledger, if it is known and not recorded yet.
+  /// Records the genesis hash in a ledger that has stored shreds of this cluster. If the hash is
+  /// unknown, deletes the recorded one, which no longer proves the origin of all shreds.
   void save(Path ledger) throws IOException {
-    if (shredVersion.isPresent()
-        && genesisHash.isPresent()
-        && !genesisHash.equals(readGenesisHash(ledger))) {
+    if (shredVersion.isEmpty() || genesisHash.equals(readGenesisHash(ledger))) {
+      return;
+    }
+    var file = new IndexFile(ledger, FILE_NAME);
+    if (genesisHash.isEmpty()) {
+      file.delete();
+    } else {
       long[] values = new long[1 + HASH_LONGS];
       values[0] = shredVersion.getAsInt();
       ByteBuffer.wrap(genesisHash.get().bytes())
           .order(ByteOrder.LITTLE_ENDIAN)
           .asLongBuffer()
           .get(values, 1, HASH_LONGS);
-      new IndexFile(ledger, FILE_NAME).write(values);
+      file.write(values);
     }
   }
 }

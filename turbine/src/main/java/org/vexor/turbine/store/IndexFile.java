@@ -61,8 +61,10 @@ final class IndexFile {
     DurableFile.replace(path, bytes);
   }
 
+  /// Deletes the file durably. Syncs even if it is gone, since an earlier call may have failed to.
   void delete() throws IOException {
-    if (Files.deleteIfExists(path)) {
+    if (Files.isDirectory(directory)) {
+      Files.deleteIfExists(path);
       DurableFile.syncDirectory(directory);
     }
   }

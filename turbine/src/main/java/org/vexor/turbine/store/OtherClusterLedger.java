@@ -28,6 +28,10 @@ final class OtherClusterLedger {
   private long bytes;
   private boolean mayHaveFinalityLog = true;
 
+  /// Whether a move has begun and not finished. The marker cannot show this, because a failed call
+  /// may have deleted it.
+  private boolean isMoving;
+
   OtherClusterLedger(Path store) throws IOException {
     directory = store.resolve(DIRECTORY_NAME);
     segmentSizes = segmentSizes(directory);
@@ -64,8 +68,9 @@ final class OtherClusterLedger {
   static void finishInterruptedMove(Path ledger) throws IOException {
     long[] marker = moveMarker(ledger).read().orElse(new long[0]);
     if (marker.length > 0) {
-      new OtherClusterLedger(ledger)
-          .moveHere(StoreContent.open(ledger), marker[0], "was partly moved aside");
+      var otherCluster = new OtherClusterLedger(ledger);
+      otherCluster.isMoving = true;
+      otherCluster.moveHere(StoreContent.open(ledger), marker[0], "was partly moved aside");
     }
   }
 
@@ -79,6 +84,7 @@ final class OtherClusterLedger {
     if (!Files.exists(marker)) {
       NavigableMap<Path, Long> current = segmentSizes(ledger);
       if (segments.isEmpty()
+          || cluster.shredVersion().isEmpty()
           || current.values().stream().anyMatch(size -> size > SegmentFormat.HEADER_BYTES)
           || cluster.findMismatch(StoreContent.open(directory)).isPresent()) {
         return;
@@ -120,11 +126,12 @@ final class OtherClusterLedger {
   void moveHere(StoreContent content, long firstKept, String reason) throws IOException {
     IndexFile marker = moveMarker(content.folder());
     DurableFile.createDirectories(directory);
-    if (marker.read().isEmpty()) {
+    if (!isMoving) {
       while (purgeOldest()) {}
       deleteMetadata(directory);
       DurableFile.syncDirectory(directory);
       marker.write(firstKept);
+      isMoving = true;
     }
     mayHaveFinalityLog = true;
     content.finality().moveTo(directory);
@@ -146,6 +153,7 @@ final class OtherClusterLedger {
     DurableFile.syncDirectory(directory);
     DurableFile.syncDirectory(content.folder());
     marker.delete();
+    isMoving = false;
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 

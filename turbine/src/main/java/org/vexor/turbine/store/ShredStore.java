@@ -60,9 +60,7 @@ public final class ShredStore implements Closeable {
     this.lock = lock;
     this.cluster = cluster;
     OtherClusterLedger.finishInterruptedMove(directory);
-    if (cluster.shredVersion().isPresent()) {
-      OtherClusterLedger.restoreIfUnused(directory, cluster);
-    }
+    OtherClusterLedger.restoreIfUnused(directory, cluster);
     otherCluster = new OtherClusterLedger(directory);
     content = StoreContent.open(directory);
     table = content.table();
@@ -150,7 +148,7 @@ public final class ShredStore implements Closeable {
   }
 
   /// Like [#open(Path, StoreOptions, OptionalInt)], and treats another genesis hash like another
-  /// shred version. The hash is recorded with the first shreds that are committed.
+  /// shred version. The first commit of shreds records the hash or, if it is empty, deletes the recorded one.
   public static ShredStore open(
       Path directory, StoreOptions options, OptionalInt shredVersion, Optional<Hash> genesisHash)
       throws IOException {

@@ -3,6 +3,7 @@ package org.vexor.turbine.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -117,6 +118,30 @@ final class OtherClusterLedgerTest {
   }
 
   @Test
+  void shredsStoredWithoutAGenesisHashAreNotMovedAsideLater() throws IOException {
+    write(GENESIS);
+    var recorder = new StoreRecorder(open(7, Optional.empty()), () -> 0, () -> 1L << 60);
+    TestBlock.of(150, 149, 0).storeFinalized(recorder);
+    recorder.onClose();
+    assertEquals(Set.of(100L, 101L, 150L), slotsAfterStart(7, OTHER_GENESIS));
+  }
+
+  @Test
+  void anInterruptedRestoreIsFinishedWithoutAShredVersion() throws IOException {
+    write(GENESIS);
+    assertEquals(Set.of(), slotsAfterStart(7, OTHER_GENESIS));
+    disk.inject(
+        (operation, file) -> {
+          if (operation == FaultyFileSystem.Operation.WRITE && Segment.sequenceOf(file) == 2) {
+            throw new IOException("Input/output error");
+          }
+        });
+    assertThrows(IOException.class, () -> open(7, GENESIS));
+    ShredStore.open(directory, OPTIONS).close();
+    assertWhole(directory);
+  }
+
+  @Test
   void theGenesisHashOfAnotherShredVersionIsIgnored() throws IOException {
     write(Optional.empty());
     new ClusterIdentity(OptionalInt.of(6), OTHER_GENESIS).save(directory);
@@ -130,7 +155,7 @@ final class OtherClusterLedgerTest {
     assertEquals(Set.of(101L), slotsAfterStart(7, Optional.empty()));
   }
 
-  /// Fails each write of a move in turn. The move is then retried, or left to the next start.
+  /// Fails each file access of a move in turn. The move is then retried, or left to the next start.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anInterruptedMoveIsFinished(boolean isRetried) throws IOException {
@@ -139,12 +164,11 @@ final class OtherClusterLedgerTest {
     for (boolean hasFailed = true; hasFailed; failures++) {
       directory = root.resolve("ledger-" + failures);
       write(GENESIS);
-      var remainingWrites = new AtomicInteger(failures);
+      var remainingAccesses = new AtomicInteger(failures);
       try (ShredStore store = open(7, GENESIS)) {
         disk.inject(
-            (operation, _) -> {
-              if (operation == FaultyFileSystem.Operation.WRITE
-                  && remainingWrites.getAndDecrement() == 0) {
+            (_, _) -> {
+              if (remainingAccesses.getAndDecrement() == 0) {
                 throw new IOException("Input/output error");
               }
             });
@@ -156,7 +180,7 @@ final class OtherClusterLedgerTest {
           }
         }
         disk.inject(FaultyFileSystem.Fault.NONE);
-        hasFailed = remainingWrites.get() < 0;
+        hasFailed = remainingAccesses.get() < 0;
       }
       if (!isRetried) {
         ShredStore.open(disk.wrap(directory), OPTIONS).close();
