@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.internal.SignedRoots;
@@ -17,7 +16,6 @@ final class ImportValidator {
   private final Set<Integer> versions;
   private final SignedRoots roots = new SignedRoots();
   private final Set<Long> loadedSlots = new HashSet<>();
-  private final ShredView storedView = new ShredView();
 
   ImportValidator(StoreContent content) throws IOException {
     this.content = content;
@@ -36,11 +34,8 @@ final class ImportValidator {
               .formatted(shred.slot(), shred.version(), versions.iterator().next()));
     }
     if (loadedSlots.add(shred.slot())) {
-      for (byte[] stored : content.standing(shred.slot())) {
-        if (storedView.parse(stored, 0, stored.length) == ShredRefusal.NONE) {
-          boolean _ = roots.add(storedView); // `ledger verify` reports damage among stored shreds
-        }
-      }
+      // `ledger verify` reports damage among the stored shreds.
+      boolean _ = roots.addAll(content.standing(shred.slot()));
     }
     return roots.add(shred)
         ? Optional.empty()

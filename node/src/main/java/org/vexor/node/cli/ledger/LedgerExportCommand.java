@@ -4,8 +4,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
@@ -13,6 +15,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.Progress;
 import org.vexor.turbine.capture.CaptureWriter;
 import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.internal.SignedRoots;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -53,6 +56,9 @@ final class LedgerExportCommand implements Callable<Integer> {
       description = "Slot range to export (default: all)")
   private SlotSpan slotRange = SlotSpan.ALL;
 
+  private long writtenCount;
+  private long omittedCount;
+
   @Override
   public Integer call() throws UserException {
     if (Files.exists(file)) {
@@ -65,22 +71,23 @@ final class LedgerExportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw LedgerCommand.ioFailure(directory, e);
     }
-    long shredCount = 0;
     try (CaptureWriter writer = openWriter();
         var progress = Progress.of("slots exported", slotCount)) {
       // Visit the stored slots in ascending order; -1 means that there is no further slot.
       for (long slot = content.lowestSlotFrom(slotRange.first()).orElse(-1);
           slot >= slotRange.first() && slot <= slotRange.last();
           slot = slot == Long.MAX_VALUE ? -1 : content.lowestSlotFrom(slot + 1).orElse(-1)) {
-        shredCount += writeSlot(content, slot, writer);
+        writeSlot(content, slot, writer);
         progress.add(1);
       }
     } catch (IOException e) {
       throw new UserException(file + ": export failed: " + e.getMessage(), e);
     }
+    String omitted =
+        omittedCount == 0 ? "" : ", %,d altered copies omitted".formatted(omittedCount);
     spec.commandLine()
         .getOut()
-        .printf("%,d shreds of %,d slots written to %s%n", shredCount, slotCount, file)
+        .printf("%,d shreds of %,d slots written to %s%s%n", writtenCount, slotCount, file, omitted)
         .flush();
     return reportDamage(content);
   }
@@ -115,24 +122,24 @@ final class LedgerExportCommand implements Callable<Integer> {
         : CaptureWriter.u16List(output);
   }
 
-  /// Writes the stored shreds of one slot, and returns their number.
-  private static int writeSlot(StoreContent content, long slot, CaptureWriter writer)
-      throws IOException {
-    // Holds an IOException of the callback, which cannot throw checked exceptions.
-    IOException[] failure = new IOException[1];
-    int shredCount =
+  /// Writes the stored shreds of one slot, except the altered ones that a repair has replaced.
+  private void writeSlot(StoreContent content, long slot, CaptureWriter writer) throws IOException {
+    record Stored(long timeNs, ByteBuffer bytes) {}
+    List<Stored> shreds = new ArrayList<>();
+    int _ =
         content.read(
-            slot,
-            (timeNs, shred) -> {
-              try {
-                writer.write(timeNs, shred, 0, shred.length);
-              } catch (IOException e) {
-                failure[0] = e;
-              }
-            });
-    if (failure[0] != null) {
-      throw failure[0];
+            slot, (timeNs, bytes) -> shreds.add(new Stored(timeNs, ByteBuffer.wrap(bytes))));
+    var roots = new SignedRoots();
+    // If the current shreds disagree, it is unknown which are altered; reportDamage names the slot.
+    boolean areRootsKnown = roots.addAll(content.standing(slot));
+    for (Stored shred : shreds) {
+      byte[] bytes = shred.bytes().array();
+      if (areRootsKnown && !roots.add(bytes)) {
+        omittedCount++;
+      } else {
+        writer.write(shred.timeNs(), bytes, 0, bytes.length);
+        writtenCount++;
+      }
     }
-    return shredCount;
   }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.shreds.CaptureFiles;
+import org.vexor.solana.Signature;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
@@ -55,9 +56,15 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// The shred parser, which is reused for every datagram.
   private final ShredView shredView = new ShredView();
 
-  /// Maps each slot seen in the capture files to the keys of its stored shreds; see [#shredKey]. It
-  /// is used to detect duplicates.
-  private final Map<Long, Set<Integer>> storedKeysBySlot = new HashMap<>();
+  private final ShredView storedView = new ShredView();
+
+  /// Identifies a FEC set. An equivocating leader's blocks share indexes, but not signatures.
+  private record SetKey(long slot, Signature signature) {}
+
+  /// The indexes of the stored shreds in `loadedSlots`; those of coding shreds are complemented.
+  private final Map<SetKey, Set<Integer>> storedIndexes = new HashMap<>();
+
+  private final Set<Long> loadedSlots = new HashSet<>();
 
   private long addedShredCount;
   private long duplicateCount;
@@ -153,14 +160,10 @@ final class LedgerImportCommand implements Callable<Integer> {
       invalidDatagramCount++;
       return;
     }
-    Set<Integer> slotKeys = storedKeysBySlot.get(shredView.slot());
-    if (slotKeys == null) {
-      slotKeys = readStoredKeys(store, shredView.slot());
-      storedKeysBySlot.put(shredView.slot(), slotKeys);
-      // Parse again, because readStoredKeys has reused the view.
-      shredView.parse(datagram, 0, datagram.length);
+    if (loadedSlots.add(shredView.slot())) {
+      int _ = store.content().read(shredView.slot(), (_, shred) -> load(shred));
     }
-    if (!slotKeys.add(shredKey(shredView))) {
+    if (!markStored(shredView)) {
       duplicateCount++;
       return;
     }
@@ -169,23 +172,17 @@ final class LedgerImportCommand implements Callable<Integer> {
     addedShredCount++;
   }
 
-  private Set<Integer> readStoredKeys(ShredStore store, long slot) throws IOException {
-    Set<Integer> keys = new HashSet<>();
-    store
-        .content()
-        .read(
-            slot,
-            (timeNs, shred) -> {
-              if (shredView.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
-                keys.add(shredKey(shredView));
-              }
-            });
-    return keys;
+  private void load(byte[] shred) {
+    if (storedView.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
+      boolean _ = markStored(storedView);
+    }
   }
 
-  /// Returns a key that identifies a shred within its slot. The lowest bit is 1 for a data shred
-  /// and 0 for a coding shred, and the other bits hold the shred's index.
-  private static int shredKey(ShredView shred) {
-    return shred.index() << 1 | (shred.isData() ? 1 : 0);
+  /// Records that a shred is stored. Returns false if it already was.
+  private boolean markStored(ShredView shred) {
+    var set = new SetKey(shred.slot(), Signature.of(shred.bytes(), shred.base()));
+    return storedIndexes
+        .computeIfAbsent(set, _ -> new HashSet<>())
+        .add(shred.isData() ? shred.index() : ~shred.index());
   }
 }

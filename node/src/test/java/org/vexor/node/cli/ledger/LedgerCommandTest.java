@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,11 +16,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryChain;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.CaptureWriter;
+import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.StoreOptions;
+import org.vexor.turbine.store.StoreRecorder;
 
 final class LedgerCommandTest {
   @TempDir private Path directory;
@@ -137,6 +151,54 @@ final class LedgerCommandTest {
       }
     }
     return file.toString();
+  }
+
+  /// Shreds an empty block into `shreds`, and returns its ID. Variants share their first FEC set.
+  private static BlockRef addBlock(int variant, List<byte[]> shreds) {
+    ShredSink sink =
+        (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+    var shredder = new BlockShredder(new Ed25519Signer(Keypair.fromSeed(new byte[32]))::sign, 7);
+    shredder.begin(100, new BlockComponent.Header(99, Hash.ZERO), new byte[32], sink::accept);
+    var footer = new BlockComponent.Footer(Hash.ZERO, variant, "test");
+    return new BlockRef(100, shredder.end(footer, new EntryChain(Hash.ZERO).tick(1), sink::accept));
+  }
+
+  @Test
+  void importsEveryBlockOfAnEquivocatingLeader() throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    BlockRef loser = addBlock(0, shreds);
+    BlockRef winner = addBlock(1, shreds);
+    Path ledger = directory.resolve("ledger");
+    String capture = writeCapture("both.bin", shreds);
+    runSuccessfully("ledger", "import", ledger.toString(), capture);
+    StoreContent content = StoreContent.open(ledger);
+    assertTrue(content.isIntact(winner));
+    assertTrue(content.isIntact(loser));
+    String again = runSuccessfully("ledger", "import", ledger.toString(), capture).out();
+    assertTrue(again.startsWith("0 shreds added"), again);
+  }
+
+  @Test
+  void theExportOfARepairedLedgerCanBeImported() throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    BlockRef block = addBlock(0, shreds);
+    byte[] altered = shreds.getFirst().clone();
+    altered[500] ^= 1;
+    shreds.addFirst(altered);
+    Path ledger = directory.resolve("ledger");
+    var store = ShredStore.open(ledger, StoreOptions.ofBytes(1 << 30));
+    var recorder = new StoreRecorder(store, () -> 0, () -> 1L << 62);
+    shreds.forEach(shred -> recorder.accept(shred, 0, shred.length));
+    recorder.finalized(new ChainEntry.Block(block, 99));
+    recorder.onClose();
+
+    String file = directory.resolve("all.bin").toString();
+    String out = runSuccessfully("ledger", "export", ledger.toString(), file).out();
+    Path copy = directory.resolve("copy");
+    runSuccessfully("ledger", "import", copy.toString(), file);
+    assertTrue(StoreContent.open(copy).isIntact(block));
+    assertEquals(shreds.size() - 1, StoreContent.open(copy).shredCount(100));
+    assertTrue(out.endsWith(", 1 altered copies omitted\n"), out);
   }
 
   @ParameterizedTest

@@ -16,6 +16,7 @@ public final class SignedRoots {
   private record SignedSet(long slot, int fecSetIndex, Signature signature) {}
 
   private final Map<SignedSet, Hash> roots = new HashMap<>();
+  private final ShredView view = new ShredView();
   private final MerkleHasher hasher = new MerkleHasher();
   private final byte[] root = new byte[ShredLayout.ROOT_BYTES];
 
@@ -24,11 +25,21 @@ public final class SignedRoots {
 
   /// Returns whether the shreds' Merkle proofs agree. Unparsable shreds are ignored.
   public static boolean areConsistent(Collection<byte[]> shreds) {
-    var roots = new SignedRoots();
-    var view = new ShredView();
-    return shreds.stream()
-        .allMatch(
-            shred -> view.parse(shred, 0, shred.length) != ShredRefusal.NONE || roots.add(view));
+    return new SignedRoots().addAll(shreds);
+  }
+
+  /// Adds all shreds, and returns whether they agree with each other and with the earlier ones.
+  public boolean addAll(Collection<byte[]> shreds) {
+    boolean areConsistent = true;
+    for (byte[] shred : shreds) {
+      areConsistent &= add(shred);
+    }
+    return areConsistent;
+  }
+
+  /// Like [#add(ShredView)], but parses the shred. Returns true for an unparsable one.
+  public boolean add(byte[] shred) {
+    return view.parse(shred, 0, shred.length) != ShredRefusal.NONE || add(view);
   }
 
   /// Adds a parsed shred. Returns false if the first shred with its signature had another root.
