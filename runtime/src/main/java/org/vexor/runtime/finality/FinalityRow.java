@@ -56,7 +56,7 @@ public final class FinalityRow implements ComponentSource {
   /// Slots between the cluster's head and the last finalized block delivered.
   public long lagSlots() {
     ChainProgress progress = figures.progress();
-    long last = figures.last().map(block -> block.block().slot()).orElse(-1L);
+    long last = figures.lastVerified().map(block -> block.block().slot()).orElse(-1L);
     long delivered = progress.finalizedSlot() < 0 ? last : Math.max(last, progress.nextSlot() - 1);
     return delivered < 0
         ? 0
@@ -108,7 +108,7 @@ public final class FinalityRow implements ComponentSource {
       return List
           .of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
     }
-    Optional<FinalBlock> last = figures.last();
+    Optional<FinalBlock> last = figures.lastVerified();
     Optional<Problem> problem =
         problem()
             .or(

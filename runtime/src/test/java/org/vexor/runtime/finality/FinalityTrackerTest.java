@@ -235,6 +235,8 @@ final class FinalityTrackerTest {
     FinalityFigures figures = tracker.figures();
     assertEquals(14, figures.last().orElseThrow().block().slot());
     assertEquals(11, figures.lastVerified().orElseThrow().block().slot());
+    assertEquals(11L, row().figures().get("final_slot"));
+    assertEquals(4L, row().figures().get("behind_slots"));
   }
 
   @Test
@@ -345,7 +347,7 @@ final class FinalityTrackerTest {
     receive(12, 12);
     assertEquals(List.of("10 NAMED", "11 NAMED"), events);
     assertEquals(List.of(), verified);
-    assertEquals("slot 11 is finalized, finality lag 1 slots; unverified: too old", row().why());
+    assertEquals("no block is finalized yet; unverified: too old", row().why());
     knownRanks = Optional.of(ranks);
     advanceMs(1_000);
     assertEquals(List.of("10 ANCESTOR", "11 FAST"), events.subList(2, 4));

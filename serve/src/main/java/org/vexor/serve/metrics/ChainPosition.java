@@ -11,13 +11,9 @@ public record ChainPosition(NodeContext node) {
     return node.finality().figures().lastVerified().map(last -> last.block().slot());
   }
 
-  /// The number of slots by which the last certificate, verified or not, is behind the newest
-  /// received shred; empty before the first certificate.
+  /// The number of slots by which [#finalizedSlot] is behind the newest received shred.
   public Optional<Long> finalityLag() {
-    return node.finality()
-        .figures()
-        .last()
-        .map(last -> Math.max(0, node.receiver().newestSlot() - last.block().slot()));
+    return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
   }
 
   /// The number of slots by which the newest received shred is behind the slot that the RPC node

@@ -19,7 +19,7 @@ final class FinalityMetrics implements MetricsSource {
   public void write(Exposition out) {
     String slotMetric = "vexor_final_slot";
     out.gauge(slotMetric, "Last finalized slot");
-    stats.last().ifPresent(last -> out.sample(slotMetric, last.block().slot(), Map.of()));
+    stats.lastVerified().ifPresent(last -> out.sample(slotMetric, last.block().slot(), Map.of()));
     String blocksMetric = "vexor_final_blocks_total";
     out.counter(blocksMetric, "Finalized blocks by kind of finality");
     for (How kind : How.values()) {

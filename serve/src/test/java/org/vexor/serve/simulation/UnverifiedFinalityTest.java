@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.VexorNode;
 import org.vexor.serve.metrics.ChainPosition;
+import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.stream.SimulatedStreams;
 
 /// Tests a node whose RPC node cannot supply the validator set.
@@ -41,7 +42,18 @@ final class UnverifiedFinalityTest {
         }
         connection.close();
         assertTrue(node.context().finality().figures().last().isPresent(), "claims must arrive");
-        assertEquals(Optional.empty(), new ChainPosition(node.context()).finalizedSlot());
+        var position = new ChainPosition(node.context());
+        assertEquals(Optional.empty(), position.finalizedSlot());
+        var metrics = new NodeMetrics(node.context()::engineStatus, node.context().receiver());
+        metrics.add(node.context().finality().figures());
+        metrics.add(position);
+        assertEquals(
+            List.of(),
+            metrics
+                .get()
+                .lines()
+                .filter(line -> line.matches("vexor_(final_slot|finality_lag_slots) .*"))
+                .toList());
       }
     }
     int completion = events.indexOf("{\"slot\":%d,\"status\":\"complete\"}".formatted(deadFork));
