@@ -11,7 +11,6 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Accumulates the counts, digests and bank of a block under construction. Not thread-safe.
 final class BlockContent {
-
   private final MessageDigest signatures = sha256();
   private final MessageDigest wire = sha256();
   private Optional<Bank> bank;

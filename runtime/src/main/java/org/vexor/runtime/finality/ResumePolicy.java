@@ -84,21 +84,20 @@ final class ResumePolicy {
   }
 
   private boolean reportIfOtherCluster(BlockRef block) {
-    Optional<String> proof = evidence.get().log().flatMap(log -> findProof(log, block));
-    proof.ifPresent(evidence.get().onOtherCluster());
-    return proof.isPresent();
-  }
-
-  private static Optional<String> findProof(FinalityLog log, BlockRef block) {
+    Evidence known = evidence.get();
     long slot = block.slot();
     try {
-      if (log.contradicts(new ChainEntry.Block(block, slot - 1))) {
-        return Optional.of("diverges from the cluster's finalized chain at slot " + slot);
+      if (known.log().isPresent()
+          && known.log().get().contradicts(new ChainEntry.Block(block, slot - 1))) {
+        known
+            .onOtherCluster()
+            .accept("diverges from the cluster's finalized chain at slot " + slot);
+        return true;
       }
     } catch (IOException _) {
       // An unreadable record proves nothing. The ledger's status reports the failure.
     }
-    return Optional.empty();
+    return false;
   }
 
   private boolean isFarBehind(long slot) {

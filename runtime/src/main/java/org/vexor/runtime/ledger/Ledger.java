@@ -45,11 +45,10 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final ShredStore store;
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
-  private final long resumeUnverifiedAfter;
+  private final long storedSlotAtStart;
   private final long highestSlotAtStart;
   private volatile Optional<LedgerRepair> repair = Optional.empty();
-  private final Supervisor standalone =
-      new Supervisor(System::nanoTime, System.getLogger(Ledger.class.getName())::log);
+  private final Supervisor standalone = new Supervisor(System::nanoTime, LOG::log);
 
   private long reportedDrops;
   private long reportedPurges;
@@ -110,7 +109,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     }
     try {
       highestSlotAtStart = content().highestSlot().orElse(-1);
-      resumeUnverifiedAfter = lastStoredSlot();
+      storedSlotAtStart = lastStoredSlot();
     } catch (IOException e) {
       store.close();
       throw e;
@@ -218,22 +217,22 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// The slot after which a restarted node continues; negative for an empty ledger.
   public long resumeAfter() {
-    return content()
-        .finality()
-        .last()
-        .map(ChainEntry::lastSlot)
-        .orElseGet(this::resumeUnverifiedAfter);
+    long finalized = lastFinalizedSlot();
+    return finalized >= 0 ? finalized : storedSlotAtStart;
   }
 
   /// The slot after which a restarted node continues while it has no validator set.
   public long resumeUnverifiedAfter() {
-    return Math.max(
-        resumeUnverifiedAfter, content().finality().last().map(ChainEntry::lastSlot).orElse(-1L));
+    return Math.max(storedSlotAtStart, lastFinalizedSlot());
+  }
+
+  private long lastFinalizedSlot() {
+    return content().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
   }
 
   /// The slot up to which earlier runs have stored the chain, verified or not; negative if none.
   private long lastStoredSlot() throws IOException {
-    long finalized = content().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
+    long finalized = lastFinalizedSlot();
     if (highestSlotAtStart < 0) {
       return finalized;
     }

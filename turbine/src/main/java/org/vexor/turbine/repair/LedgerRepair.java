@@ -190,8 +190,8 @@ public final class LedgerRepair implements Agent {
   }
 
   private void check(long slot, long nowNs) throws IOException {
-    if (content.finality().read(slot).orElse(null) instanceof ChainEntry.Block entry
-        && entry.lastSlot() == slot
+    ChainEntry.Block entry = content.finality().blockAt(slot).orElse(null);
+    if (entry != null
         && !committedByNs.containsKey(slot)
         && !fetchDeadlinesNs.containsKey(entry.block())
         && !content.isIntact(entry.block())) {

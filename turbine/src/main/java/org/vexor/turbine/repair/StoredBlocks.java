@@ -30,7 +30,7 @@ final class StoredBlocks {
 
   /// @param finalized the slot's finalized block when it was read, which selected its shreds
   private record Cached(
-      StoredBlock block, int shredCount, Optional<ChainEntry> finalized, long checkedNs) {}
+      StoredBlock block, int shredCount, Optional<ChainEntry.Block> finalized, long checkedNs) {}
 
   private final StoreContent content;
   private final LongSupplier clockNs;
@@ -84,11 +84,7 @@ final class StoredBlocks {
       return Optional.ofNullable(cached).map(Cached::block);
     }
     int shredCount = content.shredCount(slot);
-    Optional<ChainEntry> finalized =
-        content
-            .finality()
-            .read(slot)
-            .filter(entry -> entry instanceof ChainEntry.Block && entry.lastSlot() == slot);
+    Optional<ChainEntry.Block> finalized = content.finality().blockAt(slot);
     if (cached != null && !cached.finalized().equals(finalized)) {
       cache.remove(slot);
       cachedBytes -= cached.block().bytes();
@@ -102,7 +98,7 @@ final class StoredBlocks {
     return shredCount == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
   }
 
-  private Cached read(long slot, int shredCount, Optional<ChainEntry> finalized, long now)
+  private Cached read(long slot, int shredCount, Optional<ChainEntry.Block> finalized, long now)
       throws IOException {
     StoredBlock block = new StoredBlock(slot);
     content.standing(slot).forEach(block::add);

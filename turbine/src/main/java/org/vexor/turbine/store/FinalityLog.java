@@ -195,6 +195,14 @@ public final class FinalityLog {
     }
   }
 
+  /// Returns the finalized block of exactly this slot; empty if the slot is skipped, in a gap or
+  /// outside the log.
+  public Optional<ChainEntry.Block> blockAt(long slot) throws IOException {
+    return read(slot).orElse(null) instanceof ChainEntry.Block block && block.lastSlot() == slot
+        ? Optional.of(block)
+        : Optional.empty();
+  }
+
   /// Like [#read], but returns a gap for an unreadable record.
   ///
   /// @deprecated use [#read], which tells unreadable from absent
@@ -271,6 +279,11 @@ public final class FinalityLog {
       entries.add(entry.get());
     }
     return entries;
+  }
+
+  /// Returns the entry that precedes `entry`, or empty at the start of the log.
+  Optional<ChainEntry> before(ChainEntry entry) throws IOException {
+    return read(entry.firstSlot() - 1).filter(each -> each.lastSlot() < entry.firstSlot());
   }
 
   /// Returns the entry that follows `entry`, or empty at the end of the log.

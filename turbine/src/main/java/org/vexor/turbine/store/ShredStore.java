@@ -148,7 +148,8 @@ public final class ShredStore implements Closeable {
   }
 
   /// Like [#open(Path, StoreOptions, OptionalInt)], and treats another genesis hash like another
-  /// shred version. The first commit of shreds records the hash or, if it is empty, deletes the recorded one.
+  /// shred version. The first commit of shreds records the hash or, if it is empty, deletes the
+  /// recorded one.
   public static ShredStore open(
       Path directory, StoreOptions options, OptionalInt shredVersion, Optional<Hash> genesisHash)
       throws IOException {
@@ -316,8 +317,7 @@ public final class ShredStore implements Closeable {
     FinalityLog log = content.finality();
     try {
       for (SlotRange range : table.index(oldest).all().reversed()) {
-        if (log.read(range.slot()).orElse(null) instanceof ChainEntry.Block block
-            && block.lastSlot() == range.slot()) {
+        if (log.blockAt(range.slot()).isPresent()) {
           log.purge(range.slot());
           break;
         }

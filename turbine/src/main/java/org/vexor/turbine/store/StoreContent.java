@@ -109,8 +109,7 @@ public final class StoreContent {
       if (entry instanceof ChainEntry.Block block) {
         readBlock(block.block()).ifPresent(shreds::addAll);
       }
-      long firstSlot = entry.firstSlot();
-      entry = finality.read(firstSlot - 1).filter(each -> each.lastSlot() < firstSlot).orElse(null);
+      entry = finality.before(entry).orElse(null);
     }
     if (shreds.isEmpty()) {
       shreds.addAll(readAll(lowestSlotFrom(Long.MIN_VALUE).orElse(0)));
@@ -327,12 +326,10 @@ public final class StoreContent {
   /// is recorded and complete, and otherwise the shred of each index that was stored last.
   public List<byte[]> standing(long slot) throws IOException {
     List<byte[]> shreds = readAll(slot);
-    if (finality.read(slot).orElse(null) instanceof ChainEntry.Block entry
-        && entry.lastSlot() == slot) {
-      Optional<IdentifiedBlock> finalized = IdentifiedBlock.find(entry.block(), shreds);
-      if (finalized.isPresent()) {
-        return finalized.get().shreds();
-      }
+    Optional<IdentifiedBlock> finalized =
+        finality.blockAt(slot).flatMap(entry -> IdentifiedBlock.find(entry.block(), shreds));
+    if (finalized.isPresent()) {
+      return finalized.get().shreds();
     }
     var latest = new LatestShreds();
     shreds.forEach(latest::add);

@@ -298,7 +298,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   private static String describe(IOException failure) {
     return switch (failure) {
       case NoSuchFileException missing -> "No such file or directory: " + missing.getFile();
-      case AccessDeniedException unwritten -> "Permission denied: " + unwritten.getFile();
+      case AccessDeniedException denied -> "Permission denied: " + denied.getFile();
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -113,10 +113,7 @@ final class StoreVerifier {
     OptionalLong next = content.lowestSlotFrom(firstSlot);
     while (next.isPresent() && next.getAsLong() <= lastSlot) {
       long slot = next.getAsLong();
-      boolean isFinalized =
-          finality.read(slot).orElse(null) instanceof ChainEntry.Block block
-              && block.lastSlot() == slot;
-      if (!isFinalized && !SignedRoots.areConsistent(content.standing(slot))) {
+      if (finality.blockAt(slot).isEmpty() && !SignedRoots.areConsistent(content.standing(slot))) {
         altered.add(slot);
       }
       next = slot == lastSlot ? OptionalLong.empty() : content.lowestSlotFrom(slot + 1);
