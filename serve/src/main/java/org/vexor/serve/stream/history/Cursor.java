@@ -205,7 +205,7 @@ final class Cursor<S> {
   private Step nextUnfinalized(long chainStartSlot) {
     boolean isPastRecordedChain = chainStartSlot == Long.MAX_VALUE;
     for (long slot = Math.max(nextSlot, searchSlot); slot < chainStartSlot; slot++) {
-      if (isDeliveredOrSkipped(slot) || live.open().containsKey(slot)) {
+      if (delivered.containsKey(slot) || live.isSkipped(slot) || live.open().containsKey(slot)) {
         continue;
       }
       StreamBlock block = live.complete().get(slot);
@@ -244,13 +244,9 @@ final class Cursor<S> {
     return canSwitchToLive() ? new Step.Live() : WAIT;
   }
 
-  /// Whether the block can be delivered now, because its parent is not awaited.
+  /// Whether the block can be delivered now, because its parent is settled or was delivered.
   private boolean isDeliverable(StreamBlock block) {
-    return block.parent() < nextSlot || block.slot() == 0 || isDeliveredOrSkipped(block.parent());
-  }
-
-  private boolean isDeliveredOrSkipped(long slot) {
-    return delivered.containsKey(slot) || live.isSkipped(slot);
+    return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
   /// Returns the step that reports the missing block of `lastSlot`, whose ancestors are unknown.

@@ -135,7 +135,7 @@ final class ContinuityTest {
       rig.receive(6, 5);
       rig.receive(7, 5);
       rig.run(() -> rig.history.live().abandoned(6));
-      rig.receive(8, 6);
+      rig.receive(8, 7);
       assertEquals("C5 C7 C8", rig.start(5, false).trace());
       rig.receive(6, 5);
       assertEquals("C5 C6 C7 C8", rig.start(5, false).trace());
@@ -150,9 +150,26 @@ final class ContinuityTest {
       rig.store(TestBlock.of(7, 5).shreds());
       var consumer = rig.start(5, false);
       rig.run(() -> rig.history.live().abandoned(6));
-      rig.receive(8, 6);
+      rig.receive(8, 7);
       rig.tick(100);
       assertEquals("C5 C6 C7 D6 C8", consumer.trace());
+    }
+  }
+
+  @Test
+  void aReplayReportsSkippedBlocksOnWhichTheChainContinues() throws IOException {
+    try (var rig = open()) {
+      rig.verifiesFinality = false;
+      rig.receive(4, 3);
+      rig.receive(5, 4);
+      rig.receive(6, 5);
+      rig.receive(7, 4);
+      rig.run(() -> rig.history.live().abandoned(5));
+      rig.run(() -> rig.history.live().abandoned(6));
+      rig.receive(12, 6);
+      var consumer = rig.start(4, false);
+      rig.tick(100);
+      assertEquals("C4 C7 G5-6 C12", consumer.trace());
     }
   }
 
