@@ -51,7 +51,7 @@ final class NatsPublisher {
 
   private boolean hasConnected;
 
-  /// The slot of this process's first live event; negative before it.
+  /// The lowest slot of this process's live or replayed unfinalized blocks; negative before any.
   private long firstLiveSlot = -1;
 
   /// Where the live blocks in the stream end, until the finalized chain or the live events continue
@@ -197,7 +197,7 @@ final class NatsPublisher {
     }
   }
 
-  /// Sets [#resumeSlot] to the slot after the stream's last block.
+  /// Sets [#resumeSlot] to the slot after the stream's last block, or to an earlier lost one.
   private void findResumeSlot(boolean hasLostMessages, boolean restartsAtFirstSlot) {
     long lastSlot = follower.lastStatusSlot();
     if (lastSlot < 0) {
@@ -212,6 +212,13 @@ final class NatsPublisher {
         Math.min(
             lastSlot < 0 ? Long.MAX_VALUE : lastSlot + 1,
             stream.firstOpenSlotAfter(stream.position(Long.MAX_VALUE)));
+    if (hasLostMessages && firstLiveSlot > 0) {
+      // A block that was published out of order can be lost although higher slots remain.
+      long fromSlot = Math.max(firstLiveSlot, stream.firstReportedSlot().orElse(firstLiveSlot));
+      for (Range<Long> range : stream.unreported(fromSlot, lastSlot)) {
+        firstSlot = Math.min(firstSlot, range.lowerEndpoint());
+      }
+    }
     resumeSlot = firstSlot == Long.MAX_VALUE ? -1 : firstSlot;
     firstMissingSlot = -1;
     awaitsFirstBlock = false;
@@ -283,7 +290,7 @@ final class NatsPublisher {
 
   private void publishLive(StreamEvent event) throws IOException, InterruptedException {
     long slot = event.slot();
-    firstLiveSlot = firstLiveSlot < 0 ? slot : firstLiveSlot;
+    firstLiveSlot = firstLiveSlot < 0 ? slot : Math.min(firstLiveSlot, slot);
     if (event instanceof StreamEvent.Started started) {
       if (awaitsFirstBlock) {
         publishMissing(firstMissingSlot, started.parent());

@@ -100,6 +100,34 @@ final class NatsRecoveryTest {
     assertEquals("gap:16-17 final:18 final:16 final:17", rig.statuses("final", "gap", "replaced"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"LEDGER_WITHOUT_FINALITY, complete:11", "NO_LEDGER, gap:11-11"})
+  void aLostBlockIsRecoveredAlthoughAHigherSlotRemains(NatsRig.Mode mode, String expected)
+      throws Exception {
+    rig.start("b", NO_LEDGER).chain(9, 9).publish().stop();
+    var node = rig.start("a", mode);
+    node.streams.verifiesFinality = false;
+    node.receive(10, 10).publish().receive(12, 12).publish();
+    long keptSequence = rig.broker.lastSequence();
+    node.receive(11, 11).publish();
+    rig.broker.rollBack((int) (rig.broker.lastSequence() - keptSequence));
+    node.publish().receive(13, 13).publish();
+    assertEquals(
+        "complete:9 complete:10 complete:12 " + expected + " complete:13",
+        rig.statuses("complete", "gap"));
+  }
+
+  @Test
+  void aLostStreamGetsTheBlocksThatTheNodeReplayedAtItsStart() throws Exception {
+    var mode = NatsRig.Mode.LEDGER_WITHOUT_FINALITY;
+    rig.start("a", mode).receive(10, 11).publish().receive(12, 13).stop();
+    var node = rig.start("a", mode).receive(14, 14).publish();
+    rig.broker.delete();
+    node.receive(15, 15).publish();
+    assertEquals(
+        "complete:15 complete:12 complete:13 complete:14", rig.statuses("complete", "gap"));
+  }
+
   @Test
   void aDeletedMessageDoesNotMakeEarlierSlotsExpire() throws Exception {
     rig.start("a", LEDGER).chain(10, 10).publish().chain(11, 12).stop();
