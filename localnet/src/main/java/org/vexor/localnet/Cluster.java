@@ -47,9 +47,7 @@ public final class Cluster {
   public record Member(int number, Keypair identity, long lamports, Pubkey voteAccount) {}
 
   /// Generates the cluster for a seed.
-  ///
-  /// @param creationTimeMs affects only the genesis hash and the shred version, as in Agave
-  Cluster(int nodes, long seed, long creationTimeMs) {
+  Cluster(int nodes, long seed) {
     this.seed = seed;
     SplittableRandom random = new SplittableRandom(seed);
     SplittableRandom voteAccounts = new SplittableRandom(seed ^ VOTE_ACCOUNT_SEED_SALT);
@@ -68,10 +66,7 @@ public final class Cluster {
     byte[] name = "vexor localnet".getBytes(StandardCharsets.US_ASCII);
     genesis =
         GenesisHash.of(
-            ByteBuffer.allocate(name.length + Long.BYTES)
-                .put(name)
-                .putLong(seed ^ creationTimeMs)
-                .array());
+            ByteBuffer.allocate(name.length + Long.BYTES).put(name).putLong(seed).array());
     shredVersion = ShredVersion.of(genesis, List.of());
   }
 

@@ -92,9 +92,7 @@ public final class Localnet {
     this.listener = listener;
     supervisor = new Supervisor(clockNs, LOG::log);
     failure = supervisor.failure().toCompletableFuture();
-    // A run without QUIC is deterministic, including the blockhashes in its transactions.
-    long creationTimeMs = options.byQuic() ? clockMs.getAsLong() : 0;
-    cluster = new Cluster(options.nodes(), options.seed(), creationTimeMs);
+    cluster = new Cluster(options.nodes(), options.seed());
     var faults = new FaultSchedule(options.nodes(), options.rules().faults());
     network = new FaultyNetwork(engines, faults, options);
     tracker =

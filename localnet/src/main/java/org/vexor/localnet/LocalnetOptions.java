@@ -13,8 +13,7 @@ package org.vexor.localnet;
 /// @param hashesPerTick PoH hashes per tick; the public clusters' 62,500 would occupy a whole
 ///   machine
 /// @param byQuic whether transfers reach the leaders over QUIC, on ports that external clients can
-///   also use, and each run has its own genesis hash and shred version; otherwise transfers are
-///   inserted directly, which keeps a run deterministic
+///   also use; otherwise they are inserted directly, which keeps a run deterministic
 /// @param rules the protocol features and faults
 public record LocalnetOptions(
     int nodes,

@@ -96,41 +96,6 @@ final class LocalnetTest {
     assertEquals(summary.transactionsSent() - summary.votes(), client.landed());
   }
 
-  private static Cluster clusterStartedAt(LocalnetOptions options, long unixMs) {
-    var localnet =
-        new Localnet(
-            options,
-            EngineFactory.best(),
-            System::nanoTime,
-            () -> unixMs,
-            new Simulation.Reports());
-    localnet.stop();
-    LocalnetSummary _ = localnet.run();
-    return localnet.cluster();
-  }
-
-  @Test
-  void aLaterRunOverQuicIsAnotherClusterWithTheSameValidators() {
-    LocalnetOptions options = OPTIONS.withNodes(2).withQuic();
-    Cluster first = clusterStartedAt(options, 1_700_000_000_000L);
-    Cluster second = clusterStartedAt(options, 1_700_000_001_000L);
-    assertNotEquals(first.genesis(), second.genesis());
-    assertNotEquals(first.shredVersion(), second.shredVersion());
-    for (int node = 0; node < options.nodes(); node++) {
-      assertEquals(
-          first.members().get(node).identity().publicKey(),
-          second.members().get(node).identity().publicKey());
-    }
-  }
-
-  @Test
-  void withoutQuicTheGenesisHashDependsOnlyOnTheSeed() {
-    LocalnetOptions options = OPTIONS.withNodes(2);
-    assertEquals(
-        clusterStartedAt(options, 1_700_000_000_000L).genesis(),
-        clusterStartedAt(options, 1_700_000_001_000L).genesis());
-  }
-
   @Test
   void endsWhenItIsStopped() {
     var reports = new Simulation.Reports();
