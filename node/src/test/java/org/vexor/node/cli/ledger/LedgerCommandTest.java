@@ -34,6 +34,7 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
 
 final class LedgerCommandTest {
   @TempDir private Path directory;
@@ -176,6 +177,18 @@ final class LedgerCommandTest {
     assertTrue(content.isIntact(loser));
     String again = runSuccessfully("ledger", "import", ledger.toString(), capture).out();
     assertTrue(again.startsWith("0 shreds added"), again);
+  }
+
+  @Test
+  void aPartOfAnotherBlockDoesNotDisplaceACompleteOne() throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    BlockRef block = addBlock(0, shreds);
+    List<byte[]> other = new ArrayList<>();
+    BlockRef _ = addBlock(1, other);
+    shreds.addAll(other.subList(other.size() - 50, other.size() - 20));
+    Path ledger = directory.resolve("ledger");
+    runSuccessfully("ledger", "import", ledger.toString(), writeCapture("both.bin", shreds));
+    assertTrue(IdentifiedBlock.find(block, StoreContent.open(ledger).standing(100)).isPresent());
   }
 
   @Test

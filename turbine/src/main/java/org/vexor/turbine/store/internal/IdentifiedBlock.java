@@ -67,7 +67,21 @@ public record IdentifiedBlock(
     return Optional.ofNullable(sets.get(block.id()))
         .filter(last -> last.endsSlot)
         .flatMap(last -> chainEndingIn(last, sets))
-        .map(chain -> chain.stream().flatMap(set -> set.shreds.values().stream()).toList());
+        .map(IdentifiedBlock::dataShreds);
+  }
+
+  /// Returns the data shreds of the last complete block among `shreds`, under either consensus.
+  public static Optional<List<byte[]>> lastComplete(Collection<byte[]> shreds) {
+    Map<Hash, FecSet> sets = groupByRoot(shreds, false);
+    return sets.values().stream()
+        .filter(set -> set.endsSlot)
+        .flatMap(set -> chainEndingIn(set, sets).stream())
+        .reduce((_, later) -> later)
+        .map(IdentifiedBlock::dataShreds);
+  }
+
+  private static List<byte[]> dataShreds(Collection<FecSet> sets) {
+    return sets.stream().flatMap(set -> set.shreds.values().stream()).toList();
   }
 
   /// Returns the complete blocks among the verified shreds of a slot, which may include duplicates
@@ -133,7 +147,7 @@ public record IdentifiedBlock(
   }
 
   private static Optional<IdentifiedBlock> identify(long slot, Collection<FecSet> sets) {
-    List<byte[]> shreds = sets.stream().flatMap(set -> set.shreds.values().stream()).toList();
+    List<byte[]> shreds = dataShreds(sets);
     return parent(slot, shreds)
         .map(
             parent -> {
