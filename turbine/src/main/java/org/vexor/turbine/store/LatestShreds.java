@@ -1,11 +1,9 @@
 package org.vexor.turbine.store;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.vexor.solana.Signature;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
@@ -18,7 +16,6 @@ final class LatestShreds {
 
   private final ShredView view = new ShredView();
   private int lastIndex = Integer.MAX_VALUE;
-  private boolean hasEquivocation;
 
   void add(byte[] shred) {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
@@ -28,16 +25,8 @@ final class LatestShreds {
       lastIndex = view.index();
     }
     int key = view.isData() ? view.index() : ~view.index();
-    byte[] replaced = byIndex.remove(key); // so that put() moves the key to the end of the order
-    hasEquivocation |=
-        replaced != null
-            && !Arrays.equals(replaced, 0, Signature.LENGTH, shred, 0, Signature.LENGTH);
+    byIndex.remove(key); // so that put() moves the key to the end of the order
     byIndex.put(key, shred);
-  }
-
-  /// Whether a shred has replaced one with another signature.
-  boolean hasEquivocation() {
-    return hasEquivocation;
   }
 
   /// Returns the current shreds, in the order in which they were added.

@@ -323,25 +323,17 @@ public final class StoreContent {
   }
 
   /// Returns the current shreds of a slot, without duplicates: those of its finalized block if that
-  /// is recorded and complete, and otherwise the shred of each index that was stored last. Unless
-  /// the slot is finalized, a part of an equivocating leader's block does not displace a whole one.
+  /// is recorded and complete, and otherwise the shred of each index that was stored last.
   public List<byte[]> standing(long slot) throws IOException {
     List<byte[]> shreds = readAll(slot);
-    Optional<ChainEntry.Block> entry = finality.blockAt(slot);
     Optional<IdentifiedBlock> finalized =
-        entry.flatMap(recorded -> IdentifiedBlock.find(recorded.block(), shreds));
+        finality.blockAt(slot).flatMap(entry -> IdentifiedBlock.find(entry.block(), shreds));
     if (finalized.isPresent()) {
       return finalized.get().shreds();
     }
     var latest = new LatestShreds();
     shreds.forEach(latest::add);
-    List<byte[]> current = latest.all();
-    return entry.isEmpty() && latest.hasEquivocation()
-        ? IdentifiedBlock.lastComplete(current)
-            .map(_ -> current)
-            .or(() -> IdentifiedBlock.lastComplete(shreds))
-            .orElse(current)
-        : current;
+    return latest.all();
   }
 
   private List<byte[]> readAll(long slot) throws IOException {

@@ -23,6 +23,7 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
+import org.vexor.turbine.store.internal.IdentifiedBlock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -58,11 +59,11 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private final ShredView storedView = new ShredView();
 
-  /// Identifies a FEC set. An equivocating leader's blocks share indexes, but not signatures.
-  private record SetKey(long slot, Signature signature) {}
+  private record SetKey(long slot, int fecSetIndex) {}
 
-  /// The indexes of the stored shreds in `loadedSlots`; those of coding shreds are complemented.
-  private final Map<SetKey, Set<Integer>> storedIndexes = new HashMap<>();
+  /// The indexes of the stored shreds in `loadedSlots`; those of coding shreds are complemented. An
+  /// equivocating leader's blocks share indexes, but not signatures.
+  private final Map<SetKey, Map<Signature, Set<Integer>>> storedIndexes = new HashMap<>();
 
   private final Set<Long> loadedSlots = new HashSet<>();
 
@@ -82,6 +83,10 @@ final class LedgerImportCommand implements Callable<Integer> {
         for (Path file : spooled) {
           Files.deleteIfExists(file);
         }
+      }
+      store.commit();
+      for (long slot : equivocatedSlots()) {
+        restoreCompleteBlock(store, slot);
       }
       store.commit();
     } catch (IOException e) {
@@ -167,9 +172,33 @@ final class LedgerImportCommand implements Callable<Integer> {
       duplicateCount++;
       return;
     }
-    // The current time, in nanoseconds since the epoch, is stored as the shred's arrival time.
-    store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, shredView.length());
+    append(store, datagram, shredView.length());
     addedShredCount++;
+  }
+
+  /// Stores a shred, with the current time as its arrival time.
+  private static void append(ShredStore store, byte[] shred, int length) throws IOException {
+    store.append(System.currentTimeMillis() * 1_000_000, shred, 0, length);
+  }
+
+  private List<Long> equivocatedSlots() {
+    return storedIndexes.entrySet().stream()
+        .filter(set -> set.getValue().size() > 1)
+        .map(set -> set.getKey().slot())
+        .distinct()
+        .toList();
+  }
+
+  /// Stores a complete block again if a part of another has displaced some of its shreds. Without a
+  /// finality record, readers take the last shred of each index.
+  private static void restoreCompleteBlock(ShredStore store, long slot) throws IOException {
+    if (IdentifiedBlock.lastComplete(store.content().standing(slot)).isEmpty()) {
+      List<byte[]> stored = new ArrayList<>();
+      int _ = store.content().read(slot, (_, shred) -> stored.add(shred));
+      for (byte[] shred : IdentifiedBlock.lastComplete(stored).orElse(List.of())) {
+        append(store, shred, shred.length);
+      }
+    }
   }
 
   private void load(byte[] shred) {
@@ -180,9 +209,9 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   /// Records that a shred is stored. Returns false if it already was.
   private boolean markStored(ShredView shred) {
-    var set = new SetKey(shred.slot(), Signature.of(shred.bytes(), shred.base()));
     return storedIndexes
-        .computeIfAbsent(set, _ -> new HashSet<>())
+        .computeIfAbsent(new SetKey(shred.slot(), shred.fecSetIndex()), _ -> new HashMap<>())
+        .computeIfAbsent(Signature.of(shred.bytes(), shred.base()), _ -> new HashSet<>())
         .add(shred.isData() ? shred.index() : ~shred.index());
   }
 }
