@@ -192,7 +192,8 @@ final class LedgerImportCommand implements Callable<Integer> {
   /// Stores a complete block again if a part of another has displaced some of its shreds. Without a
   /// finality record, readers take the last shred of each index.
   private static void restoreCompleteBlock(ShredStore store, long slot) throws IOException {
-    if (IdentifiedBlock.lastComplete(store.content().standing(slot)).isEmpty()) {
+    if (store.content().finality().blockAt(slot).isEmpty()
+        && IdentifiedBlock.lastComplete(store.content().standing(slot)).isEmpty()) {
       List<byte[]> stored = new ArrayList<>();
       int _ = store.content().read(slot, (_, shred) -> stored.add(shred));
       for (byte[] shred : IdentifiedBlock.lastComplete(stored).orElse(List.of())) {

@@ -179,16 +179,43 @@ final class LedgerCommandTest {
     assertTrue(again.startsWith("0 shreds added"), again);
   }
 
-  @Test
-  void aPartOfAnotherBlockDoesNotDisplaceACompleteOne() throws IOException {
+  /// Returns some data shreds of the last FEC set of a variant.
+  private static List<byte[]> partOfBlock(int variant) {
     List<byte[]> shreds = new ArrayList<>();
-    BlockRef block = addBlock(0, shreds);
-    List<byte[]> other = new ArrayList<>();
-    BlockRef _ = addBlock(1, other);
-    shreds.addAll(other.subList(other.size() - 50, other.size() - 20));
+    BlockRef _ = addBlock(variant, shreds);
+    return shreds.subList(shreds.size() - 50, shreds.size() - 40);
+  }
+
+  @Test
+  void aPartOfAnotherBlockDoesNotDisplaceTheLastCompleteOne() throws IOException {
+    List<byte[]> shreds = new ArrayList<>(partOfBlock(1));
+    BlockRef _ = addBlock(0, shreds);
+    BlockRef block = addBlock(1, shreds);
+    shreds.addAll(partOfBlock(2));
     Path ledger = directory.resolve("ledger");
-    runSuccessfully("ledger", "import", ledger.toString(), writeCapture("both.bin", shreds));
+    runSuccessfully("ledger", "import", ledger.toString(), writeCapture("all.bin", shreds));
     assertTrue(IdentifiedBlock.find(block, StoreContent.open(ledger).standing(100)).isPresent());
+  }
+
+  @Test
+  void anImportDoesNotRestoreABlockThatLostToTheFinalizedOne() throws IOException {
+    List<byte[]> shreds = new ArrayList<>();
+    BlockRef loser = addBlock(0, shreds);
+    shreds.addAll(partOfBlock(1));
+    Path ledger = record(shreds, addBlock(1, new ArrayList<>()));
+    runSuccessfully("ledger", "import", ledger.toString(), writeCapture("all.bin", shreds));
+    assertTrue(IdentifiedBlock.find(loser, StoreContent.open(ledger).standing(100)).isEmpty());
+  }
+
+  /// Writes a ledger as a node does, and returns its directory.
+  private Path record(List<byte[]> shreds, BlockRef finalized) throws IOException {
+    Path ledger = directory.resolve("ledger");
+    var store = ShredStore.open(ledger, StoreOptions.ofBytes(1 << 30));
+    var recorder = new StoreRecorder(store, () -> 0, () -> 1L << 62);
+    shreds.forEach(shred -> recorder.accept(shred, 0, shred.length));
+    recorder.finalized(new ChainEntry.Block(finalized, 99));
+    recorder.onClose();
+    return ledger;
   }
 
   @Test
@@ -198,12 +225,7 @@ final class LedgerCommandTest {
     byte[] altered = shreds.getFirst().clone();
     altered[500] ^= 1;
     shreds.addFirst(altered);
-    Path ledger = directory.resolve("ledger");
-    var store = ShredStore.open(ledger, StoreOptions.ofBytes(1 << 30));
-    var recorder = new StoreRecorder(store, () -> 0, () -> 1L << 62);
-    shreds.forEach(shred -> recorder.accept(shred, 0, shred.length));
-    recorder.finalized(new ChainEntry.Block(block, 99));
-    recorder.onClose();
+    Path ledger = record(shreds, block);
 
     String file = directory.resolve("all.bin").toString();
     String out = runSuccessfully("ledger", "export", ledger.toString(), file).out();

@@ -70,13 +70,14 @@ public record IdentifiedBlock(
         .map(IdentifiedBlock::dataShreds);
   }
 
-  /// Returns the data shreds of the last complete block among `shreds`, under either consensus.
-  public static Optional<List<byte[]>> lastComplete(Collection<byte[]> shreds) {
-    Map<Hash, FecSet> sets = groupByRoot(shreds, false);
+  /// Returns the data shreds of the complete block whose last FEC set comes latest in `shreds`,
+  /// under either consensus.
+  public static Optional<List<byte[]>> lastComplete(List<byte[]> shreds) {
+    Map<Hash, FecSet> sets = groupByRoot(shreds.reversed(), false);
     return sets.values().stream()
         .filter(set -> set.endsSlot)
         .flatMap(set -> chainEndingIn(set, sets).stream())
-        .reduce((_, later) -> later)
+        .findFirst()
         .map(IdentifiedBlock::dataShreds);
   }
 
