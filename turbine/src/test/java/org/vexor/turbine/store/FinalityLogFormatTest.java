@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -61,6 +62,19 @@ final class FinalityLogFormatTest {
       log.append(List.of(entry));
     }
     assertArrayEquals(sample(), Files.readAllBytes(directory.resolve(FinalityLog.FILE)));
+  }
+
+  @Test
+  void findsTheBlockOfExactlyOneSlotAndTheEntryBeforeIt(@TempDir Path directory)
+      throws IOException {
+    Files.write(directory.resolve(FinalityLog.FILE), sample());
+    FinalityLog log = FinalityLog.open(directory, Assertions::fail);
+    assertEquals(Optional.of(CHAIN.getLast()), log.blockAt(25));
+    for (long slot : new long[] {9, 20, 24, 26}) {
+      assertEquals(Optional.empty(), log.blockAt(slot));
+    }
+    assertEquals(Optional.of(CHAIN.get(1)), log.before(CHAIN.getLast()));
+    assertEquals(Optional.empty(), log.before(CHAIN.getFirst()));
   }
 
   @Property(tries = 60)

@@ -94,19 +94,6 @@ final class FinalityLogTest {
   }
 
   @Test
-  void findsTheBlockOfExactlyOneSlotAndTheEntryBeforeIt() throws IOException {
-    var afterSkip = new ChainEntry.Block(ref(13), 10);
-    writeFiles(List.of(List.of(block(10), afterSkip, notStored(14, 15))));
-    FinalityLog log = open();
-    assertEquals(Optional.of(afterSkip), log.blockAt(13));
-    for (long slot : new long[] {9, 12, 15, 16}) {
-      assertEquals(Optional.empty(), log.blockAt(slot));
-    }
-    assertEquals(Optional.of(block(10)), log.before(afterSkip));
-    assertEquals(Optional.empty(), log.before(block(10)));
-  }
-
-  @Test
   void rebuildsATruncatedFile() throws IOException {
     writeFiles(List.of(chain(1, 15), chain(31, 40)));
     assertEquals(List.of(notStored(16, 30)), open().readGaps());
