@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,9 @@ final class FinalizedChain {
   /// Whether the chain has resumed, and has not emitted a block yet.
   private boolean isParentUnchecked;
 
+  /// The first certificate of a new chain, until an entry is emitted.
+  private Optional<Link> firstCertificate = Optional.empty();
+
   FinalizedChain(
       CompletedBlocks completed,
       ChainLimits limits,
@@ -77,7 +81,7 @@ final class FinalizedChain {
   /// Records a complete block.
   void complete(CompletedBlocks.Completed block, long nowNs) {
     long slot = block.block().slot();
-    if (slot < nextSlot) {
+    if (slot < nextSlot && !moveStartBackTo(slot, nowNs)) {
       return;
     }
     completed.add(block);
@@ -106,14 +110,15 @@ final class FinalizedChain {
     if (decision == Decision.IGNORE) {
       return;
     }
-    links.put(block.slot(), new Link(block, proof, nowNs));
+    var certificate = new Link(block, proof, nowNs);
+    links.put(block.slot(), certificate);
     linkAncestors(block, nowNs);
     if (block.slot() > finalizedSlot) {
       finalizedSlot = block.slot();
       finalizedNs = nowNs;
     }
     if (!hasStarted()) {
-      start(decision == Decision.RESUME);
+      start(certificate, decision == Decision.RESUME);
     }
   }
 
@@ -136,7 +141,7 @@ final class FinalizedChain {
     missing.putIfAbsent(block.slot(), onlineNs);
   }
 
-  private void start(boolean resumes) {
+  private void start(Link certificate, boolean resumes) {
     firstSlot =
         resumes
             ? resumption.resumeAfter() + 1
@@ -145,6 +150,23 @@ final class FinalizedChain {
                 completed.lowestFrom(links.firstKey() - MAX_START_LOOKBACK_SLOTS));
     isParentUnchecked = resumes;
     advanceTo(firstSlot);
+    firstCertificate = resumes ? Optional.empty() : Optional.of(certificate);
+  }
+
+  /// Lets a new chain that has emitted nothing begin at a block that completed late. Consumers have
+  /// received that block, and would otherwise never learn whether it is finalized.
+  ///
+  /// @return whether the chain now begins at `slot`
+  private boolean moveStartBackTo(long slot, long nowNs) {
+    Link certificate = firstCertificate.orElse(null);
+    if (certificate == null || slot < certificate.block().slot() - MAX_START_LOOKBACK_SLOTS) {
+      return false;
+    }
+    firstSlot = slot;
+    nextSlot = slot;
+    links.putIfAbsent(certificate.block().slot(), certificate);
+    List.copyOf(links.values()).forEach(link -> linkAncestors(link.block(), nowNs));
+    return true;
   }
 
   /// Emits what is due, at most `limit` entries, and returns how many.
@@ -205,6 +227,7 @@ final class FinalizedChain {
 
   private void advanceTo(long slot) {
     nextSlot = slot;
+    firstCertificate = Optional.empty();
     links.headMap(slot).clear();
     missing.headMap(slot).clear();
     completed.removeBefore(slot - RETAINED_SLOTS);

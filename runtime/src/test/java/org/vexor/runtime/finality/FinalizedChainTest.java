@@ -157,6 +157,36 @@ final class FinalizedChainTest {
   }
 
   @Test
+  void aNewChainIncludesTheBlocksThatCompleteBeforeItsFirstEntry() {
+    prove(SAME, 10);
+    complete(SAME, 11, 10);
+    complete(SAME, 8, 7);
+    assertEquals(List.of(new ChainProgress.Hole(8, ref(SAME, 10))), chain.progress().holes());
+    complete(SAME, 10, 8);
+    prove(SAME, 11);
+    complete(SAME, 7, 6);
+    receive(SAME, 12);
+    assertEquals(List.of("8", "10", "11", "12"), events);
+    assertEquals(8, chain.progress().firstSlot());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"487, 1001", "488, 488"})
+  void onlyARecentBlockMovesTheStartBack(long slot, long firstSlot) {
+    prove(SAME, 1_000);
+    complete(SAME, slot, slot - 1);
+    assertEquals(firstSlot, chain.progress().firstSlot());
+  }
+
+  @Test
+  void aLateBlockDoesNotMoveTheStartOfAResumedChain() {
+    resume(Optional.empty(), -1);
+    prove(SAME, 1_102);
+    complete(SAME, 1_100, 1_099);
+    assertEquals(1_101, chain.progress().nextSlot());
+  }
+
+  @Test
   void aNewChainWithoutBlocksBeginsAfterTheCertificate() {
     prove(SAME, 10);
     assertEquals(11, chain.progress().nextSlot());
