@@ -40,6 +40,7 @@ record ChildProcess(Process process, BufferedReader out) implements AutoCloseabl
         return line;
       }
       before.add(line);
+      IO.println(process.pid() + ": " + line); // explains a timeout in the test report
     }
     throw new AssertionError("no '" + part + "' in " + before);
   }

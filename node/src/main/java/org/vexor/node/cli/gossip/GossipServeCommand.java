@@ -12,6 +12,7 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
+import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.StopSignal;
@@ -93,17 +94,25 @@ final class GossipServeCommand implements Callable<Integer> {
             Map.of(SocketKey.GOSSIP, localAddress),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
             GossipNodeOptions.resolveEntrypoints(entrypoints));
-    try (GossipService service =
-            GossipService.start(
-                PacketEngines.local(EngineOptions.DEFAULT),
-                PortOptions.bind(localAddress),
-                nodeOptions.keypair(),
-                options,
-                GossipListener.NONE,
-                nodeOptions.contactFile());
-        IpEchoServer ipEcho =
-            IpEchoServer.start(service.node().port().localEndpoint(), shredVersion)) {
-      serve(service.node().port().localEndpoint(), ipEcho, service);
+    var ports =
+        new EntrypointPorts<>(
+            () ->
+                GossipService.start(
+                    PacketEngines.local(EngineOptions.DEFAULT),
+                    PortOptions.bind(localAddress),
+                    nodeOptions.keypair(),
+                    options,
+                    GossipListener.NONE,
+                    nodeOptions.contactFile()),
+            service -> service.node().port().localEndpoint(),
+            _ -> shredVersion,
+            GossipService::close);
+    try {
+      var opened = ports.open(localAddress.port() == 0 ? EntrypointPorts.EPHEMERAL_ATTEMPTS : 1);
+      try (GossipService service = opened.gossip();
+          IpEchoServer ipEcho = opened.ipEcho()) {
+        serve(service.node().port().localEndpoint(), ipEcho, service);
+      }
     } catch (PortException | IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

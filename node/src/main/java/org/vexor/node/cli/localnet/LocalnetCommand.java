@@ -6,11 +6,11 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
+import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
@@ -135,23 +135,13 @@ public final class LocalnetCommand implements Callable<Integer> {
     LocalnetOutput output = LocalnetOutput.of(out, json, isTerminal());
     output.prepare(options);
     var clusterStatus = new LocalnetStatus(output);
-    Localnet localnet;
-    try {
-      localnet =
-          new Localnet(
-              options,
-              EngineFactory.best(),
-              System::nanoTime,
-              System::currentTimeMillis,
-              clusterStatus);
-    } catch (PortException | IllegalStateException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
+    EntrypointPorts.Opened<Localnet> entrypoint = open(options, clusterStatus);
+    Localnet localnet = entrypoint.gossip();
     installSignalHandlers(localnet::stop);
 
     LocalnetSummary summary;
     MonitoringSources monitoring = LocalnetMonitoring.of(localnet, clusterStatus);
-    try (@Nullable IpEchoServer _ = startIpEcho(localnet);
+    try (var _ = entrypoint.ipEcho();
         OptionalRpcServer rpcServer =
             OptionalRpcServer.open(
                 rpcPort == null ? OptionalRpcServer.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
@@ -163,10 +153,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // Localnet.run() closes the nodes when it ends, and has not been called yet. Call it after
-      // stop(), so that it ends without producing blocks.
-      localnet.stop();
-      LocalnetSummary _ = localnet.run();
+      discard(localnet);
       throw e;
     }
     output.end(summary);
@@ -181,15 +168,35 @@ public final class LocalnetCommand implements Callable<Integer> {
     long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > MAX_WARM_UP_NS);
   }
 
-  /// Starts the IP echo server, a TCP service on the gossip entrypoint's address from which joining
-  /// nodes learn the shred version. If that fails, prints the error and returns null.
-  private @Nullable IpEchoServer startIpEcho(Localnet localnet) {
+  /// Starts the nodes, and the IP echo server from which joining nodes learn the shred version.
+  private static EntrypointPorts.Opened<Localnet> open(
+      LocalnetOptions options, LocalnetStatus status) throws UserException {
     try {
-      return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());
+      return new EntrypointPorts<>(
+              () ->
+                  new Localnet(
+                      options,
+                      EngineFactory.best(),
+                      System::nanoTime,
+                      System::currentTimeMillis,
+                      status),
+              Localnet::entrypoint,
+              localnet -> localnet.cluster().shredVersion(),
+              LocalnetCommand::discard)
+          .open(EntrypointPorts.EPHEMERAL_ATTEMPTS);
     } catch (IOException e) {
-      spec.commandLine().getErr().println("localnet: " + e.getMessage());
-      return null;
+      throw new UserException(
+          e.getMessage() + "; widen net.ipv4.ip_local_port_range, or close TCP connections", e);
+    } catch (PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /// Closes a localnet that has not run. After `stop`, `run` closes the nodes and produces no
+  /// block.
+  private static void discard(Localnet localnet) {
+    localnet.stop();
+    LocalnetSummary _ = localnet.run();
   }
 
   /// Makes Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print
