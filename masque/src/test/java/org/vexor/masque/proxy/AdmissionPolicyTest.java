@@ -159,6 +159,11 @@ final class AdmissionPolicyTest {
     TunnelKind kind = type.isStream() ? TunnelKind.TCP : TunnelKind.valueOf(type.name());
     AnyTunnel tunnel = openTunnel();
     assertEquals(1, proxy.counters().open(kind));
+    assertEquals(
+        List.of(List.of("alice", version, kind)),
+        proxy.counters().openTunnels().stream()
+            .map(open -> List.of(open.user(), open.version(), open.kind()))
+            .toList());
     credentials = List.of();
     reload();
     TunnelRecord record = nextAccessLogRecord();
@@ -172,6 +177,7 @@ final class AdmissionPolicyTest {
                 .toList(),
         record.assigned());
     assertEquals(0, proxy.counters().open(kind));
+    assertEquals(List.of(), proxy.counters().openTunnels());
     MasqueLab.await("the end of the tunnel", () -> tunnel.ended);
   }
 

@@ -1,7 +1,9 @@
 package org.vexor.masque.proxy.tunnel;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.request.RefusalReason;
@@ -17,6 +19,7 @@ public final class ProxyCounters {
   private final Map<TunnelKind, LongAdder> ended = adders(TunnelKind.class);
   private final Map<RefusalReason, LongAdder> refused = adders(RefusalReason.class);
   private final Map<TunnelDrop, LongAdder> drops = adders(TunnelDrop.class);
+  private final Map<Session, OpenTunnel> openTunnels = new ConcurrentHashMap<>();
   private final LongAdder abandoned = new LongAdder();
   private final LongAdder endedByTarget = new LongAdder();
   private final LongAdder endedIdle = new LongAdder();
@@ -40,11 +43,13 @@ public final class ProxyCounters {
     adder(requests, version).increment();
   }
 
-  void addGranted(TunnelKind kind) {
-    adder(granted, kind).increment();
+  void addGranted(Session session, OpenTunnel tunnel) {
+    adder(granted, tunnel.kind()).increment();
+    openTunnels.put(session, tunnel);
   }
 
-  void addEnded(TunnelKind kind) {
+  void addEnded(Session session, TunnelKind kind) {
+    openTunnels.remove(session);
     adder(ended, kind).increment();
   }
 
@@ -95,6 +100,11 @@ public final class ProxyCounters {
   /// Returns the number of tunnels of this kind that are currently open.
   public long open(TunnelKind kind) {
     return granted(kind) - adder(ended, kind).sum();
+  }
+
+  /// Returns the tunnels that are currently open, in no particular order. Takes no lock.
+  public List<OpenTunnel> openTunnels() {
+    return List.copyOf(openTunnels.values());
   }
 
   public long refused(RefusalReason reason) {

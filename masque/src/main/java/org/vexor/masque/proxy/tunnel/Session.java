@@ -139,7 +139,9 @@ public final class Session {
   /// Records that the request was granted, and counts the tunnel as open.
   public void granted() {
     status = STATUS_OK;
-    admission.counters().addGranted(kind);
+    admission
+        .counters()
+        .addGranted(this, new OpenTunnel(user, clientAddress, stream.version(), kind, startNs));
   }
 
   /// Sends the error response and ends the session.
@@ -160,7 +162,7 @@ public final class Session {
     isEnded = true;
     permit.close();
     if (status == STATUS_OK) {
-      admission.counters().addEnded(kind);
+      admission.counters().addEnded(this, kind);
     } else if (status == 0) {
       admission.counters().addAbandoned();
     }
