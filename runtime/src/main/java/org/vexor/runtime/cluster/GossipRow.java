@@ -43,9 +43,12 @@ public final class GossipRow implements ComponentSource {
     }
     why += membership.sharedAddress().map(shared -> "; " + shared.why()).orElse("");
     why += RejectedSources.clause(membership.node().counters()::topRejectedSources);
-    String performance =
-        "%d peers, %d staked, %d responding to pings"
-            .formatted(contacts.size(), staked, membership.node().peerCount());
+    // A pong stays valid for minutes, so the number of verified peers outlives the peers.
+    String activity =
+        membership.isSilent() && !contacts.isEmpty()
+            ? "all stale"
+            : membership.node().peerCount() + " verified by ping";
+    String performance = "%d peers, %d staked, %s".formatted(contacts.size(), staked, activity);
     return List.of(
         new ComponentStatus("Gossip", state, why, performance, action, metrics(contacts, staked)));
   }

@@ -22,8 +22,10 @@ public final class FinalityRow implements ComponentSource {
   private static final double NS_PER_MS = 1e6;
   private static final String VALIDATOR_SET_REMEDY =
       "use --rpc URL of a node that has getVatActiveSetRankMap (Agave 4.5 or later), or --rank-map FILE of this cluster and epoch";
-  private static final String MISSING_SHREDS_REMEDY =
-      "if it persists, check the TVU and repair rows";
+  private static final String MISSING_BLOCKS_REMEDY =
+      "slots that repair cannot fetch become a gap after --repair-timeout; if this recurs, check the network for UDP packet loss";
+  private static final String NO_CERTIFICATES_REMEDY =
+      "compare with 'solana slot --commitment finalized': if that advances, check that UDP reaches the TVU port; otherwise the cluster has stalled, and the node resumes with it";
 
   private record Problem(String why, String action) {}
 
@@ -90,7 +92,7 @@ public final class FinalityRow implements ComponentSource {
           new Problem(
               "%s: waiting for slots %d to %d"
                   .formatted(what, holes.getFirst().firstSlot(), holes.getFirst().last().slot()),
-              MISSING_SHREDS_REMEDY));
+              MISSING_BLOCKS_REMEDY));
     }
     if (ranks.apply(Math.max(0, head.getAsLong())).isEmpty()) {
       return Optional.of(
@@ -99,7 +101,7 @@ public final class FinalityRow implements ComponentSource {
     return Optional.of(
         figures.refusals() > 0
             ? new Problem(what + ", and certificates failed verification", VALIDATOR_SET_REMEDY)
-            : new Problem(what, MISSING_SHREDS_REMEDY));
+            : new Problem(what, NO_CERTIFICATES_REMEDY));
   }
 
   @Override

@@ -290,10 +290,18 @@ final class FinalityTrackerTest {
     receive(13, 50);
     assertEquals(List.of("10 FAST"), events);
     assertTrue(row().why().endsWith("waiting for slots 11 to 12"), row().why());
+    assertTrue(row().action().contains("--repair-timeout"), row().action());
     receive(51, 70);
     assertEquals(List.of("10 FAST", "11-12 UNAVAILABLE", "13 FAST"), events.subList(0, 3));
     assertEquals("69 FAST", events.getLast());
     assertEquals(State.DEGRADED, row().state());
+  }
+
+  @Test
+  void aStallWithoutMissingBlocksPointsToTheCluster() {
+    receive(10, 12);
+    advanceMs(7_000);
+    assertTrue(row().action().contains("the cluster has stalled"), row().action());
   }
 
   @Test
