@@ -205,6 +205,11 @@ public final class NodeContext {
     return part;
   }
 
+  /// The first of the node's services that is an instance of `type`, if any.
+  public <T extends Service> Optional<T> service(Class<T> type) {
+    return services.stream().filter(type::isInstance).map(type::cast).findFirst();
+  }
+
   /// The status rows of all components.
   public List<ComponentStatus> status() {
     return Stream.concat(

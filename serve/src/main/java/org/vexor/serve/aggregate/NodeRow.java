@@ -18,6 +18,12 @@ final class NodeRow {
   private String version = "";
   private String backend = "";
   private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
+  private String notReadyReason = "";
+  private long staleSeconds;
+
+  /// The number of slots in gaps of the finalized chain; negative if the node does not report it.
+  private long gapSlots = -1;
+
   private long newestSlot = -1;
   private long finalizedSlot = -1;
   private long droppedPackets;
@@ -33,7 +39,10 @@ final class NodeRow {
         version = truncate(topicValue.path("version").asText());
       }
       case "parts" -> alerts = alerts(topicValue);
+      case "ready" -> notReadyReason = truncate(topicValue.path("reason").asText());
+      case "gaps" -> gapSlots = topicValue.path("slots").asLong(-1);
       case "slots" -> {
+        staleSeconds = topicValue.path("staleSeconds").asLong();
         JsonNode slots = topicValue.path("slots");
         newestSlot = slots.path(slots.size() - 1).path(0).asLong(-1);
         finalizedSlot = topicValue.path("final").asLong(-1);
@@ -47,7 +56,7 @@ final class NodeRow {
 
   private void updateTraffic(JsonNode topicValue) {
     double seconds = (topicValue.path("atMs").asLong() - lastTrafficMs) / MS_PER_SECOND;
-    long totalReceived = topicValue.path("in").asLong();
+    long totalReceived = topicValue.path("allIn").asLong(topicValue.path("in").asLong());
     if (lastTrafficMs > 0 && seconds > 0) {
       receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
@@ -93,6 +102,9 @@ final class NodeRow {
         .put("backend", backend)
         .put("slot", newestSlot)
         .put("final", finalizedSlot)
+        .put("staleSeconds", staleSeconds)
+        .put("gapSlots", gapSlots)
+        .put("notReady", notReadyReason)
         .put("inPerSecond", Math.round(receivedPerSecond))
         .put("dropped", droppedPackets)
         .put("needs", truncate(alertSummary))

@@ -21,7 +21,6 @@ final class NodeView {
 
   private final String name;
   private final Broadcast broadcast = new Broadcast();
-  private final NodeRow row = new NodeRow();
   private final Map<String, Integer> lengthByTopic = new HashMap<>();
   private volatile String metrics = "";
   private volatile Optional<SocketClient> currentConnection = Optional.empty();
@@ -32,11 +31,16 @@ final class NodeView {
 
   private final LongSupplier clockNs;
   private long lastReportNs;
+  private NodeRow row = new NodeRow();
+
+  /// The latest value of the topic `about`, which identifies the feed that the other topics are
+  /// from.
+  private Optional<JsonNode> about = Optional.empty();
 
   NodeView(String name, LongSupplier clockNs) {
     this.name = name;
     this.clockNs = clockNs;
-    publishConnectionState();
+    onConnectionChange();
   }
 
   synchronized void disconnectIfIdle(long timeoutNs) {
@@ -57,7 +61,7 @@ final class NodeView {
     currentConnection.ifPresent(SocketClient::close);
     currentConnection = Optional.of(connection);
     currentRunId = runId;
-    publishConnectionState();
+    onConnectionChange();
     requestTopics();
   }
 
@@ -65,12 +69,16 @@ final class NodeView {
   synchronized void onDisconnect(SocketClient connection) {
     if (currentConnection.filter(connection::equals).isPresent()) {
       currentConnection = Optional.empty();
-      publishConnectionState();
+      onConnectionChange();
     }
   }
 
-  private void publishConnectionState() {
+  private void onConnectionChange() {
     stateChangedMs = System.currentTimeMillis();
+    publishConnectionState();
+  }
+
+  private void publishConnectionState() {
     broadcast.publish(
         "node",
         JsonNodeFactory.instance
@@ -93,6 +101,12 @@ final class NodeView {
   ///   [#MAX_CHARACTERS]; false if it was stored
   synchronized boolean update(String topic, JsonNode topicValue) {
     lastReportNs = clockNs.getAsLong();
+    if (topic.equals("about")) {
+      if (about.filter(previous -> !previous.equals(topicValue)).isPresent()) {
+        discardTopics();
+      }
+      about = Optional.of(topicValue);
+    }
     String text = topicValue.toString();
     lengthByTopic.put(topic, text.length());
     if (lengthByTopic.size() > MAX_TOPICS
@@ -106,6 +120,15 @@ final class NodeView {
       broadcast.publish(topic, text);
     }
     return false;
+  }
+
+  /// Discards the topics of a node that has restarted or finished its start-up, since it may never
+  /// send some of them again.
+  private void discardTopics() {
+    row = new NodeRow();
+    lengthByTopic.keySet().removeIf(topic -> !topic.equals(Uplink.METRICS_TOPIC));
+    broadcast.clear();
+    publishConnectionState();
   }
 
   /// Subscribes a dashboard client to this node's topics.

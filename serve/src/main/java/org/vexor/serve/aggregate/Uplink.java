@@ -50,7 +50,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   static final String REFUSED_PREFIX = "refused: ";
 
   /// The topics that the aggregator needs for its table of all nodes.
-  static final Set<String> SUMMARY_TOPICS = Set.of("about", "parts", "slots", "traffic");
+  static final Set<String> SUMMARY_TOPICS =
+      Set.of("about", "parts", "ready", "slots", "traffic", "gaps");
 
   private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
   private static final int TICK_MS = 500;
@@ -68,16 +69,18 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private final Destination destination;
   private final String server;
-  private final MonitoringSources sources;
   private final NodeLog log;
   private final ReconnectingWebSocket socket;
-  private final Outbox outbox = new Outbox();
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
-  /// The number of [#TICK_MS] ticks since the connection was accepted. Only the reporting thread
-  /// uses this field and `isSubscribed`.
+  /// What is reported. This field, `outbox`, `ticks` and `isSubscribed` are guarded by `this`.
+  private MonitoringSources sources;
+
+  private Outbox outbox = new Outbox();
+
+  /// The number of [#TICK_MS] ticks since the connection was accepted or the sources were set.
   private long ticks;
 
   private boolean isSubscribed;
@@ -130,13 +133,24 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// @param log receives a line whenever the connection is established, or fails for a new reason
   public static Uplink start(Destination destination, MonitoringSources sources, NodeLog log) {
     var uplink = new Uplink(destination, sources, log);
-    sources.feed().recordHistory();
-    sources.feed().addComponent(uplink);
+    uplink.setSources(sources);
     var _ = uplink.executor.scheduleWithFixedDelay(uplink::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
 
-  private void tick() {
+  /// Reports `next` from now on, over the same connection. The feed of the previous sources may be
+  /// closed once this returns.
+  public synchronized void setSources(MonitoringSources next) {
+    setSubscribed(false);
+    // The previous feed may still add events to the previous outbox.
+    outbox = new Outbox();
+    ticks = 0;
+    sources = next;
+    next.startSampling();
+    next.feed().addComponent(this);
+  }
+
+  private synchronized void tick() {
     try {
       int _ = socket.doWork(System.nanoTime());
       if (socket.status().failure().isEmpty()) {
@@ -202,7 +216,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   @Override
   public void close() {
     executor.shutdownNow();
-    sources.feed().onDisconnect(outbox);
+    synchronized (this) {
+      setSubscribed(false);
+    }
     socket.close();
   }
 

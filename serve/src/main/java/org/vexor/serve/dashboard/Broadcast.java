@@ -25,7 +25,7 @@ public final class Broadcast {
   }
 
   /// Discards the latest values, so that the next subscriber gets no stale ones.
-  synchronized void clear() {
+  public synchronized void clear() {
     latestByTopic.clear();
   }
 

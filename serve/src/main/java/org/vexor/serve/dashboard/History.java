@@ -18,9 +18,9 @@ final class History {
   private final Map<String, JsonNode> previousTotals = new HashMap<>();
   private long lastSampleMs;
 
-  /// Appends a point to each series, computed from the current values of the topics `traffic` and
-  /// `chain`. For a topic that is unavailable, pass Jackson's `MissingNode`.
-  void sample(long nowMs, JsonNode traffic, JsonNode chain) {
+  /// Appends a point to each series, computed from the current values of the topics `traffic`,
+  /// `chain` and `slots`. For a topic that is unavailable, pass Jackson's `MissingNode`.
+  void sample(long nowMs, JsonNode traffic, JsonNode chain, JsonNode slots) {
     long elapsedMs = nowMs - lastSampleMs;
     lastSampleMs = nowMs;
     if (elapsedMs <= 0) {
@@ -28,7 +28,7 @@ final class History {
       previousTotals.clear(); // The clock was set back.
     }
     seriesWithRoom("time").add(nowMs / 1_000);
-    for (String name : List.of("in", "inBytes", "out")) {
+    for (String name : List.of("in", "inBytes", "allIn", "allInBytes", "out")) {
       addRate(name, traffic.path(name), elapsedMs);
     }
     addRate(
@@ -39,7 +39,11 @@ final class History {
     for (String name : List.of("transactions", "repair")) {
       addRate(name, chain.path(name), elapsedMs);
     }
-    seriesWithRoom("lag").add(chain.get("lag"));
+    for (String name : List.of("clients", "tunnels")) {
+      seriesWithRoom(name).add(traffic.get(name));
+    }
+    // The lag is measured from the newest slot, so it is unknown while no new slot arrives.
+    seriesWithRoom("lag").add(slots.has("staleSeconds") ? null : chain.get("lag"));
   }
 
   private void addRate(String name, JsonNode total, long elapsedMs) {

@@ -2,7 +2,9 @@ package org.vexor.serve.dashboard;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.finality.FinalityFigures;
@@ -13,6 +15,10 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
+import org.vexor.serve.stream.StreamService;
+import org.vexor.serve.stream.history.GapLog;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.FinalityLog;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Collects a node's state for the dashboard, the metrics and the health checks, and hands it to a
@@ -24,6 +30,8 @@ public final class MonitoringService implements Service {
   private final Optional<Path> ledger;
   private final Optional<RpcProxyService> rpcProxy;
   private final Publisher publisher;
+  private final GapsJson gapsJson = new GapsJson(this::streamGaps, System::nanoTime);
+  private volatile Optional<StreamService> streams = Optional.empty();
   private long elapsedSeconds;
 
   /// Makes a node's state available, for example over HTTP. The status of the publisher's own
@@ -32,6 +40,9 @@ public final class MonitoringService implements Service {
     /// Creates the dashboard feed, which shows the status of `components`. The publisher is
     /// responsible for closing the feed.
     PageFeed createFeed(Components components) throws ConfigException;
+
+    /// The traffic counters of the node's packet engines by role, except the TVU's. Thread-safe.
+    Map<String, TrafficCounters> countersByRole();
 
     /// Starts serving `sources`.
     ///
@@ -61,7 +72,26 @@ public final class MonitoringService implements Service {
 
   @Override
   public void prepare(NodeContext node) {
+    streams = node.service(StreamService.class);
     node.subscribe().blocks(chainJson);
+    node.subscribe().chain(gapsJson::onChainEntry);
+    node.subscribe().unverifiedChain(gapsJson::onChainEntry);
+    node.ledger().ifPresent(opened -> loadStoredGaps(node, opened.content().finality()));
+  }
+
+  /// Reads the gaps of earlier runs in the background. The log may meanwhile get gaps of this run,
+  /// which are left out.
+  private void loadStoredGaps(NodeContext node, FinalityLog log) {
+    log.last()
+        .map(ChainEntry::lastSlot)
+        .<GapsJson.StoredGaps>map(
+            lastSlot ->
+                () -> log.readGaps().stream().filter(gap -> gap.lastSlot() <= lastSlot).toList())
+        .ifPresent(stored -> node.environment().background(() -> gapsJson.load(stored)));
+  }
+
+  private GapLog.Snapshot streamGaps() {
+    return streams.map(StreamService::gaps).orElse(GapLog.Snapshot.EMPTY);
   }
 
   @Override
@@ -94,10 +124,17 @@ public final class MonitoringService implements Service {
         new SlotsJson(
             receiver.progress(),
             () -> position.finalizedSlot().orElse(-1L),
-            node.leaders().orElse((_, _) -> false)));
+            node.leaders().orElse((_, _) -> false),
+            node.environment()::nanoTime));
     feed.add("chain", 4, () -> chainJson.of(node));
+    feed.add("gaps", 4, gapsJson);
+    streams.ifPresent(
+        service -> feed.add("subscribers", 4, () -> SubscribersJson.of(service.subscribers())));
     ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));
-    feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
+    feed.add(
+        "traffic",
+        2,
+        () -> TrafficJson.of(node.engineStatus(), receiver.counters(), publisher.countersByRole()));
     node.membership()
         .ifPresent(
             gossip -> {

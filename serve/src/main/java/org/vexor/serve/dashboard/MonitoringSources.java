@@ -19,12 +19,17 @@ public record MonitoringSources(
     return metrics.get() + feed.metrics(notReadyReason.get().isEmpty()) + ProcessMetrics.text();
   }
 
-  /// Creates the HTTP routes of the dashboard, metrics and health checks, and starts recording the
-  /// time series for the dashboard's charts.
+  /// Adds the topics `history` and `ready` to the feed. Further calls have no effect.
+  public void startSampling() {
+    feed.startSampling(notReadyReason);
+  }
+
+  /// Creates the HTTP routes of the dashboard, metrics and health checks, and calls
+  /// [#startSampling].
   ///
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
-    feed.recordHistory();
+    startSampling();
     return PageSite.addRoutes(
         MetricsSite.addRoutes(new HttpSite(), this::exposition, notReadyReason), feed);
   }

@@ -20,7 +20,7 @@ import org.vexor.serve.metrics.ComponentMetrics;
 
 /// The dashboard's event stream, which consists of topics. A topic is a named JSON value, such as
 /// `traffic`. While the feed has subscribers, it polls the topics on its own thread and sends those
-/// that have changed. After [#recordHistory], the time series of the topic `history` are sampled
+/// that have changed. After [#startSampling], the time series of the topic `history` are sampled
 /// even without subscribers.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
@@ -79,20 +79,32 @@ public final class PageFeed implements EventSource, AutoCloseable {
     return ComponentMetrics.text(program, version, isReady, components.status());
   }
 
-  /// Starts recording the topic `history`. Further calls have no effect.
-  public void recordHistory() {
+  /// Starts recording the topic `history`, and adds the topic `ready`, which mirrors `/readyz`.
+  /// Further calls have no effect.
+  void startSampling(Supplier<Optional<String>> notReadyReason) {
     if (!isRecording.getAndSet(true)) {
+      add("ready", 2, () -> readiness(notReadyReason.get()));
       var history = new History();
       add("history", 2 * History.PERIOD_SECONDS, history::json);
       var _ =
           executor.scheduleWithFixedDelay(
               () ->
                   history.sample(
-                      System.currentTimeMillis(), currentValue("traffic"), currentValue("chain")),
+                      System.currentTimeMillis(),
+                      currentValue("traffic"),
+                      currentValue("chain"),
+                      currentValue("slots")),
               History.PERIOD_SECONDS,
               History.PERIOD_SECONDS,
               TimeUnit.SECONDS);
     }
+  }
+
+  private static JsonNode readiness(Optional<String> notReadyReason) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("ready", notReadyReason.isEmpty())
+        .put("reason", notReadyReason.orElse(""));
   }
 
   private JsonNode currentValue(String name) {

@@ -14,9 +14,10 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// status` does. Each component is one object, whose field `now` is true if the dashboard should
 /// show it as an alert.
 public final class PartsJson {
-  /// The components whose metrics are included in the JSON, because the dashboard's Tunnels panel
-  /// shows them.
-  private static final Set<String> COMPONENTS_WITH_METRICS = Set.of("MASQUE", "routes");
+  /// The components whose metrics are included in the JSON, because the dashboard's Tunnels and
+  /// Gaps panels show them.
+  private static final Set<String> COMPONENTS_WITH_METRICS =
+      Set.of("MASQUE", "routes", "ledger", "nats");
 
   private PartsJson() {}
 

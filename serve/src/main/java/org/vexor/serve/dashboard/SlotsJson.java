@@ -1,14 +1,17 @@
 package org.vexor.serve.dashboard;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.block.SlotProgress;
@@ -19,11 +22,35 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// finalized slot, and the leaders of the recent and the next few leader windows. A leader window
 /// is the run of consecutive slots that the schedule assigns to one leader.
 ///
-/// @param finalizedSlot supplies the last finalized slot, or a negative number if it is unknown
-public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotLeaders leaders)
-    implements Supplier<com.fasterxml.jackson.databind.JsonNode> {
+/// While no new slot appears, the field `staleSeconds` gives the age of the values. It is measured
+/// between calls of [#get], which the feed makes every few seconds. Not thread-safe.
+public final class SlotsJson implements Supplier<JsonNode> {
   private static final int MAX_SLOTS = 64;
   private static final int WINDOWS_AHEAD = 6;
+
+  /// Longer than several skipped leader windows.
+  private static final int STALE_AFTER_SECONDS = 10;
+
+  private final SlotProgress progress;
+  private final LongSupplier finalizedSlot;
+  private final SlotLeaders leaders;
+  private final LongSupplier clockNs;
+  private Set<Long> knownSlots = Set.of();
+  private long lastNewSlotNs;
+
+  /// Creates the supplier.
+  ///
+  /// @param finalizedSlot supplies the last finalized slot, or a negative number if it is unknown
+  public SlotsJson(
+      SlotProgress progress,
+      LongSupplier finalizedSlot,
+      SlotLeaders leaders,
+      LongSupplier clockNs) {
+    this.progress = progress;
+    this.finalizedSlot = finalizedSlot;
+    this.leaders = leaders;
+    this.clockNs = clockNs;
+  }
 
   @Override
   public ObjectNode get() {
@@ -49,11 +76,31 @@ public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotL
           .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()))
           .add(outcome(slot.slot(), chain));
     }
+    Set<Long> previousSlots = knownSlots;
+    knownSlots = allSlots.stream().map(Slot::slot).collect(Collectors.toSet());
+    if (!knownSlots.equals(previousSlots)) {
+      lastNewSlotNs = clockNs.getAsLong();
+    }
     if (!recentSlots.isEmpty()) {
+      long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(clockNs.getAsLong() - lastNewSlotNs);
+      if (ageSeconds >= STALE_AFTER_SECONDS) {
+        json.put("staleSeconds", ageSeconds);
+      }
+      addSkippedWithoutShreds(json.putArray("skipped"), recentSlots.getLast().slot(), chain);
       addLeaders(
           json.putArray("leaders"), recentSlots.getFirst().slot(), recentSlots.getLast().slot());
     }
     return json;
+  }
+
+  /// Adds the recent skipped slots of which no shred has arrived, and which `slots` therefore
+  /// lacks.
+  private void addSkippedWithoutShreds(ArrayNode json, long newestSlot, NavigableSet<Long> chain) {
+    for (long slot = Math.max(0, newestSlot - MAX_SLOTS + 1); slot < newestSlot; slot++) {
+      if (!knownSlots.contains(slot) && outcome(slot, chain).equals("skipped")) {
+        json.add(slot);
+      }
+    }
   }
 
   /// Returns `finalized`, `aborted` or `skipped`, or an empty string if that is not known.

@@ -1,11 +1,14 @@
 package org.vexor.serve.dashboard;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.vexor.packet.BackendReport;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
 
@@ -17,15 +20,30 @@ public final class TrafficJson {
 
   private TrafficJson() {}
 
-  /// Builds the JSON for a node, from the counters of its TVU, which receives shreds.
-  public static ObjectNode of(EngineStatus engine, IntakeCounters tvuCounters) {
+  /// Builds the JSON for a node. The fields `in` and `inBytes` count only the packets of the TVU,
+  /// which receives shreds; `allIn`, `allInBytes`, `out` and `outBytes` count those of all ports.
+  ///
+  /// @param engine the TVU's engine
+  /// @param countersByRole the counters of the other engines, such as `repair`
+  public static ObjectNode of(
+      EngineStatus engine,
+      IntakeCounters tvuCounters,
+      Map<String, TrafficCounters> countersByRole) {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
     json.put("in", engine.totals().received());
     json.put("inBytes", engine.totals().receivedBytes());
-    json.put("out", engine.totals().sent());
-    json.put("outBytes", engine.totals().sentBytes());
+    TrafficCounters others = TrafficCounters.sumOf(List.copyOf(countersByRole.values()));
+    json.put("allIn", engine.totals().received() + others.received());
+    json.put("allInBytes", engine.totals().receivedBytes() + others.receivedBytes());
+    json.put("out", engine.totals().sent() + others.sent());
+    json.put("outBytes", engine.totals().sentBytes() + others.sentBytes());
+    ArrayNode ports = json.putArray("ports");
+    ports.addArray().add("TVU").add(engine.totals().received()).add(engine.totals().sent());
+    countersByRole.forEach(
+        (role, counters) ->
+            ports.addArray().add(role).add(counters.received()).add(counters.sent()));
     ObjectNode backend = json.putObject("by");
     backend.put("backend", report.backend().label());
     backend.put("mode", report.mode());
@@ -66,6 +84,11 @@ public final class TrafficJson {
             name -> name.endsWith("bytes_from_clients") || name.equals("tcp_bytes_to_targets")));
     json.put("out", sum(counters, "datagrams_to_clients"::equals));
     json.put("outBytes", sum(counters, name -> name.endsWith("bytes_to_clients")));
+    if (counters.containsKey("clients_now")) {
+      json.put("clients", sum(counters, "clients_now"::equals));
+      json.put(
+          "tunnels", sum(counters, name -> name.startsWith("tunnels_") && name.endsWith("_now")));
+    }
     ObjectNode outcomes = json.putObject("became");
     ObjectNode drops = json.putObject("drops");
     counters.forEach(

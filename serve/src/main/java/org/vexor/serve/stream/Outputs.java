@@ -21,6 +21,7 @@ import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.geyser.GeyserService;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.grpc.StreamingCalls;
+import org.vexor.serve.stream.history.GapLog;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StoredBlocks;
 import org.vexor.serve.stream.nats.Broker;
@@ -190,6 +191,11 @@ final class Outputs implements ComponentSource {
     entryStream.follow(entry);
   }
 
+  /// The gaps that arose in streaming.
+  GapLog.Snapshot gaps() {
+    return history.gaps().snapshot();
+  }
+
   /// Whether the stream thread is falling behind.
   boolean isCongested() {
     return entryStream.isCongested();
@@ -293,7 +299,7 @@ final class Outputs implements ComponentSource {
                       case UNREADABLE -> "upgrade Vexor if other slots follow";
                       case NOT_STORED -> "check the ledger row and --ledger-size";
                       case UNAVAILABLE, BACKFILL_LIMIT, REPAIR_DISABLED ->
-                          "check the TVU and repair rows";
+                          "fetch those blocks from an RPC node if you need them";
                       default -> "use --ledger, " + overloadAdvice;
                     }))
         .or(

@@ -14,8 +14,10 @@ import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.history.GapLog;
 import org.vexor.serve.stream.table.LookupTableResolver;
 import org.vexor.solana.rpc.ClusterRpc;
 
@@ -104,6 +106,16 @@ public final class StreamService implements Service {
   /// The bound gRPC address; empty before [#prepare] or if gRPC is disabled.
   public Optional<InetSocketAddress> grpcAddress() {
     return streams.flatMap(Streams::grpcAddress);
+  }
+
+  /// The current subscriptions over gRPC and server-sent events. Thread-safe.
+  public List<AccessControl.Subscriber> subscribers() {
+    return streams.map(open -> open.outputs.access.subscribers()).orElse(List.of());
+  }
+
+  /// The gaps that arose in streaming, with times of `System.nanoTime`. Thread-safe.
+  public GapLog.Snapshot gaps() {
+    return streams.map(open -> open.outputs.gaps()).orElse(GapLog.Snapshot.EMPTY);
   }
 
   @Override

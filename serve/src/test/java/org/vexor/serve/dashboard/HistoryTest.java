@@ -14,6 +14,7 @@ final class HistoryTest {
       history.sample(
           second * 1_000,
           JsonNodeFactory.instance.objectNode().put("in", 7 * second),
+          JsonNodeFactory.instance.missingNode(),
           JsonNodeFactory.instance.missingNode());
     }
     // Ten minutes are 300 samples, 2 s apart: those taken from second 402 to second 1,000. The
@@ -21,5 +22,16 @@ final class HistoryTest {
     assertEquals(402, history.json().at("/time/0").asLong());
     assertEquals(7, history.json().at("/in/299").asLong());
     assertTrue(history.json().at("/repair/299").isNull());
+  }
+
+  @Test
+  void theLagIsUnknownWhileTheSlotsAreStale() {
+    var history = new History();
+    var none = JsonNodeFactory.instance.objectNode();
+    var chain = JsonNodeFactory.instance.objectNode().put("lag", 1);
+    history.sample(2_000, none, chain, none);
+    history.sample(
+        4_000, none, chain, JsonNodeFactory.instance.objectNode().put("staleSeconds", 10));
+    assertEquals("[1,null]", history.json().get("lag").toString());
   }
 }

@@ -108,6 +108,19 @@ final class TransportTest {
           rig.events("", "Authorization", "Bearer " + TOKEN, "Origin", "https://other.example");
       assertEquals(429, refused.statusCode());
       assertEquals(List.of(), refused.headers().allValues("Access-Control-Allow-Origin"));
+      assertEquals(
+          List.of("bot SSE 127.0.0.1", "bot gRPC Subscribe 127.0.0.1"),
+          rig.streams.outputs.access.subscribers().stream()
+              .map(
+                  each ->
+                      String.join(
+                          " ",
+                          each.tokenName(),
+                          each.protocol(),
+                          each.address().replaceFirst(":\\d+", "")))
+              .sorted()
+              .toList());
+
       Files.writeString(tokenFile, "");
       call.assertEnds(Status.Code.UNAUTHENTICATED, "revoked");
       await(() -> rig.metric("subscribers") == 0);

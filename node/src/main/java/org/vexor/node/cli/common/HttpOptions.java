@@ -3,9 +3,11 @@ package org.vexor.node.cli.common;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,12 +30,24 @@ public final class HttpOptions extends MetricsOption {
   @Override
   public StatusOptions.ServiceHandle serve(
       MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
-    StatusOptions.ServiceHandle server = super.serve(sources, messages, supervisor);
-    StatusOptions.ServiceHandle reporter = reportOptions.start(sources, messages);
+    StatusOptions.ServiceHandle server = serveLocally(sources, messages, supervisor);
+    Optional<Uplink> uplink = startReporting(sources, messages);
     return () -> {
-      reporter.close();
+      uplink.ifPresent(Uplink::close);
       server.close();
     };
+  }
+
+  /// Opens the configured HTTP ports, without reporting to the aggregator.
+  public StatusOptions.ServiceHandle serveLocally(
+      MonitoringSources sources, PrintWriter messages, Supervisor supervisor) throws UserException {
+    return super.serve(sources, messages, supervisor);
+  }
+
+  /// Starts reporting to the aggregator if `--report-to` is set. The caller closes the result.
+  public Optional<Uplink> startReporting(MonitoringSources sources, PrintWriter messages)
+      throws UserException {
+    return reportOptions.start(sources, messages);
   }
 
   @Override

@@ -47,16 +47,13 @@ public final class ReportOptions {
           "HTTP proxy (CONNECT) for the connection to the aggregator; overrides the HTTPS_PROXY environment variable")
   private @Nullable String httpProxyAddress;
 
-  /// Starts reporting if `--report-to` is set. The [Uplink] is the WebSocket client that sends the
-  /// reports. Closing the returned handle stops reporting.
-  StatusOptions.ServiceHandle start(MonitoringSources sources, PrintWriter messages)
-      throws UserException {
-    Optional<Uplink> uplink =
-        aggregator()
-            .map(
-                destination ->
-                    Uplink.start(destination, sources, ProcessLog.of(messages).named("report")));
-    return () -> uplink.ifPresent(Uplink::close);
+  /// Starts reporting if `--report-to` is set. The caller closes the returned [Uplink], the
+  /// WebSocket client that sends the reports.
+  Optional<Uplink> start(MonitoringSources sources, PrintWriter messages) throws UserException {
+    return aggregator()
+        .map(
+            destination ->
+                Uplink.start(destination, sources, ProcessLog.of(messages).named("report")));
   }
 
   /// Returns the aggregator to report to, or empty if `--report-to` is not set.

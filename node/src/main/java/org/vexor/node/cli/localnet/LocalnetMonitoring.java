@@ -1,5 +1,6 @@
 package org.vexor.node.cli.localnet;
 
+import java.util.Map;
 import java.util.Optional;
 import org.vexor.localnet.Localnet;
 import org.vexor.node.cli.common.HttpOptions;
@@ -35,11 +36,14 @@ final class LocalnetMonitoring {
         new SlotsJson(
             receiver.progress(),
             localnet.view()::rootedSlot,
-            SlotLeaders.of(localnet.cluster().schedule())));
+            SlotLeaders.of(localnet.cluster().schedule()),
+            System::nanoTime));
     feed.add(
         "traffic",
         2,
-        () -> TrafficJson.of(EngineStatus.of(receiver.engine(), rates), receiver.counters()));
+        () ->
+            TrafficJson.of(
+                EngineStatus.of(receiver.engine(), rates), receiver.counters(), Map.of()));
     feed.add("gossip", 4, () -> GossipJson.of(localnet.contacts()));
     localnet
         .transactions()

@@ -207,7 +207,11 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     // The dashboard polls the traffic data every second (2 ticks of 500 ms).
     return new MonitoringSources(
         HttpOptions.createFeed("proxy", components)
-            .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
+            .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy)))
+            .add(
+                "clients",
+                4,
+                () -> ClientsJson.of(proxy.counters().openTunnels(), System.nanoTime())),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
         () -> readinessComponents.worse(State.READY));
   }

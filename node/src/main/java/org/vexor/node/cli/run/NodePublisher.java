@@ -3,13 +3,17 @@ package org.vexor.node.cli.run;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringService;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
@@ -33,6 +37,9 @@ final class NodePublisher implements MonitoringService.Publisher {
 
   /// The handles that close the HTTP ports and the status socket, most recently opened first.
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+
+  /// The connection to the aggregator; empty without `--report-to`.
+  private Optional<Uplink> uplink = Optional.empty();
 
   NodePublisher(
       HttpOptions httpOptions,
@@ -66,13 +73,21 @@ final class NodePublisher implements MonitoringService.Publisher {
               sources.feed().add("routes", 2, () -> RoutesJson.of(proxyUse.decisions()));
             });
     // Release the addresses that the start-up monitor has bound, so that they can be bound below.
-    environment.startup().close();
+    uplink = environment.startup().handOver(sources);
     try {
-      servers.push(httpOptions.serve(sources, messages, node.supervisor()));
+      servers.push(httpOptions.serveLocally(sources, messages, node.supervisor()));
+      if (uplink.isEmpty()) {
+        uplink = httpOptions.startReporting(sources, messages);
+      }
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     servers.push(statusOptions.serve(components, node::engineStatus, messages));
+  }
+
+  @Override
+  public Map<String, TrafficCounters> countersByRole() {
+    return environment.countersByRole();
   }
 
   @Override
@@ -82,6 +97,7 @@ final class NodePublisher implements MonitoringService.Publisher {
 
   @Override
   public void close() {
+    uplink.ifPresent(Uplink::close);
     servers.forEach(StatusOptions.ServiceHandle::close);
   }
 }

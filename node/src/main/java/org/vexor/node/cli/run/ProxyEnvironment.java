@@ -1,11 +1,14 @@
 package org.vexor.node.cli.run;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.cluster.ProxyUsage;
@@ -17,8 +20,14 @@ import org.vexor.runtime.status.ConfigException;
 /// start-up.
 ///
 /// @param proxy starts the client of the MASQUE proxy, if a proxy is enabled
-record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
+/// @param countersByRole the counters of the engines opened so far, except the TVU's
+record ProxyEnvironment(
+    MasqueClientStarter proxy, StartupMonitor startup, Map<String, TrafficCounters> countersByRole)
     implements NodeEnvironment {
+  ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup) {
+    this(proxy, startup, new ConcurrentSkipListMap<>());
+  }
+
   /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
   Optional<ProxyUse> awaitProxy() throws ConfigException {
     try {
@@ -46,11 +55,17 @@ record ProxyEnvironment(MasqueClientStarter proxy, StartupMonitor startup)
 
   @Override
   public PacketEngine tvuEngine(Selection selection) throws ConfigException {
-    return isDirect("tvu") ? SYSTEM.tvuEngine(selection) : engine("tvu", selection.engine());
+    return isDirect("tvu") ? SYSTEM.tvuEngine(selection) : open("tvu", selection.engine());
   }
 
   @Override
   public PacketEngine engine(String role, EngineOptions options) throws ConfigException {
+    PacketEngine engine = open(role, options);
+    countersByRole.put(role, engine.counters());
+    return engine;
+  }
+
+  private PacketEngine open(String role, EngineOptions options) throws ConfigException {
     if (isDirect(role)) {
       return SYSTEM.engine(role, options);
     }

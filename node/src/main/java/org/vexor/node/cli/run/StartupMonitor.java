@@ -12,15 +12,17 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.ServerResponse;
 
-/// Serves the HTTP ports, and the status socket that `vexor status` queries, while a node starts,
-/// and reports what the node is waiting for. After start-up, [NodePublisher] serves the same
-/// addresses. Only [#status] and [#setWaitReason] are thread-safe.
+/// Monitors a node while it starts: serves the HTTP ports and the status socket, and reports to the
+/// aggregator what the node is waiting for. After start-up, [NodePublisher] takes over the
+/// addresses and the connection to the aggregator. Only [#status] and [#setWaitReason] are
+/// thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   /// The text that is reported while no wait reason is set.
   private static final String STARTING = "starting";
@@ -31,22 +33,29 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
   /// What the node is waiting for; empty if it is not waiting.
   private volatile Optional<String> waitReason = Optional.empty();
 
-  /// Opens the status socket and the HTTP ports.
+  private final StartupSteps steps = new StartupSteps(System::nanoTime);
+
+  /// The connection to the aggregator, from [#open] until [#handOver].
+  private Optional<Uplink> uplink = Optional.empty();
+
+  /// Opens the status socket and the HTTP ports, and starts reporting to the aggregator.
   ///
   /// @throws UserException if an HTTP port cannot be bound
   void open(HttpOptions http, StatusOptions status, PrintWriter messages) throws UserException {
     var components = new Components();
     components.add(this);
+    PageFeed feed = HttpOptions.createFeed("run", components).add("startup", 2, steps);
+    servers.push(feed::close);
+    var sources =
+        new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)));
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
+    uplink = http.startReporting(sources, messages);
     // Each entry maps the name of an option, such as `--metrics`, to the address given with it.
     for (Map.Entry<String, String> listenOption : http.listenAddresses().entrySet()) {
-      PageFeed feed = HttpOptions.createFeed("run", new Components());
-      feed.addComponent(this);
-      servers.push(feed::close);
       try {
         servers.push(
-            HttpPort.start(site(feed), HttpOptions.address(listenOption.getValue()))::close);
+            HttpPort.start(site(sources), HttpOptions.address(listenOption.getValue()))::close);
       } catch (IOException e) {
         throw new UserException(
             listenOption.getKey() + " " + listenOption.getValue() + ": " + e.getMessage(), e);
@@ -54,19 +63,21 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Returns the HTTP handlers for start-up. The liveness check `/livez` is always served.
-  /// `/metrics` is served only while a wait reason is set, so that a long wait can be monitored.
-  /// Every other request gets status 503, with the wait reason or [#STARTING] as its body, so that
-  /// no client mistakes the node for a running one.
-  private HttpSite site(PageFeed feed) throws IOException {
-    return new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
+  /// Returns the HTTP handlers for start-up. So that no script mistakes the node for a running one,
+  /// two paths respond with status 503 and the wait reason: `/`, except to a browser, and
+  /// `/metrics`, except during a wait, which may be long enough to need monitoring.
+  private HttpSite site(MonitoringSources sources) throws IOException {
+    return sources
         .site()
         .guard(
             call -> {
               Optional<String> reason = waitReason;
               boolean isServed =
-                  call.path().equals("/livez")
-                      || (call.path().equals("/metrics") && reason.isPresent());
+                  switch (call.path()) {
+                    case "/" -> call.header("Accept").orElse("").contains("text/html");
+                    case "/metrics" -> reason.isPresent();
+                    default -> true;
+                  };
               return isServed
                   ? Optional.empty()
                   : Optional.of(
@@ -75,11 +86,24 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
             });
   }
 
+  /// Releases the addresses, and switches the connection to the aggregator to the running node's
+  /// sources. The connection stays open, so that the aggregator does not see the node go down.
+  ///
+  /// @return the connection, which the caller now owns; empty if none was opened
+  Optional<Uplink> handOver(MonitoringSources sources) {
+    Optional<Uplink> connection = uplink;
+    uplink = Optional.empty();
+    connection.ifPresent(open -> open.setSources(sources));
+    close();
+    return connection;
+  }
+
   /// Sets what the node is waiting for.
   ///
   /// @param reason empty when the wait has ended
   void setWaitReason(Optional<String> reason) {
     waitReason = reason;
+    steps.update(reason);
   }
 
   @Override
@@ -91,6 +115,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
 
   @Override
   public void close() {
+    uplink.ifPresent(Uplink::close);
     while (!servers.isEmpty()) {
       servers.pop().close();
     }

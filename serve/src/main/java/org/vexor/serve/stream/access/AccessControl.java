@@ -2,7 +2,10 @@ package org.vexor.serve.stream.access;
 
 import io.grpc.Status;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,7 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.vexor.base.text.UserFile;
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 
@@ -27,6 +32,19 @@ public final class AccessControl {
   /// @param name the token's name in the token file; empty without authentication
   /// @param tokenDigest the SHA-256 digest of the token, in hex; empty without authentication
   public record Client(String name, String tokenDigest, StreamLimits limits) {}
+
+  /// A snapshot of one subscription, for monitoring. It contains no secret.
+  ///
+  /// @param tokenName the token's name in the token file; empty without authentication
+  /// @param protocol `SSE`, or `gRPC` and the name of the method
+  /// @param address the client's address; empty if the transport has none
+  public record Subscriber(
+      String tokenName,
+      String protocol,
+      String address,
+      Duration age,
+      long lagSlots,
+      long queuedBytes) {}
 
   /// The resource usage and disconnect counts of the whole node, or of the tokens with one name.
   private static final class Usage {
@@ -104,9 +122,12 @@ public final class AccessControl {
 
   /// Counts a new subscription against the limits, and returns its permit.
   ///
+  /// @param protocol see [Subscriber#protocol]
+  /// @param address the client's address, if the transport has one
   /// @throws StatusRuntimeException with `RESOURCE_EXHAUSTED` if the subscriber limit of the node
   ///   or of the token is reached
-  public synchronized Permit admit(Client client) {
+  public synchronized Permit admit(
+      Client client, String protocol, @Nullable SocketAddress address) {
     Usage usage = usageByTokenName.computeIfAbsent(client.name(), _ -> new Usage());
     checkLimit(
         "subscribers",
@@ -115,7 +136,7 @@ public final class AccessControl {
         client,
         StreamLimits::subscribers,
         Status.RESOURCE_EXHAUSTED);
-    var permit = new Permit(client, usage);
+    var permit = new Permit(client, usage, protocol, address);
     totalUsage.permits.add(permit);
     usage.permits.add(permit);
     return permit;
@@ -156,6 +177,16 @@ public final class AccessControl {
     metrics.put("limit_refusals", limitRefusals.get());
   }
 
+  /// Returns the current subscriptions, in no particular order. The lock, which the stream thread
+  /// also takes, is held only to copy the set of permits.
+  public List<Subscriber> subscribers() {
+    List<Permit> permits;
+    synchronized (this) {
+      permits = List.copyOf(totalUsage.permits);
+    }
+    return permits.stream().map(Permit::snapshot).toList();
+  }
+
   /// Returns one status for each token name that has been used to subscribe; empty without
   /// authentication.
   public synchronized List<ComponentStatus> status() {
@@ -181,13 +212,28 @@ public final class AccessControl {
   public final class Permit {
     private final Client client;
     private final Usage usage;
+    private final String protocol;
+    private final @Nullable SocketAddress address;
+    private final long startNs = System.nanoTime();
     private int accountCount;
     private volatile long lagSlots;
     private volatile long queuedBytes;
 
-    private Permit(Client client, Usage usage) {
+    private Permit(Client client, Usage usage, String protocol, @Nullable SocketAddress address) {
       this.client = client;
       this.usage = usage;
+      this.protocol = protocol;
+      this.address = address;
+    }
+
+    private Subscriber snapshot() {
+      return new Subscriber(
+          client.name(),
+          protocol,
+          address instanceof InetSocketAddress inet ? Endpoint.of(inet).toString() : "",
+          Duration.ofNanos(System.nanoTime() - startNs),
+          lagSlots,
+          queuedBytes);
     }
 
     /// Replaces the filter and account counts of the subscription's previous request with those of

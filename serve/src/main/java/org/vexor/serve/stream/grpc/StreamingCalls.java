@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.grpc;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -108,7 +109,11 @@ public final class StreamingCalls implements AutoCloseable {
       BiFunction<Outbox, AccessControl.Permit, Subscription<R>> factory) {
     AccessControl.Permit permit;
     try {
-      permit = access.admit(CallSetup.CLIENT.get());
+      permit =
+          access.admit(
+              CallSetup.CLIENT.get(),
+              "gRPC " + call.getMethodDescriptor().getBareMethodName(),
+              call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     } catch (StatusRuntimeException e) {
       return CallSetup.refuse(call, e.getStatus());
     }

@@ -2,7 +2,6 @@ package org.vexor.serve.stream.history;
 
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Counts and logs the gaps in the streams: ranges of slots whose blocks could not be delivered.
@@ -14,7 +13,7 @@ public final class Gaps {
   /// logged.
   private static final int RECENT_TICKS = 60_000 / Feed.TICK_MS;
 
-  private final AtomicLong count = new AtomicLong();
+  private final GapLog log = new GapLog();
   private volatile Optional<ChainEntry.Gap> recent = Optional.empty();
   private int ticksSinceGap;
 
@@ -23,7 +22,7 @@ public final class Gaps {
   private int logSuppressionTicks;
 
   void add(ChainEntry.Gap gap) {
-    count.incrementAndGet();
+    log.add(gap, System.nanoTime());
     if (logSuppressionTicks == 0
         || !recent.map(ChainEntry.Gap::reason).equals(Optional.of(gap.reason()))) {
       LOG.log(Level.WARNING, "streams: " + gap.describe());
@@ -42,7 +41,12 @@ public final class Gaps {
   }
 
   public long count() {
-    return count.get();
+    return snapshot().gaps();
+  }
+
+  /// The totals and the most recent gaps, with times of `System.nanoTime`.
+  public GapLog.Snapshot snapshot() {
+    return log.snapshot();
   }
 
   /// The latest gap, if it occurred within the last minute.

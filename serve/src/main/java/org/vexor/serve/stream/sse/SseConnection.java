@@ -103,7 +103,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   private void accept(AccessControl.Client client, Optional<Long> fromSlot) {
     try {
-      permit = accessControl.admit(client);
+      permit = accessControl.admit(client, "SSE", channel.remoteAddress());
     } catch (StatusRuntimeException e) {
       refuse(HttpResponseStatus.TOO_MANY_REQUESTS, String.valueOf(e.getStatus().getDescription()));
       return;

@@ -7,18 +7,22 @@ const CHARTS = {
   'chart-transactions': [['transactions', 'in blocks', '--final']],
   'chart-shreds': [['repair', 'repair', '--recovered'], ['in', 'turbine', '--received']],
   'chart-lag': [['lag', 'behind the newest slot', '--recovered']],
-  'chart-packets': [['in', 'in', '--received'], ['out', 'out', '--final'], ['dropped', 'dropped', '--missing']],
+  'chart-packets': [['allIn', 'in', '--received'], ['out', 'out', '--final'], ['dropped', 'dropped', '--missing']],
+  'chart-tunnels': [['tunnels', 'tunnels', '--received'], ['clients', 'clients', '--final']],
 };
 const plots = new Map();
 
 export function update(history) {
   const known = name => (history[name] || []).filter(value => value !== null);
-  const mean = name => known(name).slice(-SMOOTHING).reduce((sum, value, _, all) => sum + value / all.length, 0);
+  // Proxies and nodes of earlier releases report one total only.
+  if (!known('allIn').length) Object.assign(history, { allIn: history.in, allInBytes: history.inBytes });
+  const latest = name => (history[name] || []).slice(-SMOOTHING).filter(value => value !== null);
+  const mean = name => latest(name).reduce((sum, value, _, all) => sum + value / all.length, 0);
   if (known('transactions').length) headline('Transactions/s', brief(mean('transactions')));
   // The same means as in the legends.
-  if (known('in').length) {
-    headline('Packets in/s', brief(mean('in')));
-    headline('Mbit/s in', (mean('inBytes') * 8 / 1e6).toFixed(1));
+  if (known('allIn').length) {
+    headline('Packets in/s', brief(mean('allIn')));
+    headline('Mbit/s in', (mean('allInBytes') * 8 / 1e6).toFixed(1));
     headline('Dropped/s', brief(mean('dropped')));
   }
   for (const [id, series] of Object.entries(CHARTS)) {
@@ -27,7 +31,7 @@ export function update(history) {
     items(show(id).querySelector('ul'), series.map(([name, label, ink]) => {
       const swatch = el('i');
       swatch.style.color = `var(${ink})`;
-      return [swatch, label + ' ', el('b', '', brief(mean(name)))];
+      return [swatch, label + ' ', el('b', '', latest(name).length ? brief(mean(name)) : 'unknown')];
     }));
     const data = [history.time, ...series.map(([name]) => history[name])];
     if (plots.has(id)) plots.get(id).setData(data);

@@ -4,7 +4,7 @@ export const $ = id => document.getElementById(id);
 export function el(tag, className, ...children) {
   const element = document.createElement(tag);
   if (className) element.className = className;
-  element.append(...children.filter(each => each !== undefined).map(each => each instanceof Node ? each : String(each)));
+  element.append(...children.filter(each => each !== undefined && each !== '').map(each => each instanceof Node ? each : String(each)));
   return element;
 }
 
@@ -12,6 +12,20 @@ const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
 export const number = value => integer.format(value);
 export const brief = value => Math.abs(value) < 10000 ? integer.format(value) : short.format(value);
+
+export const duration = seconds => {
+  const minutes = Math.floor(seconds / 60), hours = Math.floor(minutes / 60);
+  return hours >= 24 ? `${Math.floor(hours / 24)} d ${hours % 24} h` : hours ? `${hours} h ${minutes % 60} min` : minutes ? `${minutes} min` : `${Math.floor(seconds)} s`;
+};
+
+// Dims a panel or a headline, and adds `note` to its title. An empty note removes the mark.
+export function markStale(element, note) {
+  if (!element) return;
+  element.toggleAttribute('data-stale', Boolean(note));
+  const title = element.querySelector('h2, dt');
+  if (note) title.dataset.note = note;
+  else delete title.dataset.note;
+}
 
 export const key = text => {
   const cell = el('span', 'key', text.length > 16 ? text.slice(0, 8) + '…' + text.slice(-4) : text);
@@ -21,11 +35,13 @@ export const key = text => {
 
 // Updates a table. Unchanged rows are kept, which preserves the selection and a screen reader's position.
 export function rows(body, list) {
-  const existing = body.children;
+  const existing = body.children, headers = body.parentElement.tHead?.rows[0].cells;
   list.forEach((cells, at) => {
     const row = el('tr', '', ...cells.map((cell, i) => cell instanceof HTMLTableCellElement ? cell : el('td', '', cell)));
+    // On a narrow screen, the style sheet shows these labels in place of the header row.
+    if (headers) [...row.cells].forEach((cell, i) => cell.dataset.label = headers[i].textContent);
     if (at >= existing.length) body.append(row);
-    else if (existing[at].textContent !== row.textContent) existing[at].replaceWith(row);
+    else if (!existing[at].isEqualNode(row)) existing[at].replaceWith(row);
   });
   while (existing.length > list.length) body.lastChild.remove();
 }

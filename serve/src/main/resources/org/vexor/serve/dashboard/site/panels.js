@@ -1,5 +1,5 @@
 // One function for each topic of the event stream.
-import { $, brief, el, items, key, n, number, rows, show, th } from './dom.js';
+import { $, duration, el, items, key, markStale, n, number, rows, show, th } from './dom.js';
 import { state } from './slots.js';
 
 const SHOWN = 50;
@@ -10,6 +10,7 @@ const TUNNEL_FIGURES = [
   ['http_version', 'HTTP version', value => [undefined, '1.1', '2', '3'][value]], ['echo_us', 'Round-trip time', us => (us / 1000).toFixed(1) + ' ms'],
   ['peers_direct_now', 'Leaders reached directly', number], ['peers_tunnel_now', 'Leaders through the proxy', number], ['peers_unreached_now', 'Leaders unreachable', number],
 ];
+const REQUEST_COUNTERS = /^(requests|refused|tunnels|clients|connections|handshakes|udp_sockets)_/;
 const body = id => $(id).querySelector('tbody');
 const headlines = new Map();
 
@@ -27,16 +28,19 @@ export function headline(name, value) {
 }
 
 export function slots() {
-  const { newest, last } = state();
+  const { newest, last, staleSeconds } = state();
   if (newest < 0) return;
   headline('Slot', number(newest));
   if (last >= 0) headline('Finality lag (slots)', number(Math.max(0, newest - last)));
+  for (const name of ['Slot', 'Finality-lag-(slots)']) markStale($('headline-' + name)?.parentElement, staleSeconds && 'stale');
+  for (const id of ['slots', 'leaders']) markStale($(id), staleSeconds && 'stale: no new slot for ' + duration(staleSeconds));
 }
 
-let startedMs, position = {}, components = [], outage = '';
+let program, startedMs, position = {}, components = [], outage = '', notReady = '';
 
 export function about(it) {
   $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' ');
+  program = it.program;
   startedMs = it.sinceMs;
   facts();
 }
@@ -49,15 +53,14 @@ export function chain(it) {
 
 function facts() {
   if (!startedMs || outage) return;
-  const minutes = Math.max(0, Math.floor((Date.now() - startedMs) / 60000)), hours = Math.floor(minutes / 60);
   const { identity, cluster, shredVersion, epoch, epochPercent } = position;
   items($('facts'), [
     ['Identity', identity], ['Cluster', cluster], ['Shred version', shredVersion],
     ['Epoch', epoch !== undefined && `${epoch} (${epochPercent} %)`],
-    ['Uptime', hours >= 24 ? `${Math.floor(hours / 24)} d ${hours % 24} h` : hours ? `${hours} h ${minutes % 60} min` : `${minutes} min`],
+    ['Uptime', duration(Math.max(0, Date.now() - startedMs) / 1000)],
   ].filter(([, value]) => value).map(([name, value]) => [name + ' ', el('b', '', value)]));
 }
-setInterval(facts, 10000);
+setInterval(facts, 1000);
 
 // Stale data must not look healthy.
 export function offline(why) {
@@ -66,16 +69,48 @@ export function offline(why) {
   alerts();
 }
 
-const title = name => name === 'io_uring' ? name : name[0].toUpperCase() + name.slice(1);
+export const isOffline = () => Boolean(outage);
+
+export function ready(it) {
+  notReady = it.reason;
+  alerts();
+}
+
+const sentence = text => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function startup(steps) {
+  const list = steps.map(({ subject, detail, done, seconds }) => done
+    ? [el('span', 'ready', 'Done'), ` after ${duration(seconds)}: ${subject}`]
+    : [el('b', 'starting', sentence(subject)), ` for ${duration(seconds)}`, el('small', '', detail)]);
+  if (steps.every(step => step.done)) list.push([el('b', 'starting', 'Starting'), el('small', '', 'contacting the cluster, and opening the ledger and the ports')]);
+  items(show('startup').querySelector('ol'), list);
+}
+
+export const title = name => name === 'io_uring' ? name : sentence(name);
 
 function alert({ node, name, state, why, action }) {
   return [el('span', 'badge', state === 'ready' ? 'notice' : state), ' ', el('b', '', [node, name && title(name)].filter(Boolean).join(' / ')), ' ', why,
     action ? el('small', '', 'Fix: ' + action) : ''];
 }
 
+// Adds the reason for not being ready to the alerts of the components, unless one of them gives it.
+export function withReadiness(list, reason) {
+  if (!reason) return list;
+  // The texts are sampled at different times, so their numbers may differ.
+  const contains = (text, part) => text.replace(/\d+/g, '').includes(part.replace(/\d+/g, ''));
+  const cause = list.find(each => each.why && (contains(each.why, reason) || contains(reason, each.why)));
+  return [{ why: reason, ...cause, state: cause?.name === 'startup' ? 'starting' : 'not ready' }, ...list.filter(each => each !== cause)];
+}
+
 let nodeAlerts = [];
+export function setNodeAlerts(list) {
+  nodeAlerts = list;
+  alerts();
+}
+
 function alerts() {
-  const all = (outage ? [{ state: 'offline', why: outage }] : [...components.filter(part => part.now), ...nodeAlerts]).map(alert);
+  const all = (outage ? [{ state: 'offline', why: outage + '. The values below are stale.' }]
+    : [...withReadiness(components.filter(part => part.now), notReady), ...nodeAlerts]).map(alert);
   $('needs').classList.toggle('now', all.length > 0);
   items($('needs-list'), all.length ? all : ['None']);
   document.title = (all.length ? '(' + all.length + ') ' : '') + 'Vexor ' + $('program').textContent;
@@ -84,13 +119,16 @@ function alerts() {
 export function parts(list) {
   components = list;
   alerts();
+  // The fleet page shows only the alerts of the aggregator's own components.
+  if (program === 'aggregate') return;
+  markStale($('gossip'), list.some(part => part.name === 'Gossip' && part.state !== 'ready') && 'may be stale: gossip is degraded');
   items(show('parts').querySelector('ul'), list.map(part => [el('b', '', title(part.name)), ' ', el('span', part.state, part.state),
     el('small', '', (WITH_RATES.has(part.name) || part.state !== 'ready') && part.why || part.measured || part.why)]));
   rows(body('parts'), list.map(part => [th(title(part.name)), part.measured, el('td', '', part.why, el('small', '', part.action))]));
   const sources = list.filter(part => part.name.startsWith('source '));
   $('sources').hidden = !sources.length;
   rows(body('sources'), sources.map(part => [th(part.name.slice('source '.length)), el('td', part.state, part.state), part.measured]));
-  const tunnels = list.filter(part => /masque|routes/i.test(part.name));
+  const tunnels = list.filter(part => /masque|routes/i.test(part.name) && part.name !== 'MASQUE proxy');
   if (tunnels.length) {
     show('routes');
     const figures = Object.assign({}, ...tunnels.map(part => part.figures));
@@ -104,8 +142,17 @@ export function parts(list) {
 export function traffic(now) {
   show('traffic');
   rows(body('by'), Object.entries(now.by || {}).map(([name, value]) => [th(name), value]));
+  rows(body('ports'), (now.ports || []).map(([role, received, sent]) => [th(role), n(number(received)), n(number(sent))]));
   const counts = of => Object.entries(of).sort((a, b) => b[1] - a[1]).map(([name, value]) => [th(OUTCOMES.get(name) || name.replaceAll('_', ' ')), n(number(value))]);
-  rows(body('became'), counts(now.became));
+  const isRequestCounter = ([name]) => now.tunnels !== undefined && REQUEST_COUNTERS.test(name);
+  const outcomes = Object.entries(now.became), requests = outcomes.filter(isRequestCounter);
+  rows(body('became'), counts(Object.fromEntries(outcomes.filter(each => !isRequestCounter(each)))));
+  if (now.tunnels !== undefined) {
+    headline('Clients', number(now.clients));
+    headline('Open tunnels', number(now.tunnels));
+    show('requests');
+    rows(body('requests'), requests.length ? requests.map(([name, value]) => [th(name.replaceAll('_', ' ')), n(number(value))]) : [[th('none'), n('0')]]);
+  }
   rows(body('drops'), counts(now.drops).length ? counts(now.drops) : [[th('none'), n('0')]]);
 }
 
@@ -147,20 +194,3 @@ function find() {
     [el('td', '', key(identity), el('small', 'address', address)), client + ' ' + version, n(number(stake))]));
 }
 $('search').addEventListener('input', find);
-
-export function nodes(list) {
-  show('nodes');
-  $('parts').hidden = true;
-  nodeAlerts = list.filter(node => node.live).flatMap(node => node.alerts.map(each => ({ ...each, node: node.name })));
-  alerts();
-  headline('Nodes', number(list.length));
-  headline('With alerts', number(list.filter(node => node.needs || !node.live).length));
-  rows(body('nodes'), list.map(node => {
-    const link = el('a', '', node.name);
-    link.href = '?node=' + encodeURIComponent(node.name);
-    const degraded = node.alerts.filter(each => each.state !== 'ready').map(each => title(each.name));
-    const [state, detail] = !node.live ? ['down', 'since ' + new Date(node.sinceMs).toLocaleTimeString()] : degraded.length ? ['degraded', degraded.join(', ')] : ['ready', ''];
-    return [el('td', '', link, el('small', '', node.program === 'run' ? '' : node.program)), el('td', '', el('span', state === 'down' ? 'lost' : state, state), el('small', '', detail)),
-      node.version, node.backend, n(node.slot < 0 ? '' : number(node.slot)), n(node.final < 0 ? '' : number(node.final)), n(brief(node.inPerSecond)), n(brief(node.dropped))];
-  }));
-}

@@ -74,7 +74,8 @@ final class OutboxTest {
           }
         },
         Optional.empty(),
-        accessControl.admit(accessControl.authenticate(Optional.empty()).orElseThrow()),
+        accessControl.admit(
+            accessControl.authenticate(Optional.empty()).orElseThrow(), "gRPC", null),
         new Outbox.Shared(budget, new Compression(), () -> {}));
   }
 

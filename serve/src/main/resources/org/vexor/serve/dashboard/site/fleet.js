@@ -1,0 +1,40 @@
+// The aggregator's table of all nodes.
+import { $, brief, duration, el, n, number, rows, show } from './dom.js';
+import { headline, setNodeAlerts, title, withReadiness } from './panels.js';
+
+const isStarting = node => node.alerts.some(each => each.name === 'startup');
+
+// Returns a node's state, its CSS class and the reason.
+function status(node) {
+  if (!node.live) return ['down', 'lost', 'since ' + new Date(node.sinceMs).toLocaleString() + (node.version ? '; its values are stale' : '')];
+  if (isStarting(node)) return ['starting', 'starting', node.alerts.find(each => each.name === 'startup').why];
+  const stale = node.staleSeconds ? 'no new slot for ' + duration(node.staleSeconds) : '';
+  const degraded = node.alerts.filter(each => each.state !== 'ready').map(each => title(each.name)).join(', ');
+  if (node.notReady) return ['not ready', 'degraded', [node.notReady, stale].filter(Boolean).join('; ')];
+  return degraded || stale ? ['degraded', 'degraded', [degraded, stale].filter(Boolean).join('; ')] : ['ready', 'ready', ''];
+}
+
+function row(node) {
+  const link = el('a', '', node.name);
+  link.href = '?node=' + encodeURIComponent(node.name);
+  const [state, style, reason] = status(node), hasTraffic = node.version && !isStarting(node);
+  const count = value => n(value < 0 ? '' : number(value));
+  const slots = [count(node.slot), count(node.final)], gaps = count(node.gapSlots);
+  const totals = [gaps, n(hasTraffic && node.live ? brief(node.inPerSecond) : ''), n(hasTraffic ? brief(node.dropped) : '')];
+  gaps.classList.toggle('lost', node.gapSlots > 0);
+  for (const cell of !node.live ? [...slots, ...totals] : node.staleSeconds ? slots : []) cell.classList.add('stale');
+  return [el('td', '', link, el('small', '', node.program === 'run' ? '' : node.program)), el('td', '', el('span', style, state), el('small', '', reason)),
+    ...slots, ...totals, node.version, node.backend];
+}
+
+export function nodes(list) {
+  show('nodes');
+  setNodeAlerts(list.filter(node => node.live).flatMap(node => withReadiness(node.alerts, node.notReady).map(each => ({ ...each, node: node.name }))));
+  const states = list.map(node => status(node)[0]), count = (...names) => number(states.filter(state => names.includes(state)).length);
+  headline('Nodes', number(list.length));
+  headline('Ready', count('ready'));
+  headline('Starting', count('starting'));
+  headline('Unhealthy', count('degraded', 'not ready'));
+  headline('Down', count('down'));
+  rows($('nodes').querySelector('tbody'), list.map(row));
+}

@@ -1,0 +1,51 @@
+package org.vexor.serve.aggregate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class NodeViewTest {
+  private final NodeView node = new NodeView("one", () -> 0);
+
+  private void report(String topic, String json) throws IOException {
+    boolean _ = node.update(topic, new JsonMapper().readTree(json.replace('\'', '"')));
+  }
+
+  @Test
+  void theRowShowsReadinessGapsAndStaleSlots() throws IOException {
+    report("ready", "{'ready':false,'reason':'no shreds'}");
+    report("gaps", "{'slots':7}");
+    report("slots", "{'slots':[[9]],'staleSeconds':60}");
+    JsonNode row = node.row();
+    assertEquals("no shreds", row.get("notReady").asText());
+    assertEquals(7, row.get("gapSlots").asLong());
+    assertEquals(60, row.get("staleSeconds").asLong());
+  }
+
+  @Test
+  void theGapsOfAnEarlierReleaseAreUnknown() throws IOException {
+    report("traffic", "{'atMs':1000,'in':0}");
+    report("traffic", "{'atMs':2000,'in':50}");
+    assertEquals(50, node.row().get("inPerSecond").asLong());
+    assertEquals(-1, node.row().get("gapSlots").asLong());
+  }
+
+  @Test
+  void aRestartDiscardsTheTopicsOfThePreviousProcess() throws IOException {
+    report("about", "{'sinceMs':1}");
+    report("slots", "{'slots':[[9]]}");
+    report("about", "{'sinceMs':1}");
+    assertEquals(9, node.row().get("slot").asLong());
+    report("about", "{'sinceMs':2}");
+    assertEquals(-1, node.row().get("slot").asLong());
+    var viewer = new Outbox();
+    node.addViewer(viewer);
+    assertEquals(
+        List.of("event: node", "event: about"),
+        viewer.drain().stream().map(event -> event.lines().findFirst().orElseThrow()).toList());
+  }
+}
