@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     description = {
-      "Create, validate and inspect vexor.toml, which sets the options of run, proxy and most other commands.",
+      "Create, validate and inspect the configuration file vexor.toml.",
       "Example: vexor config init --role node"
     },
     synopsisSubcommandLabel = "COMMAND",

@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -9,10 +10,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// `vexor help [COMMAND…]`: prints the `--help` of a command.
+/// `vexor help [COMMAND…]`: prints the full help of a command.
 @Command(
     name = "help",
-    description = {"Show the help of a command.", "Example: vexor help tpu serve"},
+    description = {"Show all options and details of a command.", "Example: vexor help tpu serve"},
     mixinStandardHelpOptions = true)
 final class HelpCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -30,7 +31,9 @@ final class HelpCommand implements Callable<Integer> {
       }
       command = subcommand;
     }
-    command.usage(spec.commandLine().getOut(), command.getColorScheme());
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(new HelpPage(command.getCommandSpec(), command.getColorScheme()).full());
+    out.flush();
     return 0;
   }
 }

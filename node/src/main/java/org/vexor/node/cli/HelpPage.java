@@ -1,80 +1,138 @@
 package org.vexor.node.cli;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.vexor.node.manual.CommandTree;
-import org.vexor.node.settings.OptionTable;
-import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.ColorScheme;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// The layout of `--help`: synopsis, summary, examples, arguments, the options that the examples
-/// use, the other options by topic, subcommands, exit codes and details. Lines break only at
-/// spaces, so that option names can be copied.
-final class HelpPage extends Help {
-  /// The minimum number of visible options that a command must have for them to be grouped by
-  /// topic.
-  private static final int MIN_OPTIONS_FOR_TOPICS = 16;
+/// Formats the help of a command: [#brief] for `--help`, and [#full] for `vexor help`. Lines break
+/// only at spaces, so that option names can be copied.
+final class HelpPage {
+  /// The maximum length of `--help` on a terminal of at least 80 columns.
+  private static final int MAX_BRIEF_LINES = 40;
 
-  /// The column at which option descriptions start.
-  private static final int DESCRIPTION_COLUMN = 26;
-
-  /// The title of the topic for options that belong to no other topic.
-  private static final String DEFAULT_TOPIC = "Options";
-
-  /// Pairs the simple name of a class that declares options with the title of their topic. The
-  /// options of a nested class belong to the topic of its enclosing class. Topics are displayed
-  /// after [#DEFAULT_TOPIC], in the order in which their titles first appear in this list.
-  private static final List<Map.Entry<String, String>> TOPIC_BY_CLASS =
-      List.of(
-          Map.entry("ClusterOptions", "Cluster"),
-          Map.entry("ClusterAccessOptions", "Cluster"),
-          Map.entry("IdentityOption", "Cluster"),
-          Map.entry("LinkOptions", "Cluster"),
-          Map.entry("NodePortOptions", "Ports and addresses"),
-          Map.entry("LandingOptions", "Cluster"),
-          Map.entry("LeaderOptions", "Leader schedule"),
-          Map.entry("GossipNodeOptions", "Cluster"),
-          Map.entry("CheckOptions", "Verification and finality"),
-          Map.entry("FinalityOptions", "Verification and finality"),
-          Map.entry("SourceOptions", "Shred sources"),
-          Map.entry("SenderOptions", "Shred sources"),
-          Map.entry("BackendOptions", "Packet I/O"),
-          Map.entry("ThreadOptions", "Packet I/O"),
-          Map.entry("UserOption", "Packet I/O"),
-          Map.entry("RepairOptions", "Repair"),
-          Map.entry("RetransmitOptions", "Retransmit"),
-          Map.entry("StreamOptions", "Streaming"),
-          Map.entry("LookupTableOptions", "Streaming"),
-          Map.entry("LedgerOptions", "Ledger"),
-          Map.entry("RpcProxyOptions", "RPC proxy"),
-          Map.entry("LeaderListOptions", "Leader lists"),
-          Map.entry("MasqueOptions", "MASQUE proxy"),
-          Map.entry("ProxyAccessOptions", "MASQUE proxy"),
-          Map.entry("EventsOption", "Monitoring"),
-          Map.entry("StatusOptions", "Monitoring"),
-          Map.entry("HttpOptions", "Monitoring"),
-          Map.entry("MetricsOption", "Monitoring"),
-          Map.entry("LogOptions", "Logging"),
-          Map.entry("ReportOptions", "Monitoring"));
+  // The columns at which the descriptions of options, commands and exit codes start.
+  private static final int OPTION_COLUMN = 26;
+  private static final int COMMAND_COLUMN = 15;
+  private static final int EXIT_CODE_COLUMN = 8;
 
   private final CommandSpec command;
+  private final ColorScheme colors;
   private final int terminalWidth;
 
+  /// The options that the command's examples use.
+  private final List<OptionSpec> commonOptions;
+
+  /// The remaining options by topic title, without empty topics.
+  private final Map<String, List<OptionSpec>> otherOptions;
+
   HelpPage(CommandSpec command, ColorScheme colors) {
-    super(command, colors);
     this.command = command;
+    this.colors = colors;
     terminalWidth = command.usageMessage().width();
+    commonOptions =
+        CommandTree.examples(command).stream()
+            .flatMap(example -> splitWords(example).stream())
+            .map(command.optionsMap()::get)
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    otherOptions = HelpTopics.of(command);
+    otherOptions.values().forEach(options -> options.removeAll(commonOptions));
+    otherOptions.values().removeIf(List::isEmpty);
   }
 
-  @Override
-  public String synopsis(int headingLength) {
+  /// Returns the full help if it is short enough. Otherwise only the common options are described,
+  /// and the others are listed by name or, if that is still too long, by topic.
+  String brief() {
+    String page = full();
+    if (page.lines().count() > MAX_BRIEF_LINES) {
+      page =
+          abridged(
+              "Other options",
+              otherOptions.values().stream()
+                  .flatMap(List::stream)
+                  .filter(option -> !option.usageHelp() && !option.versionHelp())
+                  .map(CommandTree::name)
+                  .toList());
+    }
+    return page.lines().count() > MAX_BRIEF_LINES
+        ? abridged("Topics of the other options", otherOptions.keySet())
+        : page;
+  }
+
+  /// Returns the help with every visible option, the exit codes and the details.
+  String full() {
+    List<String> sections = leadingSections();
+    otherOptions.forEach((title, options) -> sections.add(optionSection(title, options)));
+    sections.add(
+        section(
+            "Exit codes",
+            command.usageMessage().exitCodeList().entrySet().stream()
+                .map(each -> entry(each.getKey(), EXIT_CODE_COLUMN, each.getValue()))));
+    CommandTree.details(command).forEach(each -> sections.add(paragraph(each)));
+    return join(sections);
+  }
+
+  private String abridged(String title, Collection<String> omitted) {
+    List<String> sections = leadingSections();
+    if (!omitted.isEmpty()) {
+      List<String> items = List.of(String.join(",\n", omitted).split("\n", -1));
+      sections.add(title + ":\n  " + wrap(items, 2, 2, "") + "\n");
+    }
+    sections.add(
+        paragraph(
+            isRoot()
+                ? "Run 'vexor COMMAND --help' for an overview, and 'vexor help COMMAND' for more."
+                : "Run '%s' for all options and details."
+                    .formatted(command.qualifiedName().replaceFirst(" ", " help "))));
+    return join(sections);
+  }
+
+  /// Returns the sections with which both forms of the help begin, in a mutable list.
+  private List<String> leadingSections() {
+    var sections = new ArrayList<String>();
+    sections.add(synopsis() + paragraph(CommandTree.summary(command) + "."));
+    sections.add(section("Examples", CommandTree.examples(command).stream().map(this::example)));
+    sections.add(
+        section(
+            "Arguments",
+            command.positionalParameters().stream()
+                .map(each -> entry(each.paramLabel(), OPTION_COLUMN, each.description()))));
+    sections.add(optionSection("Common options", commonOptions));
+    if (isRoot()) {
+      for (CommandGroup group : CommandGroup.ALL) {
+        sections.add(
+            section(
+                group.title(),
+                group.commands().stream()
+                    .map(CommandGroup::declaration)
+                    .map(each -> commandEntry(each.name(), each.description()))));
+      }
+    } else {
+      sections.add(
+          section(
+              "Commands",
+              command.subcommands().values().stream()
+                  .map(each -> each.getCommandSpec())
+                  .map(each -> commandEntry(each.name(), each.usageMessage().description()))));
+    }
+    return sections;
+  }
+
+  private boolean isRoot() {
+    return command.parent() == null;
+  }
+
+  private String synopsis() {
     var words = new ArrayList<String>();
     words.add(command.qualifiedName());
     command.requiredArgs().stream()
@@ -86,125 +144,46 @@ final class HelpPage extends Help {
       String label = each.paramLabel() + (each.arity().max() > 1 ? "..." : "");
       words.add(each.required() ? label : "[" + label + "]");
     }
-    if (!command.subcommands().isEmpty()) {
+    if (isRoot() || !command.subcommands().isEmpty()) {
       words.add("COMMAND");
     }
-    return wrap(words, headingLength, headingLength, "") + "\n";
+    String heading = "Usage: ";
+    return heading + wrap(words, heading.length(), heading.length(), "") + "\n";
   }
 
-  @Override
-  public String description(Object... ignoredParams) {
-    var text = new StringBuilder(paragraph(CommandTree.summary(command) + "."));
-    text.append("\nExamples:\n");
-    for (String example : CommandTree.examples(command)) {
-      // Split only before `--`, so that an option stays on the same line as its value. An example
-      // starts at column 2, and its continuation lines are indented by 6 columns.
-      List<String> parts = List.of(example.split(" (?=--)", -1));
-      text.append("  ").append(wrap(parts, 2, 6, " \\")).append('\n');
-    }
-    return text.append('\n').toString();
+  private String example(String commandLine) {
+    // Split only before `--`, so that an option stays on the same line as its value.
+    return "  " + wrap(List.of(commandLine.split(" (?=--)", -1)), 2, 6, " \\") + "\n";
   }
 
-  @Override
-  public String parameterList() {
-    return command.positionalParameters().isEmpty()
-        ? ""
-        : command.positionalParameters().stream()
-            .map(each -> formatEntry(each.paramLabel(), each.description()))
-            .collect(Collectors.joining("", "Arguments:\n", "\n"));
+  private String commandEntry(String name, String[] description) {
+    return entry(name, COMMAND_COLUMN, description[0].replaceFirst("\\.$", ""));
   }
 
-  @Override
-  public String optionList() {
-    List<OptionSpec> exampleOptions =
-        CommandTree.examples(command).stream()
-            .flatMap(example -> splitWords(example).stream())
-            .map(command.optionsMap()::get)
-            .filter(Objects::nonNull)
-            .distinct()
-            .toList();
-    var sections = new LinkedHashMap<String, List<OptionSpec>>();
-    sections.put("Common options", exampleOptions);
-    byTopic(command)
-        .forEach(
-            (title, options) ->
-                sections.put(
-                    title,
-                    options.stream().filter(each -> !exampleOptions.contains(each)).toList()));
-    return sections.entrySet().stream()
-        .filter(each -> !each.getValue().isEmpty())
-        .map(each -> section(each.getKey(), each.getValue()))
-        .collect(Collectors.joining("\n"));
+  private String optionSection(String title, List<OptionSpec> options) {
+    return section(
+        title,
+        options.stream().map(each -> entry(signature(each), OPTION_COLUMN, each.description())));
   }
 
-  @Override
-  public String commandListHeading(Object... ignoredParams) {
-    return command.subcommands().isEmpty() ? "" : "\nCommands:\n";
+  /// Returns the entries under a title, or an empty string if there are none.
+  private static String section(String title, Stream<String> entries) {
+    String body = entries.collect(Collectors.joining());
+    return body.isEmpty() ? "" : title + ":\n" + body;
   }
 
-  @Override
-  public String exitCodeListHeading(Object... ignoredParams) {
-    return command.usageMessage().exitCodeList().isEmpty() ? "" : "\nExit codes:\n";
+  private static String join(List<String> sections) {
+    return sections.stream().filter(each -> !each.isEmpty()).collect(Collectors.joining("\n"));
   }
 
-  @Override
-  public String footer(Object... ignoredParams) {
-    return CommandTree.details(command).stream()
-        .map(each -> "\n" + paragraph(each))
-        .collect(Collectors.joining());
-  }
-
-  /// Returns a command's visible options, keyed by topic title in display order. A topic's list may
-  /// be empty.
-  static Map<String, List<OptionSpec>> byTopic(CommandSpec command) {
-    List<OptionSpec> options = CommandTree.options(command);
-    var topics = new LinkedHashMap<String, List<OptionSpec>>();
-    topics.put(DEFAULT_TOPIC, new ArrayList<>());
-    TOPIC_BY_CLASS.forEach(each -> topics.put(each.getValue(), new ArrayList<>()));
-    for (OptionSpec option : options) {
-      topics
-          .computeIfAbsent(
-              options.size() < MIN_OPTIONS_FOR_TOPICS ? DEFAULT_TOPIC : topicTitle(option),
-              _ -> new ArrayList<>())
-          .add(option);
-    }
-    return topics;
-  }
-
-  /// Returns the title of an option's topic. It is [#DEFAULT_TOPIC] for `--config`, and for an
-  /// option that no class in [#TOPIC_BY_CLASS] declares.
-  private static String topicTitle(OptionSpec option) {
-    if (option.userObject() instanceof Field field
-        && !option.longestName().equals(OptionTable.CONFIG_OPTION)) {
-      Class<?> declaringClass = field.getDeclaringClass();
-      Class<?> enclosingClass = declaringClass.getEnclosingClass();
-      String name = (enclosingClass == null ? declaringClass : enclosingClass).getSimpleName();
-      return TOPIC_BY_CLASS.stream()
-          .filter(each -> each.getKey().equals(name))
-          .map(Map.Entry::getValue)
-          .findFirst()
-          .orElse(DEFAULT_TOPIC);
-    }
-    return DEFAULT_TOPIC;
-  }
-
-  private String section(String title, List<OptionSpec> options) {
-    return options.stream()
-        .map(each -> formatEntry(signature(each), each.description()))
-        .collect(Collectors.joining("", title + ":\n", ""));
-  }
-
-  /// Formats an option or parameter with its description. The description starts on the next line
-  /// if `term` is too long.
-  private String formatEntry(String term, String... description) {
+  /// Formats a term with its description, which starts at `column`: on the same line if `term` is
+  /// short enough, or else on the next.
+  private String entry(String term, int column, String... description) {
     String indentedTerm = "  " + term;
-    boolean fits = indentedTerm.length() < DESCRIPTION_COLUMN - 1;
-    return colorScheme().optionText(indentedTerm)
-        + (fits
-            ? " ".repeat(DESCRIPTION_COLUMN - indentedTerm.length())
-            : "\n" + " ".repeat(DESCRIPTION_COLUMN))
-        + wrap(
-            splitWords(String.join(" ", description)), DESCRIPTION_COLUMN, DESCRIPTION_COLUMN, "")
+    boolean fits = indentedTerm.length() < column - 1;
+    return colors.optionText(indentedTerm)
+        + (fits ? " ".repeat(column - indentedTerm.length()) : "\n" + " ".repeat(column))
+        + wrap(splitWords(String.join(" ", description)), column, column, "")
         + "\n";
   }
 

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "version",
     description = {
-      "Print Vexor's version and commit, and the versions of the JVM and the kernel.",
+      "Print the versions of Vexor, the JVM and the kernel.",
       "Example: vexor version --json"
     },
     mixinStandardHelpOptions = true)

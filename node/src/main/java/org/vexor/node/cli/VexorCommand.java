@@ -4,27 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.vexor.node.cli.aggregate.AggregateCommand;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.node.cli.doctor.DoctorCommand;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
-import org.vexor.node.cli.gossip.GossipCommand;
-import org.vexor.node.cli.gossip.SpyCommand;
-import org.vexor.node.cli.keygen.KeygenCommand;
-import org.vexor.node.cli.ledger.LedgerCommand;
-import org.vexor.node.cli.localnet.LocalnetCommand;
-import org.vexor.node.cli.proxy.ProxyCommand;
 import org.vexor.node.cli.run.RunCommand;
-import org.vexor.node.cli.send.SendCommand;
-import org.vexor.node.cli.send.TransferCommand;
-import org.vexor.node.cli.shreds.ShredsCommand;
-import org.vexor.node.cli.status.StatusCommand;
-import org.vexor.node.cli.stream.StreamCommand;
-import org.vexor.node.cli.tpu.TpuCommand;
-import org.vexor.node.cli.tunnel.TunnelCommand;
-import org.vexor.node.cli.vote.VoteCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine;
@@ -42,8 +26,7 @@ import picocli.CommandLine.Spec;
     description = {
       "The networking stack of a Solana node: gossip, turbine, repair, TPU and MASQUE.",
       "Example: vexor localnet",
-      "Example: vexor run --cluster testnet",
-      "Run 'vexor help COMMAND' for the options of a command."
+      "Example: vexor run --cluster localnet"
     },
     exitCodeList = {
       "0:Success, or a long-running command was stopped by SIGTERM",
@@ -60,28 +43,7 @@ public final class VexorCommand implements Runnable {
 
   /// All top-level commands, in the order in which the help lists them.
   private static final List<Class<?>> COMMANDS =
-      List.of(
-          LocalnetCommand.class,
-          RunCommand.class,
-          SpyCommand.class,
-          GossipCommand.class,
-          ProxyCommand.class,
-          TpuCommand.class,
-          TunnelCommand.class,
-          TransferCommand.class,
-          SendCommand.class,
-          VoteCommand.class,
-          StreamCommand.class,
-          StatusCommand.class,
-          AggregateCommand.class,
-          DoctorCommand.class,
-          ShredsCommand.class,
-          LedgerCommand.class,
-          KeygenCommand.class,
-          VersionCommand.class,
-          ConfigCommand.class,
-          CompletionCommand.class,
-          HelpCommand.class);
+      CommandGroup.ALL.stream().flatMap(group -> group.commands().stream()).toList();
 
   /// Commands that inspect the other commands, and therefore need all of them to be registered.
   private static final Set<Class<?>> NEED_ALL_COMMANDS =
@@ -106,8 +68,11 @@ public final class VexorCommand implements Runnable {
 
   /// Creates the command line for the main program. Unlike the one from [#commandLine()], it sets
   /// up the logging of the whole process before it runs a command. To start faster, it registers
-  /// only the command named by the first argument where possible.
+  /// only the command named by the first argument where possible, and none for `vexor --help`.
   public static CommandLine commandLineFor(String... arguments) {
+    if (arguments.length == 1 && Set.of("--help", "-h").contains(arguments[0])) {
+      return commandLine(List.of(), System.getenv());
+    }
     List<Class<?>> namedCommands =
         COMMANDS.stream()
             .filter(each -> arguments.length > 0 && commandName(each).equals(arguments[0]))
@@ -139,8 +104,7 @@ public final class VexorCommand implements Runnable {
   }
 
   private static String commandName(Class<?> command) {
-    Command annotation = command.getAnnotation(Command.class);
-    return annotation == null ? "" : annotation.name();
+    return CommandGroup.declaration(command).name();
   }
 
   /// Like [#commandLine()], but reads settings from `environment` instead of the process
@@ -183,7 +147,9 @@ public final class VexorCommand implements Runnable {
     }
     return rootCommandLine
         .setUsageHelpAutoWidth(true)
-        .setHelpFactory(HelpPage::new)
+        .setHelpSectionKeys(List.of("page"))
+        .setHelpSectionMap(
+            Map.of("page", help -> new HelpPage(help.commandSpec(), help.colorScheme()).brief()))
         .setParameterExceptionHandler(new UsageErrors())
         .setExecutionExceptionHandler(new ExecutionErrors());
   }
@@ -192,7 +158,8 @@ public final class VexorCommand implements Runnable {
   /// itself.
   private static boolean needsConfigOption(CommandSpec command) {
     // Word 0 of the qualified name is `vexor`, and word 1 is the top-level command.
-    return command.subcommands().isEmpty()
+    return command.parent() != null
+        && command.subcommands().isEmpty()
         && !COMMANDS_WITHOUT_SETTINGS.contains(command.qualifiedName(" ").split(" ", -1)[1])
         && !command.optionsMap().containsKey(OptionTable.CONFIG_OPTION);
   }

@@ -100,7 +100,7 @@ final class CommandReferenceTest {
       }
     }
     if (command.name().equals("run")) {
-      HelpPage.byTopic(command)
+      HelpTopics.of(command)
           .forEach(
               (topic, options) -> {
                 if (options.stream().anyMatch(newOptions::contains)) {

@@ -31,10 +31,37 @@ final class VexorCommandTest {
   }
 
   @Test
-  void theHelpCommandEqualsTheHelpOption() {
-    assertEquals(CliRun.of("--help"), CliRun.of("help"));
-    assertEquals(CliRun.of("run", "--help"), CliRun.of("help", "run"));
-    assertEquals(CliRun.of("tpu", "serve", "--help"), CliRun.of("help", "tpu", "serve"));
+  void theHelpOptionFits40LinesAndPointsToTheRest() {
+    for (CommandSpec command : CommandTree.all(VexorCommand.commandLine().getCommandSpec())) {
+      command.usageMessage().autoWidth(false).width(80);
+      String brief = command.commandLine().getUsageMessage(Help.Ansi.OFF);
+      assertTrue(brief.lines().count() <= 40, brief);
+      String helpCommand = "'" + command.qualifiedName().replace("vexor", "vexor help");
+      assertTrue(brief.equals(fullHelp(command)) || brief.contains(helpCommand), brief);
+    }
+  }
+
+  private static String fullHelp(CommandSpec command) {
+    return new HelpPage(command, Help.defaultColorScheme(Help.Ansi.OFF)).full();
+  }
+
+  @Test
+  void theTopLevelHelpLoadsNoCommand() {
+    CommandLine program = VexorCommand.commandLineFor("--help");
+    assertEquals(Set.of(), program.getSubcommands().keySet());
+    assertEquals(CliRun.of("--help").out(), program.getUsageMessage(Help.Ansi.OFF));
+  }
+
+  @Test
+  void theHelpCommandHasTheOptionsThatTheHelpOptionOmits() {
+    String brief = CliRun.of("run", "--help").out();
+    String full = CliRun.of("help", "run").out();
+    assertTrue(brief.contains("--cluster=") && brief.contains("Packet I/O"), brief);
+    for (String option : List.of("--enable-masque", "--masque-proxy-host", "--masque-proxy-port")) {
+      assertTrue(full.contains("\n  " + option) && !brief.contains(option), option);
+    }
+    assertTrue(CliRun.of("help").out().contains("Exit codes:"));
+    assertTrue(CliRun.of("help", "tpu", "serve").out().startsWith("Usage: vexor tpu serve"));
     CliRun mistyped = CliRun.of("help", "tpu", "sevre");
     assertEquals(2, mistyped.exitCode());
     assertTrue(mistyped.err().contains(" or serve?"), mistyped.err());
@@ -64,13 +91,14 @@ final class VexorCommandTest {
   @Test
   void helpFits80ColumnsWithoutBreakingWords() {
     for (CommandSpec command : CommandTree.all(VexorCommand.commandLine().getCommandSpec())) {
-      String help = command.commandLine().getUsageMessage(Help.Ansi.OFF);
+      String help = fullHelp(command);
       for (OptionSpec option : CommandTree.options(command)) {
         for (String word : String.join(" ", option.description()).split("\\s+", -1)) {
           assertTrue(help.contains(word), command.qualifiedName() + ": " + word);
         }
       }
-      help.lines().forEach(line -> assertTrue(line.length() <= 80, line));
+      String brief = command.commandLine().getUsageMessage(Help.Ansi.OFF);
+      (help + brief).lines().forEach(line -> assertTrue(line.length() <= 80, line));
     }
   }
 
@@ -171,7 +199,7 @@ final class VexorCommandTest {
 
   @Test
   void helpOmitsAliasesAndHiddenOptions() {
-    String help = CliRun.of("proxy", "--help").out();
+    String help = CliRun.of("help", "proxy").out();
     // `--least-stake` is an alias of `--min-stake`, and `--http` is hidden.
     assertTrue(
         help.contains("--min-stake") && !help.contains("--least-stake") && !help.contains("--http"),

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "aggregate",
     description = {
-      "Collect the status and metrics of many nodes for one dashboard and one Prometheus target.",
+      "Serve one dashboard and one Prometheus target for many nodes.",
       "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
       "Each node connects to this server with 'vexor run --report-to URL', which also works from behind NAT. Runs until Ctrl-C or SIGTERM."
     },

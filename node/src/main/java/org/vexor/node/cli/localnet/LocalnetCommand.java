@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "localnet",
     description = {
-      "Run a local cluster in one process, with JSON-RPC and fault injection.",
+      "Run a local cluster with JSON-RPC and fault injection.",
       "Example: vexor localnet",
       "Example: vexor localnet --nodes 7 --seconds 20 --loss 0.2",
       "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."

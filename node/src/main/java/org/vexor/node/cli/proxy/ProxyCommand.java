@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "proxy",
     description = {
-      "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, HTTP/2 and HTTP/1.1.",
+      "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, 2 and 1.1.",
       "Example: vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
       "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
     },

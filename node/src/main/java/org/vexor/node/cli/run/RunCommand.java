@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     description = {
-      "Run a node: receive and verify shreds (TVU), reassemble blocks and report finality.",
+      "Run a node: receive shreds, reassemble blocks, verify finality.",
       "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
       "Example: vexor run --entrypoint 127.0.0.1:8001 --rpc localhost",
       "Example: vexor run --config vexor.toml",

@@ -32,6 +32,7 @@ final class SourceOptions {
 
   @Option(
       names = "--shredstream-key",
+      hidden = true,
       paramLabel = "KEYPAIR",
       converter = InputFile.class,
       description =
@@ -41,6 +42,7 @@ final class SourceOptions {
 
   @Option(
       names = "--shredstream-bind",
+      hidden = true,
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:20000",
       description =

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "send",
     description = {
-      "Send signed transactions to the leaders over QUIC until they land or expire.",
+      "Send signed transactions to the leaders until they land.",
       "Example: vexor send --rpc devnet --commitment finalized transaction.b64",
       "With an RPC node, transactions that have already reached the --commitment level are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
       "With only --entrypoint, the leaders come from --leader or --leader-schedule. If neither is set, transactions go to at most 16 nodes: voting nodes or, if gossip carries no votes (Alpenglow), nodes with a TPU port.",

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "transfer",
     description = {
-      "Sign SOL transfers, send them to the leaders over QUIC and wait for confirmation.",
+      "Sign SOL transfers, send them to the leaders and confirm them.",
       "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
       "Each transfer lists a random extra account (a reference key, as in Solana Pay), so that equal transfers with the same blockhash are not deduplicated."
     },

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show the state of each component of a running node, proxy or tunnel.",
+      "Show the state of a running node, proxy or tunnel.",
       "Example: vexor status",
       "Example: vexor status --check --socket /run/vexor/status.sock",
       "Run it as the same user as that process, or as root."

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "stream",
     description = {
-      "Print transactions from a node's gRPC stream as their shreds arrive.",
+      "Print the transactions of a node's gRPC stream as they arrive.",
       "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY --json",
       "Works with 'vexor run --grpc' and any other server that implements the Yellowstone gRPC method SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
