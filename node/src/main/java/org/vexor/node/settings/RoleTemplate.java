@@ -9,7 +9,7 @@ public enum RoleTemplate {
   NODE(
       """
       [run]
-      # mainnet, testnet or devnet. For another cluster set entrypoint and rpc.
+      # mainnet, testnet, devnet or localnet. For another cluster set entrypoint and rpc.
       cluster = "testnet"
       #rpc = ["https://RPC_HOST"]
       # Create it with 'vexor keygen'. Default: a new identity at every start.

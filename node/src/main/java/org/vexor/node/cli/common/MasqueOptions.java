@@ -172,8 +172,7 @@ public final class MasqueOptions implements Validated {
     }
     // Only `vexor run` can send its gossip traffic through the proxy.
     if (!command.name().equals("run") && !optionValues("--entrypoint").isEmpty()) {
-      throw bypassError(
-          "--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
+      requireDirectGossipAllowed("--entrypoint");
     }
     if (!optionValues("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
       throw bypassError("--forward", "forward only to loopback");
@@ -185,6 +184,16 @@ public final class MasqueOptions implements Validated {
       throw bypassError(
           "--report-proxy",
           "remove it, and set HTTPS_PROXY if the MASQUE proxy is behind an HTTP proxy");
+    }
+  }
+
+  /// Checks that a sending command may join gossip, which it does not tunnel.
+  ///
+  /// @param cause what makes the command join gossip, for the error message
+  /// @throws UserException if the proxy is required
+  public void requireDirectGossipAllowed(String cause) throws UserException {
+    if (enabledConfig().filter(MasqueConfig::isRequired).isPresent()) {
+      throw bypassError(cause, "use --rpc, or send through the --rpc-bind port of 'vexor run'");
     }
   }
 

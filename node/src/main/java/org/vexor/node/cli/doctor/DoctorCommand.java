@@ -189,6 +189,7 @@ public final class DoctorCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
+    clusterOptions.discoverEntrypoint();
     ClusterConfig config = clusterOptions.config();
     Endpoint tvuAddress = portOptions.tvu(config);
     var doctor =

@@ -12,6 +12,7 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
+import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.UserException;
@@ -54,6 +55,8 @@ final class GossipServeCommand implements Callable<Integer> {
       description = "Shred version of the cluster, 1 to 65535")
   private int shredVersion;
 
+  @Mixin private final ClusterOption cluster = new ClusterOption();
+
   @Option(
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
@@ -93,7 +96,7 @@ final class GossipServeCommand implements Callable<Integer> {
             shredVersion,
             Map.of(SocketKey.GOSSIP, localAddress),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-            GossipNodeOptions.resolveEntrypoints(entrypoints));
+            GossipNodeOptions.resolveEntrypoints(cluster.entrypoints(entrypoints, List.of())));
     var ports =
         new EntrypointPorts<>(
             () ->

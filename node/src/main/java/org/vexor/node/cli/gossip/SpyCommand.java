@@ -13,6 +13,7 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
+import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
     name = "spy",
     description = {
       "List the nodes in a cluster's gossip.",
-      "Example: vexor spy --entrypoint entrypoint.testnet.solana.com:8001 --seconds 30",
+      "Example: vexor spy --cluster testnet --seconds 30",
       "The entrypoints must all report the same shred version."
     },
     exitCodeList = {"1:No node was discovered"},
@@ -50,10 +51,11 @@ public final class SpyCommand implements Callable<Integer> {
 
   private static final int EXIT_NO_NODES = 1;
 
+  @Mixin private final ClusterOption cluster = new ClusterOption();
+
   @Option(
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
-      required = true,
       description = "Gossip entrypoint of the cluster to join; repeatable")
   private List<String> entrypoints = List.of();
 
@@ -121,6 +123,10 @@ public final class SpyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
+    if (entrypoints.isEmpty() && !cluster.isSet()) {
+      throw new ParameterException(
+          spec.commandLine(), "no cluster is configured: set --cluster NAME or --entrypoint HOST:PORT");
+    }
     if (json && csv) {
       throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
     }
@@ -128,7 +134,7 @@ public final class SpyCommand implements Callable<Integer> {
       throw new UserException(
           "--seconds " + durationSeconds + " is out of range: must be at least 1");
     }
-    List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(entrypoints);
+    List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(cluster.entrypoints(entrypoints, List.of()));
     OptionalInt expectedShredVersion =
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
     return switch (Bootstrap.learn(entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {

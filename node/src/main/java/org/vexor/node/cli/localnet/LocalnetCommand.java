@@ -10,6 +10,7 @@ import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
+import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.UserException;
@@ -43,9 +44,6 @@ public final class LocalnetCommand implements Callable<Integer> {
   private static final long NS_PER_SECOND = 1_000_000_000L;
 
   private static final long MAX_WARM_UP_NS = 2 * NS_PER_SECOND;
-
-  /// The default RPC port of SDKs and the Solana CLI.
-  private static final int DEFAULT_RPC_PORT = 8899;
 
   @Option(
       names = "--nodes",
@@ -144,7 +142,7 @@ public final class LocalnetCommand implements Callable<Integer> {
     try (var _ = entrypoint.ipEcho();
         OptionalRpcServer rpcServer =
             OptionalRpcServer.open(
-                rpcPort == null ? OptionalRpcServer.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
+                rpcPort == null ? OptionalRpcServer.findFreePair(ClusterOption.LOCALNET_RPC_PORT) : rpcPort,
                 localnet,
                 monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {

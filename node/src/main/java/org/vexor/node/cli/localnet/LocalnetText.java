@@ -15,6 +15,7 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
+import org.vexor.node.cli.common.ClusterOption;
 
 /// Formats the human-readable output of `vexor localnet`. The arguments identify nodes by 0-based
 /// indexes, but the output numbers them from 1. Tower and Alpenglow are the two consensus protocols
@@ -58,14 +59,14 @@ final class LocalnetText {
   }
 
   /// Returns the lines that show the RPC addresses and example commands.
-  static List<String> rpcLines(InetSocketAddress address, String entrypoint) {
+  static List<String> rpcLines(InetSocketAddress address) {
     String url = httpUrl(address);
     return List.of(
         "  JSON-RPC " + url + ", WebSocket " + webSocketUrl(address),
         "  dashboard " + url + "/",
         "try in another shell:",
         "  solana airdrop 5 ADDRESS --url " + url,
-        "  ./vexor run --entrypoint " + entrypoint + " --rpc " + url);
+        "  ./vexor run --cluster " + ClusterOption.localnetName(address.getPort()));
   }
 
   static String httpUrl(InetSocketAddress address) {

@@ -3,24 +3,18 @@ package org.vexor.node.cli.run;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.RpcUrls;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.cluster.ClusterConfig;
-import org.vexor.runtime.cluster.PublicCluster;
 import org.vexor.solana.Hash;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options that select a cluster, shared by `vexor run` and `vexor doctor`.
 public final class ClusterAccessOptions {
-  @Option(
-      names = "--cluster",
-      paramLabel = "NAME",
-      description =
-          "Public cluster: mainnet (or mainnet-beta), testnet or devnet. Sets the defaults of --entrypoint,"
-              + " --rpc and --expected-genesis-hash")
-  private @Nullable String publicClusterName;
+  @Mixin private final ClusterOption cluster = new ClusterOption();
 
   @Option(
       names = "--entrypoint",
@@ -47,22 +41,27 @@ public final class ClusterAccessOptions {
   @Option(
       names = "--expected-genesis-hash",
       paramLabel = "HASH",
-      description = "Use only RPC nodes that report this genesis hash (base58)")
+      description = "Use only RPC nodes that report this genesis hash, in base58 (default: that of a public --cluster)")
   private @Nullable String expectedGenesisHash;
 
   /// Whether gossip entrypoints are set, by `--entrypoint` or `--cluster`.
   public boolean hasEntrypoints() {
-    return publicClusterName != null || !entrypoints.isEmpty();
+    return cluster.isSet() || !entrypoints.isEmpty();
   }
 
   /// Whether an RPC node is set, by `--rpc` or `--cluster`.
   public boolean hasRpc() {
-    return publicClusterName != null || !rpcUrls.isEmpty();
+    return cluster.isSet() || !rpcUrls.isEmpty();
   }
 
   /// Whether any of these options is set.
   public boolean isGiven() {
     return hasEntrypoints() || hasRpc() || expectedGenesisHash != null || gossipBindAddress != null;
+  }
+
+  /// Queries the entrypoint of `--cluster localnet`. To join a cluster, call this before [#config].
+  public void discoverEntrypoint() throws UserException {
+    entrypoints = cluster.entrypoints(entrypoints, rpcUrls);
   }
 
   /// Returns the cluster configuration, with the defaults of `--cluster` applied.
@@ -75,15 +74,7 @@ public final class ClusterAccessOptions {
             gossipBindAddress == null
                 ? Optional.empty()
                 : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBindAddress)));
-    return publicClusterName == null
-        ? config
-        : config.withDefaults(
-            BackendOptions.parseChoice(
-                "--cluster",
-                publicClusterName.replaceFirst(
-                    "(?i)^mainnet$", PublicCluster.MAINNET_BETA.moniker()),
-                PublicCluster.values(),
-                PublicCluster::moniker));
+    return cluster.withDefaults(config);
   }
 
   private Optional<Hash> parseGenesisHash() throws UserException {
@@ -99,6 +90,6 @@ public final class ClusterAccessOptions {
 
   /// Returns the value of `--cluster`, or an empty string.
   String clusterName() {
-    return publicClusterName == null ? "" : publicClusterName;
+    return cluster.name();
   }
 }

@@ -67,6 +67,11 @@ final class ClusterOptions {
     return nodeOptions.configuredKeypair();
   }
 
+  /// See [ClusterAccessOptions#discoverEntrypoint].
+  void discoverEntrypoint() throws UserException {
+    accessOptions.discoverEntrypoint();
+  }
+
   /// Whether gossip entrypoints are configured.
   boolean hasEntrypoints() {
     return accessOptions.hasEntrypoints();

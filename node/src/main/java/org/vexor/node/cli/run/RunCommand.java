@@ -33,8 +33,9 @@ import picocli.CommandLine.Spec;
     name = "run",
     description = {
       "Run a node: receive shreds, reassemble blocks, verify finality.",
+      "Example: vexor run --cluster localnet",
       "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
-      "Example: vexor run --entrypoint 127.0.0.1:8001 --rpc localhost",
+      "Example: vexor run --cluster mainnet --rpc https://rpc.example",
       "Example: vexor run --config vexor.toml",
       "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
     },
@@ -63,6 +64,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
     nodeOptions.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
     masqueOptions.requireNoBypass();
+    nodeOptions.cluster.discoverEntrypoint();
     NodeConfig.Builder config = nodeOptions.configure().log(ProcessLog.of(messages));
     Optional<LeaderList> leaderList = rpcProxyOptions.openLeaderList(nodeOptions.cluster, messages);
     masqueOptions

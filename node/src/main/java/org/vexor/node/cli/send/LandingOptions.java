@@ -2,9 +2,7 @@ package org.vexor.node.cli.send;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,10 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.base.net.Connector;
-import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.LeaderListOptions;
-import org.vexor.node.cli.common.RpcUrls;
+import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
@@ -25,7 +21,6 @@ import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
@@ -43,7 +38,6 @@ import picocli.CommandLine.Option;
 /// (named after "landing" a transaction in a block) if there is an RPC node, and otherwise a
 /// [Broadcast]. A sender's targets are the nodes that it sends to.
 public final class LandingOptions {
-  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
   /// The timeout of each of these start-up steps: finding the leaders, discovering nodes in gossip,
@@ -58,12 +52,7 @@ public final class LandingOptions {
   /// servers.
   private static final long CONNECT_TIMEOUT_NS = 2_000_000_000L;
 
-  @Option(
-      names = {"--rpc", "-u", "--url"},
-      paramLabel = "URL",
-      description =
-          "RPC node for the leader schedule and transaction status: a URL, mainnet, testnet, devnet or localhost. Repeat it for failover")
-  private List<String> rpcUrls = List.of();
+  @Mixin private final RpcOptions rpcOptions = new RpcOptions();
 
   @Option(
       names = "--leaders",
@@ -71,13 +60,6 @@ public final class LandingOptions {
       description =
           "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2; without an RPC node or a leader schedule, the leaders are unknown and the default is 16 nodes)")
   private @Nullable Integer leaderFanout;
-
-  @Option(
-      names = "--ws",
-      paramLabel = "URL",
-      description =
-          "WebSocket URL of an RPC node, for slot notifications" + RpcUrls.WEB_SOCKET_HELP)
-  private List<String> webSocketUrls = List.of();
 
   @Option(
       names = "--commitment",
@@ -110,29 +92,27 @@ public final class LandingOptions {
     return leaderList.orElse(null);
   }
 
-  /// If neither `--rpc` nor `--entrypoint` is set and the Solana CLI configuration has an RPC URL,
-  /// uses that URL and prints it. The configuration's WebSocket URL is then used too, unless `--ws`
-  /// is set.
-  void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
-    if (rpcUrls.isEmpty() && !hasEntrypoints() && config.rpcUrl().isPresent()) {
-      rpcUrls = List.of(config.rpcUrl().get());
-      webSocketUrls =
-          webSocketUrls.isEmpty() ? config.webSocketUrl().stream().toList() : webSocketUrls;
-      messages.println(
-          "using the RPC URL from the Solana CLI configuration "
-              + config.file()
-              + ": "
-              + redactedUrl());
-      messages.flush();
+  /// Applies `--cluster`. It supplies the entrypoints only if gossip is needed or a bind address is
+  /// set, because joining gossip delays the first transaction.
+  ///
+  /// @throws UserException if a localnet does not respond, or gossip would bypass a required proxy
+  public void applyCluster(boolean needsGossip, MasqueOptions masque) throws UserException {
+    if (hasEntrypoints()) {
+      return;
+    }
+    List<String> entrypoints = rpcOptions.clusterEntrypoints();
+    if (!entrypoints.isEmpty() && (needsGossip || linkOptions.hasBindAddress())) {
+      masque.requireDirectGossipAllowed("joining the gossip of --cluster");
+      linkOptions.setEntrypoints(entrypoints);
     }
   }
 
-  /// Returns the first RPC URL for display, without secrets such as API keys.
-  private String redactedUrl() {
-    try {
-      return primaryUrl().toString();
-    } catch (UserException e) {
-      return "an invalid URL";
+  /// Applies `--cluster` or, if no option selects a cluster, the Solana CLI configuration.
+  void applyDefaults(SolanaConfig config, MasqueOptions masque, PrintWriter messages)
+      throws UserException {
+    applyCluster(false, masque);
+    if (!hasRpc() && !hasEntrypoints()) {
+      rpcOptions.apply(config, messages);
     }
   }
 
@@ -145,24 +125,12 @@ public final class LandingOptions {
 
   /// Whether an RPC node is configured.
   boolean hasRpc() {
-    return !rpcUrls.isEmpty();
-  }
-
-  private List<String> requireUrls() throws UserException {
-    if (rpcUrls.isEmpty()) {
-      throw new UserException("no RPC node for blockhashes and transaction status: set --rpc URL");
-    }
-    return rpcUrls;
-  }
-
-  private RpcUrl primaryUrl() throws UserException {
-    return RpcUrls.parse(requireUrls()).getFirst();
+    return rpcOptions.isSet();
   }
 
   /// Creates a client for the configured RPC nodes. The caller must close it.
   public RpcClient createRpcClient() throws UserException {
-    return new RpcClient(
-        RpcUrls.withWebSockets(RpcUrls.parse(requireUrls()), webSocketUrls), RPC_TIMEOUT);
+    return rpcOptions.createClient();
   }
 
   /// Returns the leader fanout, key check and commitment level that the options select.
@@ -186,19 +154,9 @@ public final class LandingOptions {
     return count;
   }
 
-  /// Returns the local address to send from: loopback if the first RPC node is on loopback,
-  /// otherwise the wildcard address.
+  /// See [RpcOptions#localAddress].
   public Endpoint localAddress() throws UserException {
-    try {
-      InetAddress rpcAddress = Connector.SYSTEM.router().resolve(Target.of(primaryUrl().uri()));
-      return rpcAddress.isLoopbackAddress()
-          ? Endpoint.loopback(0)
-          : Endpoint.of(rpcAddress, 0).anyLocal();
-    } catch (UnknownHostException _) {
-      // The name may be resolvable only by a proxy, so use the wildcard address. If it cannot be
-      // resolved at all, the first RPC request reports the failure.
-      return Endpoint.loopback(0).anyLocal();
-    }
+    return rpcOptions.localAddress();
   }
 
   /// Like [#createLink(Keypair, PrintWriter)], with a newly generated gossip identity. Without
@@ -241,7 +199,7 @@ public final class LandingOptions {
       PrintWriter messages)
       throws UserException {
     if (!hasEntrypoints()) {
-      throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
+      throw new UserException("no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT");
     }
     if (strictLeaderKeys) {
       throw new UserException(
@@ -329,7 +287,7 @@ public final class LandingOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (!await(() -> !sender.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
-      warnings.accept("waiting for the leader schedule from " + primaryUrl());
+      warnings.accept("waiting for the leader schedule from " + rpcOptions.primaryUrl());
     }
     if (!await(() -> !sender.plan().targets().isEmpty())) {
       sender.close();

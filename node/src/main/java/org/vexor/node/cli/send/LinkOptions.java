@@ -40,12 +40,17 @@ final class LinkOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for shreds, to confirm transactions from blocks; requires --entrypoint. Public clusters send shreds to only one node per IP address")
+          "UDP address for shreds, to confirm transactions from blocks; requires --cluster or --entrypoint. Public clusters send shreds to only one node per IP address")
   private @Nullable String tvuBindAddress;
 
   /// Whether gossip entrypoints are configured.
   boolean hasEntrypoints() {
     return !entrypoints.isEmpty();
+  }
+
+  /// Sets the entrypoints, as `--entrypoint` does.
+  void setEntrypoints(List<String> hostPorts) {
+    entrypoints = hostPorts;
   }
 
   /// Whether `--gossip-bind` or `--tvu-bind` is set.

@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
     name = "send",
     description = {
       "Send signed transactions to the leaders until they land.",
-      "Example: vexor send --rpc devnet --commitment finalized transaction.b64",
-      "With an RPC node, transactions that have already reached the --commitment level are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
+      "Example: vexor send --cluster devnet --commitment finalized transaction.b64",
+      "With an RPC node, transactions that have already reached the --commitment level are skipped. Without --cluster, --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
       "With only --entrypoint, the leaders come from --leader or --leader-schedule. If neither is set, transactions go to at most 16 nodes: voting nodes or, if gossip carries no votes (Alpenglow), nodes with a TPU port.",
       "Without an RPC node, transactions are confirmed from turbine blocks. This requires --leader, --leader-schedule or a cluster with a single voting node; otherwise each transaction is sent once to each node, and its status is unknown."
     },
@@ -81,7 +81,7 @@ public final class SendCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
-    landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(spec), messages);
+    landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(spec), masqueOptions, messages);
     // Print the delivery steps only if there is exactly one transaction and --json is not set.
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1
@@ -95,7 +95,7 @@ public final class SendCommand implements Callable<Integer> {
     }
     if (leaderOptions.isSet()) {
       throw new UserException(
-          "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc");
+          "--leader and --leader-schedule cannot be used with an RPC node, which provides the leader schedule; use --entrypoint without --rpc or --cluster");
     }
     try (var _ = landingOptions.applyLeaderList(leaderListOptions, messages);
         RpcClient client = landingOptions.createRpcClient();

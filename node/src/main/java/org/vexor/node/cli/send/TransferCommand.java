@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     name = "transfer",
     description = {
       "Sign SOL transfers, send them to the leaders and confirm them.",
-      "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
+      "Example: vexor transfer --cluster devnet --identity payer.json --to PUBKEY --lamports 1000000",
       "Each transfer lists a random extra account (a reference key, as in Solana Pay), so that equal transfers with the same blockhash are not deduplicated."
     },
     exitCodeList = {"1:A transfer failed or was not confirmed"},
@@ -109,7 +109,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     SolanaConfig config = SolanaConfig.ofCurrentUser(spec);
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = loadPayer(config, messages);
-    landingOptions.applyDefaults(config, messages);
+    landingOptions.applyDefaults(config, masqueOptions, messages);
     Pubkey recipient;
     try {
       recipient = Pubkey.fromBase58(recipientAddress);

@@ -69,7 +69,7 @@ final class AlpenglowVoteRunner {
       throws UserException {
     if (!clusterOptions.hasEntrypoints()) {
       throw new UserException(
-          "Alpenglow votes require --entrypoint HOST:PORT, to find the validators through gossip");
+          "Alpenglow votes require --entrypoint HOST:PORT or --cluster NAME, to find the validators through gossip");
     }
     if (BlsLibrary.fault().isPresent()) {
       throw new UserException(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
     name = "vote",
     description = {
       "Send votes for a vote account.",
-      "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200"
+      "Example: vexor vote send --cluster testnet --identity identity.json --vote-account PUBKEY --guard votes --skip 1200"
     },
     subcommands = VoteSendCommand.class,
     synopsisSubcommandLabel = "COMMAND",

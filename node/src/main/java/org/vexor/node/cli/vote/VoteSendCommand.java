@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
     name = "send",
     description = {
       "Send one vote, with double-vote protection.",
-      "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
+      "Example: vexor vote send --cluster testnet --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
       "Vexor does not replay blocks, so you specify the vote. On Alpenglow, use --notarize, --finalize or --skip; the vote is sent to the whole validator set.",
       "On Tower, use --like to copy an existing vote; the vote is sent to the next leaders, by default over UDP, and the command waits up to 60 seconds for it to land in a block.",
       "On Tower, leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
@@ -102,13 +102,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--vote-quic",
       description =
-          "Tower: also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
+          "Tower: also send the vote to the leaders' QUIC vote ports; requires a staked identity, and --cluster or --entrypoint")
   private boolean quicEnabled;
 
   @Option(
       names = "--vote-gossip",
       description =
-          "Tower: also push the vote to gossip; requires --entrypoint. The command joins gossip as --identity, so no other node may be running with that identity")
+          "Tower: also push the vote to gossip; requires --cluster or --entrypoint. The command joins gossip as --identity, so no other node may be running with that identity")
   private boolean gossipEnabled;
 
   @Option(
@@ -140,6 +140,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
     PrintWriter messages = spec.commandLine().getErr();
     Optional<Vote> alpenglowVote = voteOptions.alpenglowVote();
+    landingOptions.applyCluster(
+        alpenglowVote.isPresent() || quicEnabled || gossipEnabled, masqueOptions);
     if (alpenglowVote.isPresent()) {
       masqueOptions.requireNoBypass();
       masqueOptions.printWarnings(messages);
@@ -157,7 +159,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
     VoteReading.Vote towerVote = voteOptions.readTowerVote();
     if ((quicEnabled || gossipEnabled) && !landingOptions.hasEntrypoints()) {
-      throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
+      throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT or --cluster NAME");
     }
     if (udpDisabled && !quicEnabled && !gossipEnabled) {
       throw new UserException(

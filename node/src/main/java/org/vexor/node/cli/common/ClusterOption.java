@@ -1,0 +1,149 @@
+package org.vexor.node.cli.common;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Target;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.cluster.PublicCluster;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
+import picocli.CommandLine.Option;
+
+/// `--cluster`: the name of a public cluster or a localnet, which supplies the defaults for the
+/// entrypoints, the RPC URL and the genesis hash.
+public final class ClusterOption {
+  /// The default RPC port of a localnet, and of SDKs and the Solana CLI.
+  public static final int LOCALNET_RPC_PORT = 8899;
+
+  private static final Pattern LOCALNET = Pattern.compile("localnet(?::([1-9][0-9]{0,4}))?");
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A placeholder for a localnet's entrypoint, so that options can be validated without a running
+  /// localnet.
+  private static final Entrypoints UNDISCOVERED = new Entrypoints(List.of("127.0.0.1:0"));
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description =
+          "Cluster: mainnet, testnet, devnet or localnet[:RPC_PORT]. Sets the default entrypoints and RPC node")
+  private @Nullable String name;
+
+  /// Returns the name of the localnet whose JSON-RPC server is on `rpcPort`.
+  public static String localnetName(int rpcPort) {
+    return rpcPort == LOCALNET_RPC_PORT ? "localnet" : "localnet:" + rpcPort;
+  }
+
+  public boolean isSet() {
+    return name != null;
+  }
+
+  /// Returns the option's value, or an empty string.
+  public String name() {
+    return name == null ? "" : name;
+  }
+
+  /// Fills in what `given` lacks, without network access. A localnet's entrypoint is only a
+  /// placeholder: to join it, pass the result of [#entrypoints] in `given`.
+  public ClusterConfig withDefaults(ClusterConfig given) throws UserException {
+    if (name == null) {
+      return given;
+    }
+    Optional<RpcUrl> localnetUrl = localnetUrl();
+    if (localnetUrl.isEmpty()) {
+      return given.withDefaults(publicCluster());
+    }
+    return new ClusterConfig(
+        given.entrypoints().isEmpty() ? UNDISCOVERED : given.entrypoints(),
+        given.rpc().isEmpty() ? List.of(localnetUrl.get()) : given.rpc(),
+        given.genesis(),
+        given.gossipBind());
+  }
+
+  /// Returns a configuration that has the given RPC URLs and the cluster's other defaults, as
+  /// [#withDefaults] does.
+  public ClusterConfig withRpc(List<String> rpcUrls) throws UserException {
+    return withDefaults(
+        new ClusterConfig(
+            new Entrypoints(List.of()),
+            RpcUrls.parse(rpcUrls),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  /// Returns the values of `--entrypoint` if there are any, or else the cluster's entrypoints. A
+  /// localnet's entrypoint changes at every start, so it is queried from its RPC node.
+  ///
+  /// @param rpcUrls the values of `--rpc`, which replace a localnet's default URL
+  /// @throws UserException if the name is invalid or the localnet does not respond
+  public List<String> entrypoints(List<String> given, List<String> rpcUrls) throws UserException {
+    if (!given.isEmpty() || name == null) {
+      return given;
+    }
+    ClusterConfig config = withRpc(rpcUrls);
+    return localnetUrl().isPresent()
+        ? List.of(discoverEntrypoint(config.rpc().getFirst()))
+        : config.entrypoints().names();
+  }
+
+  /// Returns the gossip address of the RPC node itself, which has a localnet's only IP echo server.
+  private String discoverEntrypoint(RpcUrl url) throws UserException {
+    String prefix = "--cluster " + name + ": ";
+    // The MASQUE client has not started yet, so a query to another host could bypass it.
+    if (!Target.of(url.uri()).isLoopback()) {
+      throw new UserException(
+          prefix + "--rpc " + url + " is not on loopback; use --entrypoint instead of --cluster");
+    }
+    try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
+      String identity = client.call("getIdentity").path("identity").asText();
+      return new ClusterRpc(client)
+          .clusterNodes().stream()
+              .filter(node -> node.identity().toString().equals(identity))
+              .flatMap(node -> node.gossip().stream())
+              .map(address -> Endpoint.of(address).toString())
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new UserException(
+                          prefix + url + " reports no gossip address; set --entrypoint HOST:PORT"));
+    } catch (RpcException e) {
+      throw new UserException(
+          prefix
+              + "no localnet found: "
+              + e.getMessage()
+              + "; start one with 'vexor localnet', and use the --cluster value that it prints",
+          e);
+    }
+  }
+
+  /// Returns the localnet's RPC URL, or empty if the name is not that of a localnet.
+  private Optional<RpcUrl> localnetUrl() {
+    Matcher matcher = LOCALNET.matcher(name());
+    if (!matcher.matches()) {
+      return Optional.empty();
+    }
+    int port = matcher.group(1) == null ? LOCALNET_RPC_PORT : Integer.parseInt(matcher.group(1));
+    return port > 0xffff ? Optional.empty() : Optional.of(RpcUrl.parse("http://127.0.0.1:" + port));
+  }
+
+  private PublicCluster publicCluster() throws UserException {
+    String moniker = name().replaceFirst("(?i)^mainnet$", PublicCluster.MAINNET_BETA.moniker());
+    for (PublicCluster cluster : PublicCluster.values()) {
+      if (cluster.moniker().equals(moniker)) {
+        return cluster;
+      }
+    }
+    throw new UserException(
+        "--cluster '"
+            + name
+            + "' is not one of mainnet, mainnet-beta, testnet, devnet, localnet, localnet:RPC_PORT");
+  }
+}
