@@ -8,10 +8,14 @@ import org.vexor.turbine.Blocks;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Publishes completed blocks as a reactive stream. Arguments: ADDRESS:PORT SHRED_VERSION LEADER.
+/// Publishes completed blocks as a reactive stream.
 /// For Project Reactor, pass the publisher to `JdkFlowAdapter.flowPublisherToFlux`.
 public final class BlockFlow {
   public static void main(String[] arguments) {
+    if (arguments.length != 3) {
+      System.err.println("usage: BlockFlow ADDRESS:PORT SHRED_VERSION LEADER");
+      System.exit(2);
+    }
     try (var publisher = new SubmissionPublisher<BlockSummary>()) {
       var _ = publisher.consume(block -> System.out.println("slot " + block.slot()));
       receive(arguments, publisher);

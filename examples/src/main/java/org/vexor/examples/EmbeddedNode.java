@@ -10,9 +10,13 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.VexorNode;
 import org.vexor.solana.transaction.Transaction;
 
-/// Follows a cluster and prints its finalized transactions: ENTRYPOINT RPC_URL LEDGER_DIRECTORY.
+/// Follows a cluster and prints its finalized transactions.
 public final class EmbeddedNode {
   public static void main(String[] arguments) throws Exception {
+    if (arguments.length != 3) {
+      System.err.println("usage: EmbeddedNode ENTRYPOINT RPC_URL LEDGER_DIRECTORY");
+      System.exit(2);
+    }
     Path ledger = Path.of(arguments[2]);
     Path checkpoint = ledger.resolve("printer.checkpoint");
     var printer =

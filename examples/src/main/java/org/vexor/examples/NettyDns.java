@@ -9,9 +9,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// Runs Netty's DNS resolver on a Vexor backend. Arguments: LOCAL:PORT SERVER:PORT NAME.
+/// Runs Netty's DNS resolver on a Vexor backend.
 public final class NettyDns {
   public static void main(String[] arguments) {
+    if (arguments.length != 3) {
+      System.err.println("usage: NettyDns LOCAL:PORT SERVER:PORT NAME");
+      System.exit(2);
+    }
     Endpoint local = Endpoint.parse(arguments[0]);
     var server = Endpoint.parse(arguments[1]).toSocketAddress();
     var group =

@@ -12,7 +12,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// A Netty UDP echo server on AF_XDP or io_uring. Argument: ADDRESS:PORT.
+/// A Netty UDP echo server on AF_XDP or io_uring.
 public final class NettyEcho {
   @ChannelHandler.Sharable
   private static final class EchoHandler extends SimpleChannelInboundHandler<DatagramPacket> {
@@ -23,6 +23,10 @@ public final class NettyEcho {
   }
 
   public static void main(String[] arguments) throws InterruptedException {
+    if (arguments.length != 1) {
+      System.err.println("usage: NettyEcho ADDRESS:PORT");
+      System.exit(2);
+    }
     Endpoint local = Endpoint.parse(arguments[0]);
     var group =
         new MultiThreadIoEventLoopGroup(

@@ -8,9 +8,13 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.tpu.ClusterSender;
 import software.sava.core.tx.Transaction;
 
-/// Builds and signs a transfer with sava and sends it with Vexor. Arguments: see [SendTransfer].
+/// Builds and signs a transfer with sava and sends it with Vexor.
 public final class SavaTransfer {
   public static void main(String[] arguments) throws IOException {
+    if (arguments.length != 3) {
+      System.err.println("usage: SavaTransfer RPC_URL_OR_CLUSTER PAYER_KEYPAIR RECIPIENT");
+      System.exit(2);
+    }
     var payer = Sava.signer(KeypairFile.read(Path.of(arguments[1])));
     var transfer =
         SystemProgram.transfer(

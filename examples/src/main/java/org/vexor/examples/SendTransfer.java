@@ -17,9 +17,13 @@ import org.vexor.tpu.history.TransactionOutcome.Rejected;
 import org.vexor.tpu.history.TransactionOutcome.Succeeded;
 import org.vexor.tpu.history.TransactionOutcome.Unknown;
 
-/// Sends a transfer to the leaders. Arguments: RPC_URL_OR_CLUSTER PAYER_KEYPAIR_FILE RECIPIENT.
+/// Sends a transfer to the leaders.
 public final class SendTransfer {
   public static void main(String[] arguments) throws IOException {
+    if (arguments.length != 3) {
+      System.err.println("usage: SendTransfer RPC_URL_OR_CLUSTER PAYER_KEYPAIR RECIPIENT");
+      System.exit(2);
+    }
     var payer = TransactionSigner.of(KeypairFile.read(Path.of(arguments[1])));
     var to = Pubkey.fromBase58(arguments[2]);
     try (var cluster = ClusterSender.connect(arguments[0])) {

@@ -11,9 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.examples.nats.NatsConsumer;
 import org.vexor.node.Main;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.Fixtures;
@@ -62,6 +64,7 @@ final class ExamplesTest {
   @Test
   void aDatagramGoesThroughAProxyAndBack(@TempDir Path directory) throws Exception {
     try (var echo = ChildProcess.start(Echo.class, ANY);
+        var denied = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         var proxy =
             ChildProcess.start(
                 Main.class,
@@ -72,16 +75,33 @@ final class ExamplesTest {
                 directory,
                 "--allow",
                 "127.0.0.0/8",
+                "--deny",
+                "*:" + denied.getLocalPort(),
                 "--status-socket",
-                "none");
-        var client =
-            ChildProcess.start(
-                ThroughProxy.class,
-                "https://127.0.0.1:" + proxy.port("proxy on"),
-                directory.resolve("ca.pem"),
-                "127.0.0.1:" + echo.port("echo on"))) {
-      assertEquals("response: hello", client.line("response"));
-      client.assertEndsQuietly();
+                "none")) {
+      String address = "127.0.0.1:" + proxy.port("proxy on");
+      Path ca = directory.resolve("ca.pem");
+      String target = "127.0.0.1:" + echo.port("echo on");
+      try (var client = ChildProcess.start(ThroughProxy.class, address, ca, target)) {
+        assertEquals("response: hello", client.line("response"));
+        client.assertEndsQuietly();
+      }
+      String deniedTarget = "127.0.0.1:" + denied.getLocalPort();
+      try (var client = ChildProcess.start(ThroughProxy.class, address, ca, deniedTarget)) {
+        assertTrue(client.line("the proxy answered").contains("403"));
+      }
+    }
+  }
+
+  @Test
+  void everyExamplePrintsItsUsage() throws Exception {
+    for (Class<?> example :
+        List.of(
+            BlockFlow.class, CaptureBlocks.class, ClusterNodes.class, Echo.class, EmbeddedNode.class, NatsConsumer.class, NettyDns.class, NettyEcho.class, PostgresIndexer.class, SavaTransfer.class, SendTransfer.class, ThroughProxy.class)) {
+      try (var program = ChildProcess.start(example)) {
+        assertTrue(program.line("usage: ").startsWith("usage: " + example.getSimpleName() + " "));
+        assertEquals(2, program.process().waitFor());
+      }
     }
   }
 

@@ -9,13 +9,17 @@ import io.nats.client.Subscription;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Prints the finalized blocks in a stream. Arguments: `NATS_URL [STREAM [FIRST_SLOT]]`.
+/// Prints the finalized blocks in a stream.
 public final class NatsConsumer {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   public static void main(String[] arguments) throws Exception {
+    if (arguments.length < 1 || arguments.length > 3) {
+      System.err.println("usage: NatsConsumer NATS_URL [STREAM [FIRST_SLOT]]");
+      System.exit(2);
+    }
     var printer =
         new FinalizedBlockReader.Listener() {
           @Override

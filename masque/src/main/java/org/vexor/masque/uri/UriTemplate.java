@@ -65,10 +65,13 @@ public final class UriTemplate {
   }
 
   /// Parses a CONNECT-UDP template, or a URL of the form `https://HOST:PORT`, to which
-  /// [#DEFAULT_UDP_PATH] is appended.
+  /// [#DEFAULT_UDP_PATH] is appended. The scheme may be omitted.
   ///
   /// @throws IllegalArgumentException if `url` is neither
   public static UriTemplate ofProxy(String url) {
+    if (!url.contains("://")) {
+      return ofProxy(HTTPS_PREFIX + url);
+    }
     if (url.contains("{")) {
       return parse(url);
     }

@@ -25,6 +25,7 @@ final class UriTemplateTest {
         "https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/",
         DEFAULT_TEMPLATE.toString());
     assertEquals(DEFAULT_TEMPLATE, UriTemplate.ofProxy("https://proxy.example:4443/"));
+    assertEquals(DEFAULT_TEMPLATE, UriTemplate.ofProxy("proxy.example:4443"));
     assertEquals("proxy.example", DEFAULT_TEMPLATE.host());
     assertEquals(4443, DEFAULT_TEMPLATE.port());
     assertEquals("proxy.example:4443", DEFAULT_TEMPLATE.authority());
