@@ -22,8 +22,8 @@ final class TransferCommandTest {
     CliRun run =
         CliRun.of(
             "transfer",
-            "--rpc",
-            cluster.url().toString(),
+            "--cluster",
+            "localnet:" + cluster.url().getPort(),
             "--ws",
             cluster.webSocket().toString(),
             "--identity",

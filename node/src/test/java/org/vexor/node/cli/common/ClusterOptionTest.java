@@ -1,0 +1,160 @@
+package org.vexor.node.cli.common;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.Localnet;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.localnet.RunningLocalnet;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.rpc.StubRpc;
+import picocli.CommandLine;
+
+/// Tests `--cluster` with every command that has it. No test contacts a public cluster.
+final class ClusterOptionTest {
+  @TempDir private Path directory;
+  private String transfer = "";
+  private String send = "";
+  private String vote = "";
+
+  @BeforeEach
+  void prepareCommands() throws IOException {
+    Path identity = directory.resolve("id.json");
+    Keypair keypair = KeypairFile.generate(identity, false);
+    var message =
+        new MessageBuilder(keypair.publicKey())
+            .add(SystemProgram.transfer(keypair.publicKey(), Pubkey.ZERO, 1))
+            .buildLegacy(Hash.ZERO);
+    byte[] signed = Transaction.sign(message, List.of(TransactionSigner.of(keypair))).toByteArray();
+    transfer = "transfer --identity=%s --to=%s --lamports=1".formatted(identity, Pubkey.ZERO);
+    send = "send " + Base64.getEncoder().encodeToString(signed);
+    vote =
+        "vote send --identity=%s --vote-account=%s --guard=%s --skip=1"
+            .formatted(identity, Pubkey.ZERO, directory.resolve("guard"));
+  }
+
+  private CliRun run(String commandLine) {
+    return CliRun.of(Map.of("HOME", directory.toString()), commandLine.split(" ", -1));
+  }
+
+  private void assertRefused(String commandLine, String reason) {
+    CliRun run = run(commandLine);
+    assertEquals(2, run.exitCode(), () -> commandLine + ": " + run);
+    assertTrue(run.err().contains(reason), () -> commandLine + ": " + run.err());
+  }
+
+  /// Returns a socket that holds a TCP port, at which connections are refused.
+  private static Socket closedPort() throws IOException {
+    var socket = new Socket();
+    socket.bind(Endpoint.loopback(0).toSocketAddress());
+    return socket;
+  }
+
+  @Test
+  @EffectOf("spy --cluster")
+  void findsALocalnetByItsRpcPort() throws Exception {
+    try (var cluster = new RunningLocalnet()) {
+      Localnet localnet = cluster.localnet();
+      String option = " --cluster=localnet:" + cluster.url().getPort();
+      try (var _ = IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion())) {
+        CliRun spy = run("spy --gossip-bind=127.0.0.1:0 --until=1 --json" + option);
+        assertEquals(0, spy.exitCode(), spy.err());
+        assertTrue(spy.out().contains(localnet.entrypoint().toString()), spy.out());
+      }
+      // Without the IP echo server, a command that joins gossip fails at the entrypoint.
+      assertRefused(vote + option, localnet.entrypoint().toString());
+      assertRefused(transfer + option + " --tvu-bind=127.0.0.1:0", localnet.entrypoint().toString());
+      try (Socket proxy = closedPort()) {
+        assertRefused(
+            vote
+                + option
+                + " --masque-policy=require --enable-masque --masque-proxy-host=https://127.0.0.1:"
+                + proxy.getLocalPort(),
+            "gossip of --cluster would bypass the proxy");
+      }
+    }
+  }
+
+  @Test
+  @EffectOf({"gossip serve --cluster", "vote send --cluster", "doctor --cluster"})
+  void saysHowToStartALocalnetThatIsNotRunning() throws IOException {
+    try (Socket socket = closedPort()) {
+      String option = " --cluster=localnet:" + socket.getLocalPort();
+      for (String command :
+          List.of(
+              "run --tvu-bind=127.0.0.1:0",
+              "spy",
+              "gossip serve --listen=127.0.0.1:0 --shred-version=1 --seconds=1",
+              transfer,
+              send,
+              vote)) {
+        assertRefused(command + option, "start one with 'vexor localnet'");
+      }
+      CliRun doctor = run("doctor --tvu-bind=127.0.0.1:0" + option);
+      assertTrue(doctor.toString().contains("start one with 'vexor localnet'"), doctor::toString);
+      assertTrue(doctor.exitCode() > 0, doctor::toString);
+    }
+  }
+
+  @Test
+  @EffectOf({"transfer --cluster", "send --cluster"})
+  void sendsNothingToAnRpcNodeOfAnotherCluster() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
+      String options = " --cluster=devnet --rpc=%s --ws=ws://%s".formatted(rpc.url(), rpc.url().getAuthority());
+      assertRefused(transfer + options, "genesis hash");
+      assertRefused(send + options, "genesis hash");
+      assertEquals(0, rpc.calls("simulateTransaction"));
+    }
+  }
+
+  @Test
+  void checkingAFileOrAnRpcUrlOffLoopbackQueriesNoLocalnet() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
+      int port = rpc.url().getPort();
+      Path file =
+          Files.writeString(
+              directory.resolve("vexor.toml"), "[run]\ncluster = 'localnet:" + port + "'\n");
+      CliRun check = run("config check " + file);
+      assertEquals(0, check.exitCode(), check.err());
+      assertRefused(transfer + " --cluster=localnet --rpc=http://0.0.0.0:" + port, "not on loopback");
+      assertEquals(0, rpc.calls("getIdentity"));
+    }
+  }
+
+  @Test
+  void resolvesNamesWithoutNetworkAccess() throws UserException {
+    assertEquals(
+        "entrypoint.mainnet-beta.solana.com:8001",
+        named("mainnet").entrypoints(List.of(), List.of()).getFirst());
+    assertEquals(List.of("a:1"), named("localnet").entrypoints(List.of("a:1"), List.of()));
+    assertEquals(8899, named("localnet").withRpc(List.of()).rpc().getFirst().uri().getPort());
+    assertRefused("spy", "set --cluster NAME or --entrypoint");
+    for (String name : List.of("local", "localnet:0", "localnet:65536")) {
+      assertRefused("spy --cluster=" + name, "is not one of mainnet");
+    }
+  }
+
+  private static ClusterOption named(String name) {
+    return CommandLine.populateCommand(new ClusterOption(), "--cluster=" + name);
+  }
+}
