@@ -7,6 +7,8 @@ import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.log.LineOutput;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
 import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.Option;
 
@@ -16,7 +18,7 @@ final class EventsOption {
       names = "--events",
       paramLabel = "FILE|-",
       description =
-          "Append block and finality events as JSON lines to FILE; - for standard output."
+          "Append block and finality events as JSON lines to FILE, instead of printing text lines; - for standard output."
               + " SIGUSR1 reopens FILE, as does SIGHUP with --log or without a terminal")
   private @Nullable String eventsDestination;
 
@@ -53,10 +55,21 @@ final class EventsOption {
       node.digests(json)
           .listener(new BlockEvents(output.writer(), json))
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));
+      if (json && !noSlotLines && !"-".equals(eventsDestination)) {
+        node.service(new EventsNotice(String.valueOf(eventsDestination)));
+      }
       return output::close;
     } catch (IOException e) {
       throw new UserException(
           "--events " + eventsDestination + " cannot be written: " + FileFailure.why(e), e);
+    }
+  }
+
+  /// Logs why no line is printed for each block.
+  private record EventsNotice(String file) implements Service {
+    @Override
+    public void prepare(NodeContext node) {
+      node.log().info("--events: blocks are reported in " + file + " instead of standard output");
     }
   }
 }

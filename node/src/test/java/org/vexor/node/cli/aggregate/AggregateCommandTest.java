@@ -69,6 +69,7 @@ final class AggregateCommandTest {
         node.await(
             () ->
                 fileContains("log", "warning output events: cannot write")
+                    && fileContains("log", "reported in /dev/full instead of standard output")
                     && fileContains("log", "debug   tvu: "));
         // The check fails because the events cannot be written to /dev/full.
         assertEquals(1, CliRun.of("status", "--check", "--socket", pathOf("socket")).exitCode());
