@@ -8,8 +8,8 @@ import org.vexor.turbine.Blocks;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Publishes completed blocks as a reactive stream.
-/// For Project Reactor, pass the publisher to `JdkFlowAdapter.flowPublisherToFlux`.
+/// Publishes completed blocks as a reactive stream. For Project Reactor, pass the publisher to
+/// `JdkFlowAdapter.flowPublisherToFlux`.
 public final class BlockFlow {
   public static void main(String[] arguments) {
     if (arguments.length != 3) {

@@ -97,7 +97,18 @@ final class ExamplesTest {
   void everyExamplePrintsItsUsage() throws Exception {
     for (Class<?> example :
         List.of(
-            BlockFlow.class, CaptureBlocks.class, ClusterNodes.class, Echo.class, EmbeddedNode.class, NatsConsumer.class, NettyDns.class, NettyEcho.class, PostgresIndexer.class, SavaTransfer.class, SendTransfer.class, ThroughProxy.class)) {
+            BlockFlow.class,
+            CaptureBlocks.class,
+            ClusterNodes.class,
+            Echo.class,
+            EmbeddedNode.class,
+            NatsConsumer.class,
+            NettyDns.class,
+            NettyEcho.class,
+            PostgresIndexer.class,
+            SavaTransfer.class,
+            SendTransfer.class,
+            ThroughProxy.class)) {
       try (var program = ChildProcess.start(example)) {
         assertTrue(program.line("usage: ").startsWith("usage: " + example.getSimpleName() + " "));
         assertEquals(2, program.process().waitFor());

@@ -125,7 +125,8 @@ public final class SpyCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     if (entrypoints.isEmpty() && !cluster.isSet()) {
       throw new ParameterException(
-          spec.commandLine(), "no cluster is configured: set --cluster NAME or --entrypoint HOST:PORT");
+          spec.commandLine(),
+          "no cluster is configured: set --cluster NAME or --entrypoint HOST:PORT");
     }
     if (json && csv) {
       throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
@@ -134,7 +135,8 @@ public final class SpyCommand implements Callable<Integer> {
       throw new UserException(
           "--seconds " + durationSeconds + " is out of range: must be at least 1");
     }
-    List<Endpoint> entrypointAddresses = GossipNodeOptions.resolveEntrypoints(cluster.entrypoints(entrypoints, List.of()));
+    List<Endpoint> entrypointAddresses =
+        GossipNodeOptions.resolveEntrypoints(cluster.entrypoints(entrypoints, List.of()));
     OptionalInt expectedShredVersion =
         shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
     return switch (Bootstrap.learn(entrypointAddresses, expectedShredVersion, IP_ECHO_TIMEOUT_MS)) {

@@ -142,7 +142,9 @@ public final class LocalnetCommand implements Callable<Integer> {
     try (var _ = entrypoint.ipEcho();
         OptionalRpcServer rpcServer =
             OptionalRpcServer.open(
-                rpcPort == null ? OptionalRpcServer.findFreePair(ClusterOption.LOCALNET_RPC_PORT) : rpcPort,
+                rpcPort == null
+                    ? OptionalRpcServer.findFreePair(ClusterOption.LOCALNET_RPC_PORT)
+                    : rpcPort,
                 localnet,
                 monitoring);
         var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {

@@ -41,7 +41,8 @@ public final class ClusterAccessOptions {
   @Option(
       names = "--expected-genesis-hash",
       paramLabel = "HASH",
-      description = "Use only RPC nodes that report this genesis hash, in base58 (default: that of a public --cluster)")
+      description =
+          "Use only RPC nodes that report this genesis hash, in base58 (default: that of a public --cluster)")
   private @Nullable String expectedGenesisHash;
 
   /// Whether gossip entrypoints are set, by `--entrypoint` or `--cluster`.

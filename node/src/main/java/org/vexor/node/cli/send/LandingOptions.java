@@ -199,7 +199,8 @@ public final class LandingOptions {
       PrintWriter messages)
       throws UserException {
     if (!hasEntrypoints()) {
-      throw new UserException("no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT");
+      throw new UserException(
+          "no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT");
     }
     if (strictLeaderKeys) {
       throw new UserException(

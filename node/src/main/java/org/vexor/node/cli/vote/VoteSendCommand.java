@@ -159,7 +159,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
     VoteReading.Vote towerVote = voteOptions.readTowerVote();
     if ((quicEnabled || gossipEnabled) && !landingOptions.hasEntrypoints()) {
-      throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT or --cluster NAME");
+      throw new UserException(
+          "--vote-quic and --vote-gossip need --entrypoint HOST:PORT or --cluster NAME");
     }
     if (udpDisabled && !quicEnabled && !gossipEnabled) {
       throw new UserException(

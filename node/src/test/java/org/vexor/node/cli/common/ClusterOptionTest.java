@@ -83,7 +83,8 @@ final class ClusterOptionTest {
       }
       // Without the IP echo server, a command that joins gossip fails at the entrypoint.
       assertRefused(vote + option, localnet.entrypoint().toString());
-      assertRefused(transfer + option + " --tvu-bind=127.0.0.1:0", localnet.entrypoint().toString());
+      assertRefused(
+          transfer + option + " --tvu-bind=127.0.0.1:0", localnet.entrypoint().toString());
       try (Socket proxy = closedPort()) {
         assertRefused(
             vote
@@ -120,7 +121,8 @@ final class ClusterOptionTest {
   @EffectOf({"transfer --cluster", "send --cluster"})
   void sendsNothingToAnRpcNodeOfAnotherCluster() throws IOException {
     try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
-      String options = " --cluster=devnet --rpc=%s --ws=ws://%s".formatted(rpc.url(), rpc.url().getAuthority());
+      String options =
+          " --cluster=devnet --rpc=%s --ws=ws://%s".formatted(rpc.url(), rpc.url().getAuthority());
       assertRefused(transfer + options, "genesis hash");
       assertRefused(send + options, "genesis hash");
       assertEquals(0, rpc.calls("simulateTransaction"));
@@ -136,7 +138,8 @@ final class ClusterOptionTest {
               directory.resolve("vexor.toml"), "[run]\ncluster = 'localnet:" + port + "'\n");
       CliRun check = run("config check " + file);
       assertEquals(0, check.exitCode(), check.err());
-      assertRefused(transfer + " --cluster=localnet --rpc=http://0.0.0.0:" + port, "not on loopback");
+      assertRefused(
+          transfer + " --cluster=localnet --rpc=http://0.0.0.0:" + port, "not on loopback");
       assertEquals(0, rpc.calls("getIdentity"));
     }
   }

@@ -118,7 +118,8 @@ final class SendCommandTest {
     CliRun run = sendWithHome(home);
     assertEquals(2, run.exitCode());
     assertEquals(
-        List.of("vexor: no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT"),
+        List.of(
+            "vexor: no cluster is configured: set --cluster NAME, --rpc URL or --entrypoint HOST:PORT"),
         run.errLines());
   }
 
