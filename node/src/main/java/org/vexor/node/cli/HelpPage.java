@@ -2,9 +2,11 @@ package org.vexor.node.cli;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.node.manual.CommandTree;
@@ -54,19 +56,24 @@ final class HelpPage {
   /// and the others are listed by name or, if that is still too long, by topic.
   String brief() {
     String page = full();
-    if (page.lines().count() > MAX_BRIEF_LINES) {
-      page =
-          abridged(
-              "Other options",
-              otherOptions.values().stream()
-                  .flatMap(List::stream)
-                  .filter(option -> !option.usageHelp() && !option.versionHelp())
-                  .map(CommandTree::name)
-                  .toList());
+    if (page.lines().count() <= MAX_BRIEF_LINES) {
+      return page;
     }
-    return page.lines().count() > MAX_BRIEF_LINES
-        ? abridged("Topics of the other options", otherOptions.keySet())
-        : page;
+    var names = new TreeSet<String>();
+    var topics = new LinkedHashSet<String>();
+    otherOptions.forEach(
+        (topic, options) -> {
+          for (OptionSpec option : options) {
+            if (!option.usageHelp() && !option.versionHelp()) {
+              names.add(CommandTree.name(option));
+              topics.add(topic);
+            }
+          }
+        });
+    page = abridged("Other options", names);
+    return page.lines().count() <= MAX_BRIEF_LINES
+        ? page
+        : abridged("Topics of the other options", topics);
   }
 
   /// Returns the help with every visible option, the exit codes and the details.

@@ -171,7 +171,7 @@ final class ConfigCommandTest {
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
     assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
-    assertTrue(CliRun.of("config", "show", "version").err().contains("choose one of: localnet"));
+    assertTrue(CliRun.of("config", "show", "version").err().contains("choose one of: run"));
   }
 
   @Test

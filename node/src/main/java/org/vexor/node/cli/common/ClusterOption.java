@@ -34,7 +34,7 @@ public final class ClusterOption {
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "Cluster: mainnet, testnet, devnet or localnet[:RPC_PORT]. Sets the default entrypoints and RPC node")
+          "mainnet, testnet, devnet or localnet[:RPC_PORT]; sets the default entrypoints and RPC node")
   private @Nullable String name;
 
   /// Returns the name of the localnet whose JSON-RPC server is on `rpcPort`.

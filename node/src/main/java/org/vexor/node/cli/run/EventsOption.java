@@ -17,9 +17,10 @@ final class EventsOption {
   @Option(
       names = "--events",
       paramLabel = "FILE|-",
-      description =
-          "Append block and finality events as JSON lines to FILE, instead of printing text lines; - for standard output."
-              + " SIGUSR1 reopens FILE, as does SIGHUP with --log or without a terminal")
+      description = {
+        "Append block and finality events to FILE as JSON lines, instead of printing them as text; - for standard output.",
+        "SIGUSR1 reopens FILE, as does SIGHUP with --log or without a terminal"
+      })
   private @Nullable String eventsDestination;
 
   @Option(

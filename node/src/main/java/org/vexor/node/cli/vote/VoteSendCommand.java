@@ -108,7 +108,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--vote-gossip",
       description =
-          "Tower: also push the vote to gossip; requires --cluster or --entrypoint. The command joins gossip as --identity, so no other node may be running with that identity")
+          "Tower: also push the vote to gossip; requires --cluster or --entrypoint. The command joins gossip as --identity, so no other node may run with it")
   private boolean gossipEnabled;
 
   @Option(

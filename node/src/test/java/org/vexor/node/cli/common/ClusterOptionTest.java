@@ -79,7 +79,7 @@ final class ClusterOptionTest {
       try (var _ = IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion())) {
         CliRun spy = run("spy --gossip-bind=127.0.0.1:0 --until=1 --json" + option);
         assertEquals(0, spy.exitCode(), spy.err());
-        assertTrue(spy.out().contains(localnet.entrypoint().toString()), spy.out());
+        assertTrue(spy.out().contains(":" + localnet.cluster().shredVersion() + ","), spy.out());
       }
       // Without the IP echo server, a command that joins gossip fails at the entrypoint.
       assertRefused(vote + option, localnet.entrypoint().toString());
