@@ -38,7 +38,7 @@ public final class KeypairFile {
               + file
               + ": "
               + e.getMessage()
-              + "; create one with solana-keygen new",
+              + "; check the path, or restore the file from a backup: a new keypair is a different identity",
           e);
     }
   }

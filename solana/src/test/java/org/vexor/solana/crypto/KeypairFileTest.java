@@ -72,10 +72,11 @@ final class KeypairFileTest {
   }
 
   @Test
-  void errorMessageNamesFile(@TempDir Path directory) throws IOException {
+  void errorMessageNamesFileAndAdvisesRestoringIt(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("id.json"), "[1,2]");
     var fault = assertThrows(IllegalArgumentException.class, () -> KeypairFile.read(file));
     assertTrue(fault.toString().contains("id.json"), fault.toString());
+    assertTrue(fault.toString().contains("restore the file"), fault.toString());
   }
 
   @Property(tries = 30)
