@@ -1,5 +1,5 @@
-/// User input and output: [UserFile] and [TextLine] read files that users write, and [Printable]
-/// escapes text for display. Internal.
+/// User input and output: [UserFile] and [TextLine] read files that users write, [PathResolver]
+/// converts their paths, and [Printable] escapes text for display. Internal.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base.text;

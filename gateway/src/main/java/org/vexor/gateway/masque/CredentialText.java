@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.vexor.base.text.PathResolver;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.proxy.access.CredentialLine;
 import org.vexor.runtime.io.TextFile;
@@ -60,7 +61,7 @@ public final class CredentialText {
   /// The file that `text` names, if it exists.
   private static Optional<Path> file(String text) {
     try {
-      return Optional.of(Path.of(text))
+      return Optional.of(PathResolver.PROCESS.resolve(text))
           .filter(each -> Files.exists(each) && !Files.isDirectory(each));
     } catch (InvalidPathException _) {
       return Optional.empty(); // its message would contain the credentials

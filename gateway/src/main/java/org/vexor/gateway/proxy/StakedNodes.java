@@ -1,12 +1,12 @@
 package org.vexor.gateway.proxy;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.base.text.PathResolver;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
@@ -74,7 +74,7 @@ public final class StakedNodes {
 
   private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
     if (!source.contains("://")) {
-      return StakesJson.parse(TextFile.read(Path.of(source)));
+      return StakesJson.parse(TextFile.read(PathResolver.PROCESS.resolve(source)));
     }
     try (var client = new RpcClient(List.of(RpcUrl.parse(source)), TIMEOUT)) {
       return new ClusterRpc(client).stakes();

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.text.PathResolver;
 import org.vexor.packet.Endpoint;
 
 /// The address of an additional source of shreds, parsed from a value of the option `--source`.
@@ -107,6 +108,6 @@ public sealed interface SourceAddress {
     if (path.isEmpty()) {
       throw new IllegalArgumentException("'%s' has no file path".formatted(text));
     }
-    return new CaptureFile(Path.of(path));
+    return new CaptureFile(PathResolver.PROCESS.resolve(path));
   }
 }

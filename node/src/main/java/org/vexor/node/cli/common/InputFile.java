@@ -13,7 +13,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class InputFile implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {
-    Path file = Path.of(text);
+    Path file = new PathConverter().convert(text);
     try {
       FileSystems.getDefault().provider().checkAccess(file, AccessMode.READ);
       return file;

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -86,7 +87,7 @@ public final class KeygenCommand implements Callable<Integer> {
     try {
       return source.equals("-")
           ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
-          : KeypairFile.read(Path.of(source));
+          : KeypairFile.read(PathConverter.convert("--from", source));
     } catch (NoSuchFileException e) {
       throw new UserException(prefix + "no such file", e);
     } catch (AccessDeniedException e) {

@@ -1,8 +1,8 @@
 package org.vexor.node.cli.run;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.log.LineOutput;
@@ -47,7 +47,10 @@ final class EventsOption {
           eventsDestination == null || eventsDestination.equals("-")
               ? LineOutput.stdout(
                   json ? LineOutput.JSON_MARKER : lostLines -> lostLines + " lines lost")
-              : LineOutput.file("events", Path.of(eventsDestination), LineOutput.JSON_MARKER);
+              : LineOutput.file(
+                  "events",
+                  PathConverter.convert("--events", eventsDestination),
+                  LineOutput.JSON_MARKER);
       // Digests (SHA-256 hashes of a block's contents) are computed only for JSON events.
       //
       // JSON finality events use a writer whose flush waits up to a second for a write to a regular
