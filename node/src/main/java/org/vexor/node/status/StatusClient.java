@@ -3,6 +3,7 @@ package org.vexor.node.status;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /// Finds and queries the status socket of a running Vexor process. That is a Unix socket which
-/// responds to each connection with a JSON status document. In this class, "node" means any process
-/// that has a status socket, including a proxy or a tunnel.
+/// responds to each connection with a JSON status document.
 public final class StatusClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long READ_TIMEOUT_NS = 5_000_000_000L;
@@ -35,10 +36,11 @@ public final class StatusClient {
 
   private StatusClient() {}
 
-  /// Returns the status socket of this user's only running node. If root has no node of its own,
-  /// the nodes of all users are considered.
+  /// Returns the status socket of this user's only running process. If root has none of its own,
+  /// the processes of all users are considered.
   ///
-  /// @throws StatusException if no node is found, or more than one
+  /// @throws StatusException if no process is found, or more than one; the message then has a line
+  ///   for each
   public static Path find() throws StatusException {
     StatusDirectory userDirectory = StatusDirectory.ofThisUser();
     return find(userDirectory, StatusDirectory.alternatives());
@@ -48,9 +50,10 @@ public final class StatusClient {
     return find(directory, List.of());
   }
 
-  /// Returns the socket of the only running node in `directory`, or else in `alternatives`. Sockets
-  /// are named `PID.sock` by default, and every socket is a candidate unless it is named after a
-  /// process that has exited. A single candidate in `directory` is returned without being queried.
+  /// Returns the socket of the only running process in `directory`, or else in `alternatives`.
+  /// Sockets are named `PID.sock` by default, and every socket is a candidate unless it is named
+  /// after a process that has exited. A single candidate in `directory` is returned without being
+  /// queried.
   ///
   /// @param alternatives searched only if `directory` has no candidate
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
@@ -67,24 +70,62 @@ public final class StatusClient {
     }
     if (candidates.isEmpty()) {
       throw new StatusException(
-          "no node of this user is running (no live socket in "
+          "no node, proxy or tunnel of this user is running (no live socket in "
               + directory.path()
-              + "); start one with 'vexor run', or name its socket with --socket");
+              + "); use sudo for a service, or name the socket with --socket");
     }
     if (candidates.size() > 1) {
       throw new StatusException(
-          "several nodes are running; choose one with --socket: "
-              + candidates.stream().map(Path::toString).collect(Collectors.joining(", ")));
+          candidates.stream()
+              .map(socket -> "\n  " + socket + "  " + describe(socket))
+              .collect(
+                  Collectors.joining(
+                      "", "several processes are running; choose one with --socket:", "")));
     }
     return candidates.getFirst();
   }
 
+  /// Returns the process ID of a running node that was started with the configuration file `file`.
+  /// Sees only the nodes that [#find()] would consider.
+  public static OptionalLong findNode(Path file) {
+    var directories = new ArrayList<>(StatusDirectory.alternatives());
+    directories.addFirst(StatusDirectory.ofThisUser());
+    return findNode(file, directories);
+  }
+
+  static OptionalLong findNode(Path file, List<StatusDirectory> directories) {
+    String name = file.toAbsolutePath().normalize().toString();
+    for (StatusDirectory directory : directories) {
+      try {
+        for (Path socket : directory.candidateSockets()) {
+          JsonNode status = queryOrMissing(socket);
+          ProcessRole role = ProcessRole.of(status);
+          if (role.isNode() && name.equals(role.options().get("--config"))) {
+            return OptionalLong.of(status.path("pid").asLong());
+          }
+        }
+      } catch (StatusException _) {
+        // The nodes of an unreadable directory cannot be queried either.
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private static String describe(Path socket) {
+    JsonNode status = queryOrMissing(socket);
+    return ProcessRole.of(status).describe(status.path("pid").asLong());
+  }
+
   /// Whether a query of `socket` returns a JSON document.
   private static boolean responds(Path socket) {
+    return !queryOrMissing(socket).isMissingNode();
+  }
+
+  private static JsonNode queryOrMissing(Path socket) {
     try {
-      return !query(socket).isMissingNode();
-    } catch (StatusException e) {
-      return false;
+      return query(socket);
+    } catch (StatusException _) {
+      return MissingNode.getInstance();
     }
   }
 
@@ -122,8 +163,8 @@ public final class StatusClient {
               + ": "
               + e.getMessage()
               + (String.valueOf(e.getMessage()).contains("Permission denied")
-                  ? "; run this command as root or as the node's user"
-                  : "; is the node running?"),
+                  ? "; run this command as root or as the user of the process"
+                  : "; is the process running?"),
           e);
     }
   }
@@ -142,7 +183,7 @@ public final class StatusClient {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (TimeoutException e) {
       throw new StatusException(
-          "connecting to " + socket + " timed out; the node may be suspended or overloaded", e);
+          "connecting to " + socket + " timed out; the process may be suspended or overloaded", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StatusException("interrupted while connecting to " + socket, e);
@@ -165,7 +206,7 @@ public final class StatusClient {
         long remainingNs = deadlineNs - System.nanoTime();
         if (remainingNs <= 0) {
           throw new StatusException(
-              "the status request to " + socket + " timed out; the node may be overloaded");
+              "the status request to " + socket + " timed out; the process may be overloaded");
         }
         selector.select(Math.max(1, remainingNs / 1_000_000));
         selector.selectedKeys().clear();
@@ -173,10 +214,10 @@ public final class StatusClient {
     }
     if (buffer.position() == 0) {
       throw new StatusException(
-          "the node at "
+          "the process at "
               + socket
-              + " closed the connection without a response; run this command as the node's user,"
-              + " or check the node's log");
+              + " closed the connection without a response; run this command as its user,"
+              + " or check its log");
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }

@@ -35,9 +35,9 @@ final class StatusDirectory {
     return new StatusDirectory(locate(uid(), System.getenv(), Path.of("/")));
   }
 
-  /// Returns the readable directories under `/tmp` and `/run/user` in which a node of this user may
-  /// have its socket; for root, those of all users. The result may include the directory of
-  /// [#ofThisUser].
+  /// Returns the readable directories under `/tmp` and `/run/user` in which a process of this user
+  /// may have its socket (for root, those of all users), and those of the systemd services. The
+  /// result may include the directory of [#ofThisUser].
   ///
   /// These directories must be searched because a node may have been started with a different
   /// `XDG_RUNTIME_DIR`, or with none, as when `vexor run --user` switches from root to this user.
@@ -47,9 +47,11 @@ final class StatusDirectory {
 
   static List<StatusDirectory> alternatives(long uid, Path root) {
     String uidGlob = uid == 0 ? "[0-9]*" : Long.toString(uid);
-    return Stream.concat(
+    return Stream.of(
             list(root.resolve("tmp"), "vexor-" + uidGlob).stream(),
-            list(root.resolve("run/user"), uidGlob).stream().map(each -> each.resolve("vexor")))
+            list(root.resolve("run/user"), uidGlob).stream().map(each -> each.resolve("vexor")),
+            Stream.of(root.resolve("run/vexor"), root.resolve("run/vexor-proxy")))
+        .flatMap(paths -> paths)
         .filter(
             each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
         .map(StatusDirectory::new)

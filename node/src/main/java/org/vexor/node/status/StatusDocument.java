@@ -22,6 +22,7 @@ import org.vexor.serve.json.StatusJson;
 /// do.
 public final class StatusDocument implements Supplier<String> {
   private final String version;
+  private final ProcessRole role;
   private final Components components;
 
   /// Supplies the packet engine's status; empty if the process has no engine yet.
@@ -30,15 +31,19 @@ public final class StatusDocument implements Supplier<String> {
   private final Instant startTime = Instant.now();
 
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
-    this(version, components, Optional.of(engine));
+    this(version, ProcessRole.UNKNOWN, components, Optional.of(engine));
   }
 
   /// Creates the document of a process that may have no packet engine yet.
   ///
   /// @param engine supplies the packet engine's status; empty while a node is starting
   public StatusDocument(
-      String version, Components components, Optional<Supplier<EngineStatus>> engine) {
+      String version,
+      ProcessRole role,
+      Components components,
+      Optional<Supplier<EngineStatus>> engine) {
     this.version = version;
+    this.role = role;
     this.components = components;
     this.engine = engine;
   }
@@ -49,6 +54,7 @@ public final class StatusDocument implements Supplier<String> {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("version", version);
     json.put("pid", ProcessHandle.current().pid());
+    role.addTo(json);
     json.put("started", startTime.toString());
     json.put("uptime_seconds", Duration.between(startTime, Instant.now()).toSeconds());
     ArrayNode rows = json.putArray("components");

@@ -14,10 +14,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.status.Components;
 
 final class StatusServerTest {
   @TempDir private Path tempDirectory;
@@ -93,7 +96,8 @@ final class StatusServerTest {
   void findIgnoresStaleSocketsAndCleanupRemovesThoseOfExitedProcesses() throws Exception {
     var statusDirectory = new StatusDirectory(directory);
     String noNodeMessage = exceptionMessage(() -> StatusClient.find(statusDirectory));
-    assertTrue(noNodeMessage.contains("no node of this user is running"), noNodeMessage);
+    assertTrue(
+        noNodeMessage.contains("no node, proxy or tunnel of this user is running"), noNodeMessage);
     Path deadProcessSocket =
         statusDirectory.socket(999_999_999L); // Above the kernel's largest PID.
     createStaleSocket(deadProcessSocket);
@@ -162,6 +166,41 @@ final class StatusServerTest {
     assertEquals(
         Path.of("/run/user/1000/vexor"),
         StatusDirectory.locate(1000, Map.of("XDG_RUNTIME_DIR", "/run/user/1000"), root));
+  }
+
+  @Test
+  void severalProcessesAreListedWithTheirRoles() throws Exception {
+    var node = new ProcessRole("run", Map.of("--config", "/etc/a.toml", "--cluster", "testnet"));
+    var proxy = new ProcessRole("proxy", Map.of("--config", "/etc/b.toml"));
+    var directories = List.of(new StatusDirectory(directory));
+    long pid = ProcessHandle.current().pid();
+    try (var _ = serve("a.sock", node);
+        var _ = serve("b.sock", proxy)) {
+      assertEquals(
+          List.of(
+              "several processes are running; choose one with --socket:",
+              "  %s/a.sock  node, process %d, --cluster testnet --config /etc/a.toml"
+                  .formatted(directory, pid),
+              "  %s/b.sock  proxy, process %d, --config /etc/b.toml".formatted(directory, pid)),
+          exceptionMessage(() -> StatusClient.find(directories.getFirst())).lines().toList());
+      assertEquals(
+          OptionalLong.of(pid), StatusClient.findNode(Path.of("/etc/a.toml"), directories));
+      assertEquals(
+          OptionalLong.empty(), StatusClient.findNode(Path.of("/etc/b.toml"), directories));
+    }
+  }
+
+  private StatusServer serve(String name, ProcessRole role) throws StatusException {
+    return StatusServer.start(
+        directory.resolve(name), new StatusDocument("1", role, new Components(), Optional.empty()));
+  }
+
+  @Test
+  void theSocketsOfTheServicesAreSearched(@TempDir Path root) throws Exception {
+    Path proxyDirectory = Files.createDirectories(root.resolve("run/vexor-proxy"));
+    assertEquals(
+        List.of(proxyDirectory),
+        StatusDirectory.alternatives(1000, root).stream().map(StatusDirectory::path).toList());
   }
 
   @Test

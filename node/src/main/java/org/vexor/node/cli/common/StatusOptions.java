@@ -3,20 +3,30 @@ package org.vexor.node.cli.common;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.status.ProcessRole;
 import org.vexor.node.status.StatusDocument;
 import org.vexor.node.status.StatusException;
 import org.vexor.node.status.StatusServer;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.Components;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The `--status-socket` option, which sets the Unix socket that `vexor status` queries.
 public final class StatusOptions {
   /// The option value that disables the socket.
-  private static final String NONE = "none";
+  public static final String NONE = "none";
+
+  /// The options that tell processes apart in `vexor status`. None takes a secret.
+  private static final List<String> IDENTIFYING_OPTIONS =
+      List.of("--cluster", "--config", "--ledger", "--listen", "--report-as", "--tvu-bind");
 
   @Option(
       names = "--status-socket",
@@ -24,6 +34,8 @@ public final class StatusOptions {
       description =
           "Unix socket for 'vexor status', in a directory with mode 0700; none disables the socket (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socketPath;
+
+  @Spec private CommandSpec spec;
 
   /// A handle to a running service. Closing it stops the service and throws no checked exception.
   public interface ServiceHandle extends AutoCloseable {
@@ -51,16 +63,31 @@ public final class StatusOptions {
       return () -> {};
     }
     try {
-      var document = new StatusDocument(BuildVersion.version(), components, engine);
-      Optional<Path> path = Optional.ofNullable(socketPath).map(Path::of);
+      var document = new StatusDocument(BuildVersion.version(), role(), components, engine);
       StatusServer server =
-          path.isPresent()
-              ? StatusServer.start(path.get(), document)
-              : StatusServer.start(document);
+          socketPath == null
+              ? StatusServer.start(document)
+              : StatusServer.start(PathConverter.convert("--status-socket", socketPath), document);
       return server::close;
-    } catch (StatusException | IOException e) {
+    } catch (StatusException | UserException | IOException e) {
       messages.println("warning: cannot open the status socket: " + e.getMessage());
       return () -> {};
     }
+  }
+
+  private ProcessRole role() {
+    CommandSpec command = spec.commandLine().getCommandSpec();
+    var options = new HashMap<String, String>();
+    for (String name : IDENTIFYING_OPTIONS) {
+      OptionSpec option = command.findOption(name);
+      if (option != null && !option.stringValues().isEmpty()) {
+        options.put(
+            name,
+            option.getValue() instanceof Path path
+                ? path.toAbsolutePath().normalize().toString()
+                : String.join(",", option.stringValues()));
+      }
+    }
+    return new ProcessRole(command.qualifiedName().replaceFirst("^\\S+ ", ""), options);
   }
 }
