@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.vexor.base.text.PathResolver;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
@@ -24,7 +27,8 @@ import org.vexor.runtime.status.ConfigException;
 public final class TomlTable {
   /// The root table of a command that has no file.
   public static final TomlTable EMPTY =
-      new TomlTable(Path.of(""), "", JsonNodeFactory.instance.objectNode(), Map.of());
+      new TomlTable(
+          Path.of(""), PathResolver.PROCESS, "", JsonNodeFactory.instance.objectNode(), Map.of());
 
   private static final int MILLIS_PER_SECOND = 1_000;
 
@@ -37,15 +41,24 @@ public final class TomlTable {
               + "|'''(?:[^']++|'(?!''))*+'''|'[^'\n]*+'|#[^\n]*+",
           Pattern.DOTALL);
 
+  /// Matches a line with an unquoted value, which may follow a key (group 1) and open an array
+  /// (group 2), or be an element of a multi-line array.
+  private static final Pattern UNQUOTED_VALUE =
+      Pattern.compile(
+          "\\s*+(?:([\\w.-]++)\\s*+=\\s*+(\\[)?+\\s*+[^\"'{#\\]]|[^\"'\\[\\]#=\\s]++\\s*+(?:,|$))");
+
   private final Path file;
+  private final PathResolver paths;
   private final String name;
   private final JsonNode values;
 
   /// The source of each key that [#with] has set.
   private final Map<String, String> sources;
 
-  private TomlTable(Path file, String name, JsonNode values, Map<String, String> sources) {
+  private TomlTable(
+      Path file, PathResolver paths, String name, JsonNode values, Map<String, String> sources) {
     this.file = file;
+    this.paths = paths;
     this.name = name;
     this.values = values;
     this.sources = sources;
@@ -55,17 +68,43 @@ public final class TomlTable {
   ///
   /// @throws ConfigException if the file is unreadable or not valid TOML
   public static TomlTable read(Path file) throws ConfigException {
+    return read(file, PathResolver.PROCESS);
+  }
+
+  /// Reads the root table of a file whose paths `paths` resolves, such as that of another process.
+  ///
+  /// @throws ConfigException if the file is unreadable or not valid TOML
+  public static TomlTable read(Path file, PathResolver paths) throws ConfigException {
     String text = replaceUnicodeSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
       return new TomlTable(
-          file, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
+          file, paths, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
-      String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new ConfigException(file + line + ": not valid TOML: " + e.getOriginalMessage(), e);
+      int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
+      throw new ConfigException(
+          file
+              + (line < 1 ? "" : ", line " + line)
+              + ": not valid TOML: "
+              + describe(e.getOriginalMessage(), text, line),
+          e);
     } catch (StackOverflowError e) {
       throw new ConfigException(file + ": tables are nested too deeply", e); // dotted keys
     }
+  }
+
+  /// Returns the fix if the error is a string without quotes, and the parser's message otherwise.
+  /// The value is never quoted, because it may be a secret.
+  private static String describe(String parserMessage, String text, int lineNumber) {
+    String line = lineNumber < 1 ? "" : text.lines().skip(lineNumber - 1L).findFirst().orElse("");
+    Matcher unquoted = UNQUOTED_VALUE.matcher(line);
+    if (parserMessage.startsWith("Duplicate key") || !unquoted.lookingAt()) {
+      return parserMessage;
+    }
+    return "a string needs straight quotes, as in "
+        + (unquoted.group(1) == null ? "" : unquoted.group(1) + " = ")
+        + (unquoted.group(2) == null ? "\"VALUE\"" : "[\"VALUE\"]")
+        + "; numbers, true and false need none";
   }
 
   /// Accepts `-` in keys for `_`, as in option names.
@@ -102,7 +141,11 @@ public final class TomlTable {
       throw new ConfigException(file + ": " + path + " is not a table; write [" + path + "]");
     }
     return new TomlTable(
-        file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode(), Map.of());
+        file,
+        paths,
+        path,
+        inner.isObject() ? inner : JsonNodeFactory.instance.objectNode(),
+        Map.of());
   }
 
   /// A copy with a value that does not come from the file.
@@ -114,7 +157,16 @@ public final class TomlTable {
     changed.set(key, node(value));
     var allSources = new HashMap<>(sources);
     allSources.put(key, source);
-    return new TomlTable(file, name, changed, allSources);
+    return new TomlTable(file, paths, name, changed, allSources);
+  }
+
+  /// A copy without some keys of the nested table `table`.
+  public TomlTable without(String table, Set<String> keys) {
+    JsonNode changed = values.deepCopy();
+    if (changed.path(table) instanceof ObjectNode nested) {
+      nested.remove(keys);
+    }
+    return new TomlTable(file, paths, name, changed, sources);
   }
 
   private static JsonNode node(Object value) {
@@ -131,11 +183,21 @@ public final class TomlTable {
     return file;
   }
 
+  /// Resolves the paths in the file.
+  public PathResolver paths() {
+    return paths;
+  }
+
   /// The keys, in file order.
   public List<String> keys() {
     var keys = new ArrayList<String>();
     values.fieldNames().forEachRemaining(keys::add);
     return keys;
+  }
+
+  /// Whether the nested table `table` has `key`.
+  public boolean has(String table, String key) {
+    return values.path(table).has(key);
   }
 
   public boolean isTable(String key) {
@@ -146,10 +208,15 @@ public final class TomlTable {
   ///
   /// @throws ConfigException naming the key and the closest known one
   public TomlTable requireKnownKeys(Set<String> known) throws ConfigException {
-    for (String key : (Iterable<String>) values::fieldNames) {
+    return requireKnownKeys(known, key -> SpellingHint.of(key, known));
+  }
+
+  /// Rejects unknown keys, with the message suffix that `hint` returns for the key.
+  public TomlTable requireKnownKeys(Set<String> known, UnaryOperator<String> hint)
+      throws ConfigException {
+    for (String key : keys()) {
       if (!known.contains(key)) {
-        throw new ConfigException(
-            location(key) + " is not a known key" + SpellingHint.of(key, known));
+        throw new ConfigException(location(key) + " is not a known key" + hint.apply(key));
       }
     }
     return this;
@@ -203,15 +270,34 @@ public final class TomlTable {
   /// file. A new one is placed next to the file unless that directory is read-only, as `/etc` is
   /// for a service.
   public Optional<Path> path(String key) throws ConfigException {
-    Optional<Path> path = parse(key, Path::of);
-    return sources.containsKey(key) ? path : path.map(this::resolve);
+    return parse(key, text -> resolve(key, text));
   }
 
-  private Path resolve(Path path) {
-    Path sibling = file.toAbsolutePath().resolveSibling(path);
-    boolean isUsable =
-        Files.exists(sibling) || Files.isWritable(file.toAbsolutePath().resolveSibling("."));
-    return Files.exists(path) || !isUsable ? path : sibling;
+  /// Credentials: the path of a file, resolved as in [#path], or an inline value with a colon.
+  public Optional<String> credentials(String key) throws ConfigException {
+    return text(key)
+        .map(
+            text -> {
+              try {
+                Path path = resolve(key, text);
+                return text.contains(":") && !Files.exists(path) ? text : path.toString();
+              } catch (InvalidPathException _) {
+                return text; // Its message would contain the credentials.
+              }
+            });
+  }
+
+  private Path resolve(String key, String text) {
+    if (sources.containsKey(key)) {
+      return PathResolver.PROCESS.resolve(text);
+    }
+    Path path = paths.resolve(text);
+    Path sibling = text.startsWith("~") ? path : file.toAbsolutePath().resolveSibling(text);
+    // A service cannot write next to its file, even if the user who checks the file can.
+    boolean isWritable =
+        paths.equals(PathResolver.PROCESS)
+            && Files.isWritable(file.toAbsolutePath().resolveSibling("."));
+    return !Files.exists(path) && (Files.exists(sibling) || isWritable) ? sibling : path;
   }
 
   public Optional<Boolean> flag(String key) throws ConfigException {

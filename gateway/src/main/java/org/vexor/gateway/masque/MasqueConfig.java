@@ -1,6 +1,7 @@
 package org.vexor.gateway.masque;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -109,7 +110,7 @@ public record MasqueConfig(
         table.integer("proxy_port").orElse(HTTPS_PORT),
         table.path("ca"),
         table.text("proxy_key"),
-        table.text("auth"),
+        table.credentials("auth"),
         table.texts("http").orElse(List.of()),
         table.parse("policy", Policy::parse).orElse(DEFAULT.policy),
         table.text("echo"),
@@ -120,12 +121,21 @@ public record MasqueConfig(
   ///
   /// @return empty if the proxy is disabled
   public Optional<ClientOptions> validate() throws ConfigException {
+    requireEnabledIfRequired();
     if (!enabled) {
       return Optional.empty();
     }
     ClientOptions options = access().options();
     var _ = echoTarget();
     return Optional.of(options);
+  }
+
+  /// Refuses the policy `require` without an enabled proxy.
+  public void requireEnabledIfRequired() throws ConfigException {
+    if (isRequired() && !enabled) {
+      throw new ConfigException(
+          "--masque-policy require has no effect without --enable-masque, so all traffic would be sent directly; enable the proxy, or remove the policy");
+    }
   }
 
   /// Whether the node receives on public ports of the proxy.
@@ -143,17 +153,18 @@ public record MasqueConfig(
     if (!enabled) {
       return equals(DEFAULT)
           ? List.of()
-          : List.of(
-              "the MASQUE settings (--masque-*, [masque]) have no effect without --enable-masque"
-                  + (isRequired()
-                      ? "; all traffic is sent directly despite the policy 'require'"
-                      : ""));
+          : List.of("the MASQUE settings have no effect without --enable-masque");
     }
-    boolean hasOwnPort = host.filter(name -> !address(name).endsWith(":" + port)).isPresent();
-    return port != HTTPS_PORT && hasOwnPort
-        ? List.of(
-            "--masque-proxy-port has no effect, because --masque-proxy-host is a URL with a port or path")
-        : List.of();
+    var warnings = new ArrayList<String>();
+    if (port != HTTPS_PORT
+        && host.filter(name -> !address(name).endsWith(":" + port)).isPresent()) {
+      warnings.add(
+          "--masque-proxy-port has no effect, because --masque-proxy-host is a URL with a port or path");
+    }
+    if (auth.isPresent() && host.filter(name -> name.contains("@")).isPresent()) {
+      warnings.add("the credentials in the proxy's URL have no effect with --masque-auth");
+    }
+    return warnings;
   }
 
   /// The client's connection settings.

@@ -81,6 +81,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       Optional<Keypair> identity,
       BiConsumer<ProxyVerdict, String> healthListener)
       throws ConfigException {
+    return new MasqueNode(
+        config, clientOptions(config, identity), config.echoTarget(), healthListener);
+  }
+
+  /// Returns the options with which a node connects to its proxy.
+  ///
+  /// @throws ConfigException if the configuration is invalid
+  public static ClientOptions clientOptions(MasqueConfig config, Optional<Keypair> identity)
+      throws ConfigException {
     ClientOptions options = config.access().options();
     if (config.isRequired()) {
       options = withoutHttp3BehindHttpProxy(options);
@@ -91,7 +100,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
           options.withTls(
               options.tls().withIdentity(TlsIdentity.solana(identity.get().privateKey(), key)));
     }
-    return new MasqueNode(config, options, config.echoTarget(), healthListener);
+    return options;
   }
 
   /// Disables HTTP/3 behind an HTTP proxy, which cannot relay QUIC: it would leave the host

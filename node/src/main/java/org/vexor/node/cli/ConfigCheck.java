@@ -1,105 +1,126 @@
 package org.vexor.node.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.node.cli.common.UserException;
-import org.vexor.node.cli.common.Validated;
+import org.vexor.node.cli.common.Validation;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.Settings;
 import org.vexor.node.settings.VexorToml;
+import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// Implements `vexor config check`: parses the settings of each command in a configuration file,
-/// and runs the validation of the command and of its mixins that implement [Validated]. No command
-/// is started.
+/// Implements `vexor config check`: parses each table of a configuration file as its command would,
+/// and runs the command's [Validation]. No command is started.
 final class ConfigCheck {
   /// The names of the TOML tables of the long-running services. Each of these tables must be a
   /// complete, valid set of options for its command. Other commands may receive their required
   /// options on the command line.
   private static final Set<String> SERVICE_TABLES = Set.of("run", "proxy", "aggregate");
 
+  private final ConfiguredCommandLine commandLine;
   private final TomlTable rootTable;
-
-  /// The objects that the validation has built so far, which [#run] returns.
   private final List<Object> parsedValues = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
 
-  private ConfigCheck(TomlTable rootTable) {
+  /// The names of the tables that have settings.
+  private final List<String> tables = new ArrayList<>();
+
+  /// The directory in which the proxy generates its certificate.
+  private Optional<Path> selfSignedDirectory = Optional.empty();
+
+  private ConfigCheck(ConfiguredCommandLine commandLine, TomlTable rootTable) {
+    this.commandLine = commandLine;
     this.rootTable = rootTable;
   }
 
   /// Validates a configuration file.
   ///
   /// @param rootCommand the root of the command tree
-  /// @return the objects that the validation built, such as the parsed contents of the files that
-  ///   the configuration refers to
   /// @throws ConfigException for the first error found
-  static List<Object> run(CommandSpec rootCommand, Path file)
+  static Validation run(CommandSpec rootCommand, Path file)
       throws ConfigException, InterruptedException {
-    var check = new ConfigCheck(TomlTable.read(file));
+    var commandLine = (ConfiguredCommandLine) rootCommand.commandLine();
+    var check = new ConfigCheck(commandLine, commandLine.inspect(file));
     check.validateMasque();
     for (OptionTable table : OptionTable.all(rootCommand)) {
       Settings settings = Settings.of(table, check.rootTable, Map.of());
       if (table.name().equals(VexorToml.PROXY)) {
         // Building the configuration of the MASQUE proxy server validates its keys.
-        var _ = settings.proxy();
+        check.selfSignedDirectory = settings.proxy().selfSigned();
       }
       if (!settings.byKey().isEmpty()) {
-        check.validateTable(table, settings);
+        check.tables.add(table.name());
       }
     }
-    return check.parsedValues;
+    for (String table : check.tables) {
+      check.validateTable(table);
+    }
+    return new Validation(check.parsedValues, List.copyOf(check.warnings));
   }
 
   /// Validates the `[masque]` table, which configures the MASQUE client that several commands
   /// share.
   private void validateMasque() throws ConfigException {
     MasqueConfig masque = MasqueConfig.of(VexorToml.masque(rootTable));
+    // The options of `run` supply the keys for the messages.
+    CommandSpec run = commandLine.resolve(rootTable, Map.of(), List.of("run")).commandSpec();
     try {
       parsedValues.add(masque.validate());
     } catch (ConfigException e) {
-      throw errorInTable(VexorToml.MASQUE, e);
+      throw errorInTable(VexorToml.MASQUE, Settings.explain(run, FileFailure.explain(e)), e);
     }
+    masque.warnings().forEach(warning -> warnings.add(Settings.explain(run, warning)));
   }
 
-  /// Parses the settings of one table as the command line of its command, and validates the result.
-  private void validateTable(OptionTable table, Settings settings)
-      throws ConfigException, InterruptedException {
+  private void validateTable(String table) throws ConfigException, InterruptedException {
+    TomlTable file = table.equals("aggregate") ? withoutPendingCertificate() : rootTable;
     // A table is named after its command: `tpu.serve` holds the settings of `vexor tpu serve`.
-    var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
-    arguments.add(OptionTable.CONFIG_OPTION + "=" + rootTable.file());
-    arguments.addAll(settings.arguments());
-    ParseResult parsed =
-        ConfiguredCommandLine.parseLeniently(
-            VexorCommand.withoutSettings(arguments.getFirst()), arguments.toArray(String[]::new));
-    settings.throwIfCausedBySetting(parsed.errors());
+    ParseResult parsed = commandLine.resolve(file, Map.of(), List.of(table.split("\\.", -1)));
     try {
-      if (SERVICE_TABLES.contains(table.name()) && !parsed.errors().isEmpty()) {
-        throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
+      Validation result = Validation.of(parsed, SERVICE_TABLES.contains(table));
+      parsedValues.addAll(result.values());
+      warnings.addAll(result.warnings());
+    } catch (ConfigException e) {
+      throw errorInTable(table, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Returns the file without the aggregator's certificate and key, if they are those that the
+  /// proxy of the same file has yet to generate.
+  private TomlTable withoutPendingCertificate() throws ConfigException {
+    TomlTable aggregate = rootTable.table("aggregate");
+    for (String key : List.of("cert", "key")) {
+      Optional<Path> configured = aggregate.parse(key, rootTable.paths()::resolve);
+      Optional<Path> generated = selfSignedDirectory.map(each -> each.resolve(key + ".pem"));
+      if (configured.filter(Files::notExists).isEmpty()
+          || !configured.map(ConfigCheck::absolute).equals(generated.map(ConfigCheck::absolute))) {
+        return rootTable;
       }
-      validateWithMixins(parsed.commandSpec());
-    } catch (UserException | ConfigException e) {
-      throw errorInTable(table.name(), e);
     }
+    warnings.add(
+        rootTable.file()
+            + ": aggregate.cert does not exist until the proxy generates it; start the proxy first");
+    return rootTable.without("aggregate", Set.of("cert", "key"));
   }
 
-  private void validateWithMixins(CommandSpec commandOrMixin)
-      throws UserException, ConfigException, InterruptedException {
-    if (commandOrMixin.userObject() instanceof Validated validated) {
-      parsedValues.addAll(validated.validate());
-    }
-    for (CommandSpec mixin : commandOrMixin.mixins().values()) {
-      validateWithMixins(mixin);
-    }
+  private static Path absolute(Path path) {
+    return path.toAbsolutePath().normalize();
   }
 
-  private ConfigException errorInTable(String table, Exception cause) {
-    return new ConfigException(rootTable.file() + ": [" + table + "] " + cause.getMessage(), cause);
+  /// Names the file and the table, unless `message` already names the file and a key.
+  private ConfigException errorInTable(String table, String message, Exception cause) {
+    String prefix = rootTable.file() + ": ";
+    return new ConfigException(
+        message.startsWith(prefix) ? message : prefix + "[" + table + "] " + message, cause);
   }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.ConfigTemplate;
 import org.vexor.node.settings.OptionTable;
@@ -40,6 +41,9 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Runnable {
+  private static final String FILE_HELP =
+      "Configuration file (default: VEXOR_CONFIG, or else /etc/vexor/vexor.toml)";
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -84,7 +88,7 @@ final class ConfigCommand implements Runnable {
       return 0;
     }
     try {
-      Files.writeString(Path.of(file), text, StandardOpenOption.CREATE_NEW);
+      Files.writeString(PathConverter.convert("FILE", file), text, StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
       throw new UserException(file + " cannot be written: " + FileFailure.why(e), e);
     }
@@ -99,15 +103,26 @@ final class ConfigCommand implements Runnable {
         "Example: vexor config check vexor.toml"
       },
       mixinStandardHelpOptions = true)
-  int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
-      throws UserException, InterruptedException {
-    try {
-      var _ = ConfigCheck.run(spec.root(), file);
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+  int check(
+      @Parameters(paramLabel = "FILE", arity = "0..1", description = FILE_HELP)
+          @Nullable Path given)
+      throws UserException, ConfigException, InterruptedException {
+    Path file =
+        Optional.ofNullable(given)
+            .or(root()::defaultFile)
+            .orElseThrow(
+                () ->
+                    new UserException(
+                        "no configuration file: name one, as in 'vexor config check vexor.toml'"));
+    for (String warning : ConfigCheck.run(spec.root(), file).warnings()) {
+      spec.commandLine().getErr().println("warning: " + warning);
     }
     spec.commandLine().getOut().println(file + " is valid");
     return 0;
+  }
+
+  private ConfiguredCommandLine root() {
+    return (ConfiguredCommandLine) spec.root().commandLine();
   }
 
   @Command(
@@ -145,10 +160,8 @@ final class ConfigCommand implements Runnable {
                                 tables.stream()
                                     .map(each -> each.name().replace('.', ' '))
                                     .collect(Collectors.joining(", ")))));
-    Map<String, String> environment = System.getenv();
-    Optional<Path> configFile =
-        Optional.ofNullable(file)
-            .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
+    Map<String, String> environment = root().environment();
+    Optional<Path> configFile = Optional.ofNullable(file).or(root()::fileVariable);
     PrintWriter out = spec.commandLine().getOut();
     try {
       Map<String, Setting> settings = Settings.of(table, configFile, environment).byKey();

@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.vexor.base.text.PathResolver;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.ServiceLayout;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine;
@@ -24,6 +28,10 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
   /// The settings of the current execution; empty if none were looked up for its command.
   private Optional<Settings> currentSettings = Optional.empty();
 
+  /// The services whose file `doctor`, `status` and `config` read by default; empty if no default
+  /// applies.
+  private Optional<ServiceLayout> service = Optional.empty();
+
   /// Creates the command line.
   ///
   /// @param parserFactory creates a separate parser for the same commands, which is used to inspect
@@ -33,6 +41,57 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
     super(command);
     this.parserFactory = parserFactory;
     this.environment = environment;
+  }
+
+  /// Makes the file of `layout` the default of the commands that inspect a service.
+  ConfiguredCommandLine withService(ServiceLayout layout) {
+    service = Optional.of(layout);
+    return this;
+  }
+
+  /// Returns the default configuration file of `vexor config`.
+  Optional<Path> defaultFile() {
+    return fileVariable().or(() -> service.map(ServiceLayout::file).filter(Files::exists));
+  }
+
+  /// Returns the file that `VEXOR_CONFIG` names.
+  Optional<Path> fileVariable() {
+    return Optional.ofNullable(environment.get(Settings.FILE_VARIABLE))
+        .map(text -> text.startsWith("~/") ? PathResolver.PROCESS.resolve(text) : Path.of(text));
+  }
+
+  /// Reads a file for inspection: the paths in that of the services are resolved as they would.
+  TomlTable inspect(Path file) throws ConfigException {
+    return TomlTable.read(
+        file,
+        service
+            .filter(layout -> layout.isFile(file))
+            .map(ServiceLayout::paths)
+            .orElse(PathResolver.PROCESS));
+  }
+
+  @Override
+  public Optional<ServiceLayout> inspectedService() {
+    return service.filter(layout -> layout.paths().equals(currentFile().paths()));
+  }
+
+  private TomlTable currentFile() {
+    return currentSettings.map(Settings::file).orElse(TomlTable.EMPTY);
+  }
+
+  @Override
+  public ParseResult resolve(List<String> arguments) throws ConfigException {
+    return resolve(currentFile(), environment, arguments);
+  }
+
+  /// Parses a command with the settings of `file` and `variables`, and collects the errors.
+  ParseResult resolve(TomlTable file, Map<String, String> variables, List<String> arguments)
+      throws ConfigException {
+    ConfiguredCommandLine other = VexorCommand.commandLine(arguments.getFirst(), variables);
+    other.service = service;
+    var invocation = other.new Invocation(arguments);
+    Settings settings = Settings.of(OptionTable.of(invocation.command), file, variables);
+    return parseLeniently(other, invocation.withSettings(settings, invocation.parse(), true));
   }
 
   @Override
@@ -61,44 +120,103 @@ final class ConfiguredCommandLine extends CommandLine implements Settings.Holder
     return super.execute(allArguments);
   }
 
-  /// Whether `--config` is given or any `VEXOR_` environment variable is set. Otherwise there are
-  /// no settings to look up.
+  /// Whether `--config` is given, any `VEXOR_` environment variable is set, or the default file
+  /// applies. Otherwise there are no settings to look up.
   private boolean mayHaveSettings(String... arguments) {
     return Arrays.stream(arguments).anyMatch(each -> each.startsWith(OptionTable.CONFIG_OPTION))
-        || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"));
+        || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"))
+        || (arguments.length > 0 && serviceFileFor(arguments[0]).isPresent());
+  }
+
+  private Optional<Path> serviceFileFor(String command) {
+    return service.map(ServiceLayout::file).filter(file -> DefaultFile.concerns(file, command));
   }
 
   /// Returns `arguments` with the options from the configuration file and the environment inserted
   /// after the command name. If the command takes no settings, `arguments` is returned unchanged.
   private String[] withSettings(String... arguments) throws ConfigException {
-    CommandSpec command = getCommandSpec();
-    int commandWordCount = 0;
-    for (String word : arguments) {
-      CommandLine subcommand = command.subcommands().get(word);
-      if (subcommand == null) {
-        break;
-      }
-      command = subcommand.getCommandSpec();
-      commandWordCount++;
-    }
-    if (!OptionTable.hasTable(command)) {
+    var invocation = new Invocation(List.of(arguments));
+    if (!OptionTable.hasTable(invocation.command)) {
       return arguments;
     }
-    ParseResult userArguments = parseLeniently(parserFactory.get(), arguments);
+    ParseResult userArguments = invocation.parse();
+    Settings settings = readSettings(OptionTable.of(invocation.command), userArguments);
+    settings.throwIfCausedBySetting(
+        parseLeniently(parserFactory.get(), invocation.withSettings(settings, userArguments, false))
+            .errors());
+    return invocation.withSettings(settings, userArguments, true);
+  }
+
+  private Settings readSettings(OptionTable table, ParseResult userArguments)
+      throws ConfigException {
     Optional<Path> file =
         Optional.ofNullable(userArguments.<Path>matchedOptionValue(OptionTable.CONFIG_OPTION, null))
-            .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
-    var allArguments = new ArrayList<>(List.of(arguments).subList(0, commandWordCount));
-    if (!userArguments.hasMatchedOption(OptionTable.CONFIG_OPTION) && file.isPresent()) {
-      allArguments.add(OptionTable.CONFIG_OPTION + "=" + file.get());
+            .or(this::fileVariable);
+    if (file.isPresent()) {
+      return DefaultFile.COMMANDS.contains(table.name())
+          ? Settings.of(table, inspect(file.get()), environment)
+          : Settings.of(table, file, environment);
     }
-    Settings settings = Settings.of(OptionTable.of(command), file, environment);
-    allArguments.addAll(settings.withCommandLine(userArguments).arguments());
-    currentSettings = Optional.of(settings);
-    settings.throwIfCausedBySetting(
-        parseLeniently(parserFactory.get(), allArguments.toArray(String[]::new)).errors());
-    allArguments.addAll(List.of(arguments).subList(commandWordCount, arguments.length));
-    return allArguments.toArray(String[]::new);
+    Optional<Path> serviceFile =
+        serviceFileFor(table.name()).filter(_ -> DefaultFile.appliesTo(userArguments));
+    if (serviceFile.isPresent()) {
+      try {
+        return Settings.of(table, inspect(serviceFile.get()), environment);
+      } catch (ConfigException e) {
+        // Only doctor is expected to diagnose the file, and only if this user may read it.
+        boolean isReadable = Files.isReadable(serviceFile.get());
+        if (isReadable && table.name().equals("doctor")) {
+          throw e;
+        }
+        getErr()
+            .println(
+                "warning: "
+                    + e.getMessage()
+                    + "; continuing without this file"
+                    + (isReadable ? "" : "; use sudo to check the service's node"));
+      }
+    }
+    return Settings.of(table, TomlTable.EMPTY, environment);
+  }
+
+  /// A command line, split into the words that name the command and the user's own arguments.
+  private final class Invocation {
+    private final List<String> arguments;
+    private CommandSpec command = getCommandSpec();
+    private int commandWordCount;
+
+    Invocation(List<String> arguments) {
+      this.arguments = arguments;
+      for (String word : arguments) {
+        CommandLine subcommand = command.subcommands().get(word);
+        if (subcommand == null) {
+          break;
+        }
+        command = subcommand.getCommandSpec();
+        commandWordCount++;
+      }
+    }
+
+    ParseResult parse() {
+      return parseLeniently(parserFactory.get(), arguments.toArray(String[]::new));
+    }
+
+    /// Makes `settings` the current ones, and returns the command's words followed by them.
+    ///
+    /// @param appendsArguments whether the user's own arguments follow
+    String[] withSettings(Settings settings, ParseResult userArguments, boolean appendsArguments) {
+      var all = new ArrayList<>(arguments.subList(0, commandWordCount));
+      if (!userArguments.hasMatchedOption(OptionTable.CONFIG_OPTION)
+          && !settings.file().equals(TomlTable.EMPTY)) {
+        all.add(OptionTable.CONFIG_OPTION + "=" + settings.file().file());
+      }
+      currentSettings = Optional.of(settings.withCommandLine(userArguments));
+      all.addAll(currentSettings.get().arguments());
+      if (appendsArguments) {
+        all.addAll(arguments.subList(commandWordCount, arguments.size()));
+      }
+      return all.toArray(String[]::new);
+    }
   }
 
   /// Parses arguments and collects the errors instead of throwing them.

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.text.Printable;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Settings;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
@@ -31,7 +32,10 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       return CommandLine.ExitCode.SOFTWARE;
     }
     if (error instanceof UserException || error instanceof ConfigException) {
-      err.println("vexor: " + Printable.line(FileFailure.explain(error)));
+      err.println(
+          "vexor: "
+              + Printable.line(
+                  Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));
       err.flush();
       return CommandLine.ExitCode.USAGE;
     }

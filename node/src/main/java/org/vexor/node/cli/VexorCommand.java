@@ -6,11 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.ServiceLayout;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,6 +81,7 @@ public final class VexorCommand implements Runnable {
             .filter(each -> !NEED_ALL_COMMANDS.contains(each))
             .toList();
     return commandLine(namedCommands.isEmpty() ? COMMANDS : namedCommands, System.getenv())
+        .withService(ServiceLayout.PACKAGED)
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
 
@@ -113,21 +116,21 @@ public final class VexorCommand implements Runnable {
     return commandLine(COMMANDS, environment);
   }
 
-  private static CommandLine commandLine(List<Class<?>> commands, Map<String, String> environment) {
-    return configure(
+  /// Creates a command line that has only the top-level command with the given name.
+  static ConfiguredCommandLine commandLine(String command, Map<String, String> environment) {
+    return commandLine(
+        COMMANDS.stream().filter(each -> commandName(each).equals(command)).toList(), environment);
+  }
+
+  private static ConfiguredCommandLine commandLine(
+      List<Class<?>> commands, Map<String, String> environment) {
+    var commandLine =
         new ConfiguredCommandLine(
             new VexorCommand(),
             () -> configure(new CommandLine(new VexorCommand()), commands),
-            environment),
-        commands);
-  }
-
-  /// Creates a command line that has only the top-level command with the given name. It reads no
-  /// settings from `vexor.toml` or the environment.
-  static CommandLine withoutSettings(String command) {
-    return configure(
-        new CommandLine(new VexorCommand()),
-        COMMANDS.stream().filter(each -> commandName(each).equals(command)).toList());
+            environment);
+    var _ = configure(commandLine, commands);
+    return commandLine;
   }
 
   private static CommandLine configure(CommandLine rootCommandLine, List<Class<?>> commands) {
@@ -146,6 +149,7 @@ public final class VexorCommand implements Runnable {
       RunOnlyOptions.addTo(doctor.getCommandSpec());
     }
     return rootCommandLine
+        .registerConverter(Path.class, new PathConverter())
         .setUsageHelpAutoWidth(true)
         .setHelpSectionKeys(List.of("page"))
         .setHelpSectionMap(

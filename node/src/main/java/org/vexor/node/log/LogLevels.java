@@ -1,6 +1,7 @@
 package org.vexor.node.log;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.logging.Level;
@@ -11,6 +12,18 @@ import java.util.logging.Level;
 /// @param components the thresholds by component name or by logger name without the prefix
 ///   `org.vexor.`, in lower case
 public record LogLevels(Level base, Map<String, Level> components) {
+  /// The first segments of all component names: the packages below `org.vexor`, the rows of `vexor
+  /// status` and the other named logs.
+  public static final List<String> COMPONENTS =
+      List.of(
+          """
+          af_xdp aggregator base cluster consensus finality formats forward gateway gossip io_uring \
+          ip_tunnels leader_list leaders ledger limits linux localnet lookup_tables masque \
+          masque_client masque_proxy nats netty node nodes output packet quic repair report \
+          retransmit routes rpc rpc_subscriptions runtime sending serve serve_repair solana source \
+          stakes startup streams threads token tpu tpu_client tunnel turbine tvu udp votor"""
+              .split(" ", -1));
+
   /// Maps package names of earlier releases, without the prefix `org.vexor.`, to their current
   /// names, so that existing `--log-level` values keep working.
   private static final Map<String, String> RENAMED_PACKAGES =
@@ -58,6 +71,14 @@ public record LogLevels(Level base, Map<String, Level> components) {
       }
     }
     return name;
+  }
+
+  /// Returns the configured names that match no component, in alphabetical order.
+  public List<String> unknownComponents() {
+    return components.keySet().stream()
+        .filter(name -> !COMPONENTS.contains(name.split("\\.", -1)[0]))
+        .sorted()
+        .toList();
   }
 
   /// Returns the threshold configured for `component` or for its nearest parent in the

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.vexor.gateway.config.SpellingHint;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,6 +72,32 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     var accepted = new TreeMap<String, OptionSpec>();
     options.values().forEach(option -> keys(option).forEach(key -> accepted.put(key, option)));
     return accepted;
+  }
+
+  /// Whether `option` can be set in this table or in `[masque]`.
+  boolean hasKey(OptionSpec option) {
+    return !OPTIONS_WITHOUT_KEY.contains(option.longestName());
+  }
+
+  /// Returns the table and key of an option, such as `run.tvu_bind` or `masque.policy`.
+  String qualifiedKey(OptionSpec option) {
+    return masqueKey(option)
+        .map(key -> VexorToml.MASQUE + "." + key)
+        .orElseGet(() -> name + "." + key(option));
+  }
+
+  /// Returns the end of the error message for an unknown key: its place in `[masque]`, or else the
+  /// closest documented key.
+  String hint(String unknownKey) {
+    for (OptionSpec option : command.options()) {
+      if (masqueKey(option).isPresent() && keys(option).contains(unknownKey)) {
+        return "; write " + masqueKey(option).orElseThrow() + " in [masque]";
+      }
+    }
+    var documented =
+        new TreeSet<>(name.equals(VexorToml.PROXY) ? ProxyConfig.KEYS : Set.<String>of());
+    documented.addAll(options.keySet());
+    return SpellingHint.of(unknownKey, documented);
   }
 
   /// Returns the key of a MASQUE client option in the `[masque]` table, which all commands share.

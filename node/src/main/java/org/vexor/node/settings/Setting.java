@@ -1,10 +1,13 @@
 package org.vexor.node.settings;
 
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.vexor.base.text.PathResolver;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
@@ -52,6 +55,31 @@ public record Setting(OptionSpec option, List<String> values, String source) {
       return Boolean.valueOf(value);
     }
     return option.type() == Integer.class ? Long.valueOf(value) : value;
+  }
+
+  /// Returns this setting with the paths in its values resolved by `paths`.
+  ///
+  /// @throws ConfigException if a path is invalid
+  Setting withPaths(PathResolver paths) throws ConfigException {
+    try {
+      return new Setting(
+          option, values.stream().map(each -> resolve(each, paths)).toList(), source);
+    } catch (InvalidPathException e) {
+      throw new ConfigException(source + ": " + e.getReason(), e);
+    }
+  }
+
+  private String resolve(String value, PathResolver paths) {
+    Matcher captureFile = Pattern.compile("((?:private\\+)?file:)([^/].*)").matcher(value);
+    if (option.longestName().equals("--source") && captureFile.matches()) {
+      return captureFile.group(1) + paths.resolve(captureFile.group(2));
+    }
+    // An option of another type may also take a URL, inline credentials, "-" or "none".
+    boolean isPath =
+        option.type() == Path.class
+            || (option.paramLabel().matches("(.*\\|)?(FILE|PATH)(\\|.*)?")
+                && !value.matches("-|none|.*:.*"));
+    return isPath ? paths.resolve(value).toString() : value;
   }
 
   /// Whether `option` takes no value.

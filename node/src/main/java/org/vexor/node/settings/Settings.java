@@ -3,6 +3,7 @@ package org.vexor.node.settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.vexor.base.text.PathResolver;
 import org.vexor.gateway.config.SpellingHint;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
@@ -38,13 +40,36 @@ public final class Settings {
 
     /// Returns the environment variables of the command.
     Map<String, String> environment();
+
+    /// Returns the layout of the services if the command inspects their configuration file.
+    Optional<ServiceLayout> inspectedService();
+
+    /// Parses another command with the same file and environment, without executing it. The errors
+    /// of its options are collected in the result.
+    ///
+    /// @param arguments the command's name, followed by its options
+    /// @throws ConfigException if its table or its environment variables are invalid
+    ParseResult resolve(List<String> arguments) throws ConfigException;
+  }
+
+  /// Returns the holder of the root command line of `command`, if it is one.
+  public static Optional<Holder> holder(CommandSpec command) {
+    return command.root().commandLine() instanceof Holder holder
+        ? Optional.of(holder)
+        : Optional.empty();
+  }
+
+  /// Returns `message` with keys in place of options, if it is about the configuration file.
+  public static String explain(CommandSpec command, String message) {
+    return holder(command)
+        .flatMap(Holder::settings)
+        .map(settings -> settings.explain(message))
+        .orElse(message);
   }
 
   /// Returns the environment variables with which `command` is executed.
   public static Map<String, String> environment(CommandSpec command) {
-    return command.root().commandLine() instanceof Holder holder
-        ? holder.environment()
-        : System.getenv();
+    return holder(command).map(Holder::environment).orElseGet(System::getenv);
   }
 
   private enum Origin {
@@ -168,7 +193,10 @@ public final class Settings {
                   + String.join(" and ", OptionTable.keys(accepted.getValue()))
                   + "; remove one");
         }
-        add(Setting.of(accepted.getValue(), values.get(), source), Origin.FILE);
+        Setting setting = Setting.of(accepted.getValue(), values.get(), source);
+        // The options' converters resolve the paths of this process.
+        boolean isOwn = tomlRoot.paths().equals(PathResolver.PROCESS);
+        add(isOwn ? setting : setting.withPaths(tomlRoot.paths()), Origin.FILE);
       }
     }
   }
@@ -181,12 +209,14 @@ public final class Settings {
     }
     int dot = optionTable.name().indexOf('.');
     if (dot < 0) {
-      return VexorToml.table(tomlRoot, optionTable.name(), knownKeys);
+      return VexorToml.table(tomlRoot, optionTable.name(), knownKeys)
+          .requireKnownKeys(knownKeys, optionTable::hint);
     }
     Set<String> siblingCommands = optionTable.command().parent().subcommands().keySet();
     return VexorToml.table(tomlRoot, optionTable.name().substring(0, dot), siblingCommands)
+        .requireKnownKeys(siblingCommands)
         .table(optionTable.name().substring(dot + 1))
-        .requireKnownKeys(knownKeys);
+        .requireKnownKeys(knownKeys, optionTable::hint);
   }
 
   /// Returns these settings with the options of a command line added. Each option overrides its own
@@ -239,6 +269,40 @@ public final class Settings {
         }
       }
     }
+  }
+
+  /// Replaces the options in `message` with keys if one of them comes from the file, or if all
+  /// settings do. A message that names an option from another source stays as it is.
+  private String explain(String message) {
+    List<OptionSpec> named = KeyNames.optionsIn(message, optionTable);
+    Set<Origin> origins = originsOf(named);
+    if (origins.isEmpty() && !named.isEmpty()) {
+      origins = originsOf(optionTable.command().options());
+    }
+    String prefix = tomlRoot.file() + ": ";
+    return origins.equals(Set.of(Origin.FILE)) && !message.startsWith(prefix)
+        ? prefix + KeyNames.replace(message, optionTable)
+        : message;
+  }
+
+  private Set<Origin> originsOf(List<OptionSpec> options) {
+    Set<Origin> origins = EnumSet.noneOf(Origin.class);
+    for (OptionSpec option : options) {
+      Entry entry = entries.get(OptionTable.key(option));
+      if (entry != null && optionTable.hasKey(option)) {
+        origins.add(entry.origin());
+      } else if (OptionTable.masqueKey(option)
+          .filter(key -> tomlRoot.has(VexorToml.MASQUE, key))
+          .isPresent()) {
+        origins.add(Origin.FILE);
+      }
+    }
+    return origins;
+  }
+
+  /// The top-level table of the configuration file; [TomlTable#EMPTY] without a file.
+  public TomlTable file() {
+    return tomlRoot;
   }
 
   /// The settings by key.

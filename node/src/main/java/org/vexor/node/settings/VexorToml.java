@@ -52,15 +52,15 @@ public final class VexorToml {
                 .formatted(root.file(), key));
       }
     }
-    return table(root, MASQUE, MasqueConfig.KEYS);
+    return table(root, MASQUE, MasqueConfig.KEYS).requireKnownKeys(MasqueConfig.KEYS);
   }
 
   /// Returns the table `name`, which is empty if the file has none. A misspelled table or a key
   /// outside any table is an error regardless of which table is requested, since it would otherwise
   /// be ignored silently.
   ///
-  /// @param keys the keys that the table may have
-  /// @throws ConfigException if the file has an unknown table or key
+  /// @param keys the keys that the table may have; the caller rejects the others
+  /// @throws ConfigException if the file has an unknown table, or a key outside any table
   static TomlTable table(TomlTable root, String name, Set<String> keys) throws ConfigException {
     Path file = root.file();
     var knownTables = new TreeSet<>(TABLES);
@@ -73,6 +73,6 @@ public final class VexorToml {
                 : "%s: key %s is outside a table; add [%s] above it".formatted(file, key, name));
       }
     }
-    return root.requireKnownKeys(knownTables).table(name).requireKnownKeys(keys);
+    return root.requireKnownKeys(knownTables).table(name);
   }
 }

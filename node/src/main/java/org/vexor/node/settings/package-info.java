@@ -3,7 +3,7 @@
 /// [Settings] alone decides precedence: the command line overrides the environment, which overrides
 /// the file. It turns the result into arguments for picocli, and into the typed configurations of
 /// `[proxy]` and `[masque]`. [ConfigTemplate] and [RoleTemplate] generate the files that `vexor
-/// config init` writes.
+/// config init` writes. [ServiceLayout] has the paths of the packaged services.
 @NullMarked
 package org.vexor.node.settings;
 

@@ -73,13 +73,13 @@ final class EgressFirewallTest {
       String entrypoint =
           "cluster.example:" + awaitMatch(localnet, "--entrypoint 127.0.0.1:(\\d+)");
       String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER_ADDRESS + ":3128";
-      VexorProcess doctor =
+      VexorProcess proxyDoctor =
           start(
               office,
               httpProxy + " JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null",
               Main.class,
               "doctor --proxy proxy.example:4443 --ca DIR/pki/ca.pem --auth DIR/clients");
-      assertEquals(0, doctor.awaitExit(), () -> doctor.out() + " " + doctor.err());
+      assertEquals(0, proxyDoctor.awaitExit(), () -> proxyDoctor.out() + " " + proxyDoctor.err());
       int _ = proxy.terminate();
 
       permitOnly(office, "tcp dport 3128");
@@ -97,6 +97,20 @@ final class EgressFirewallTest {
       assertFollowsCluster(node, office, aggregator, "behind-http");
 
       permitOnly(office, "th dport 4443");
+      // The next node's assertions include that nothing has bypassed the proxy.
+      VexorProcess doctor =
+          start(
+              office,
+              "",
+              Main.class,
+              ("doctor --entrypoint %s --rpc http://cluster.example:8899 --enable-masque"
+                      + " --masque-proxy-host %s --masque-proxy-port 4443 --masque-ca DIR/pki/ca.pem"
+                      + " --masque-auth DIR/clients --masque-policy require --masque-bind --cluster-timeout 15")
+                  .formatted(entrypoint, SERVER_ADDRESS));
+      for (String check : List.of("entrypoint", "rpc", "gossip", "shreds")) {
+        var _ = awaitMatch(doctor, "(ok +" + check + " )");
+      }
+      int _ = doctor.awaitExit();
       node = startNode(office, "", SERVER_ADDRESS, entrypoint, "behind-masque");
       var _ = awaitMatch(node, "(ready over HTTP/3)");
       assertFollowsCluster(node, office, aggregator, "behind-masque");

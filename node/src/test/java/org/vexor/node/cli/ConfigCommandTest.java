@@ -90,7 +90,7 @@ final class ConfigCommandTest {
             """);
     var environment = Map.of("VEXOR_CONFIG", file.toString());
     // Each value is an invalid public key, so the error message shows which one was used.
-    assertTrue(run(environment, "shreds", "decode", "x").err().contains("--leader file"));
+    assertTrue(run(environment, "shreds", "decode", "x").err().contains("decode.leader file"));
     var environmentWithLeader =
         Map.of("VEXOR_CONFIG", file.toString(), "VEXOR_SHREDS_DECODE_LEADER", "environment");
     assertTrue(
@@ -119,8 +119,8 @@ final class ConfigCommandTest {
           [run]\\ntvu_bnd = "x"            | run.tvu_bnd is not a known key; did you mean 'tvu_bind'?
           [run]\\nshred_version = "five"   | run.shred_version: 'five' is not an integer
           [run]\\nbackend = "afxpd"        | afxpd
-          [run]\\nentrypoint = ["h"]       | --entrypoint
-          [run]\\nledger = "x"             | --cluster
+          [run]\\nentrypoint = ["h"]       | run.entrypoint
+          [run]\\nledger = "x"             | set run.cluster NAME
           [run]\\nlog-level = "loud"       | run.log_level
           [run]\\na-b = 1\\na_b = 2         | a_b is set twice
           [aggregate]\\nlisten="0.0.0.0:1" | requires authentication
@@ -132,7 +132,7 @@ final class ConfigCommandTest {
           [runn]\\nseconds = 1             | runn is not a known key; did you mean 'run'?
           [proxy]\\nlissten = "x"          | proxy.lissten is not a known key; did you mean 'listen'?
           [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not a known key
-          [masque]\\nenabled = true        | [masque] no MASQUE proxy address
+          [masque]\\nenabled = true        | no MASQUE proxy address
           [masque]\\nenabled=true\\nproxy_host="h"\\nca="none.pem" | none.pem: no such file
           [run]\\nshred_version=1\\nuser="no-such-user"           | no such user
           [run]\\nshred_version=1\\ngrpc=9010\\nhttp="0.0.0.0:9010" | both use TCP port 9010
@@ -140,10 +140,26 @@ final class ConfigCommandTest {
           [run]\\nshred_version=1\\nreport_to="http://h:1"\\nreport_as="Zürich" | a node name has
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
-          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | --ip-pool
-          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | --listen and --http both use TCP port 9010
-          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nmetrics="0.0.0.0:9010" | --listen and --metrics both use
+          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | ip_pool
+          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | proxy.listen and proxy.http both use TCP port 9010
+          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nmetrics="0.0.0.0:9010" | proxy.listen and proxy.metrics both use
           [tpu.serve]\\nbind = "a"\\nlisten = "b" | is set twice, as listen and bind
+          [masque]\\npolicy = "require"    | masque.policy require has no effect without masque.enabled
+          [run]\\nmasque_proxy_host = "h"  | is not a known key; write proxy_host in [masque]
+          [run]\\ngossip_hst = "h"         | did you mean 'gossip_port'?
+          [run]\\nledger = ledger          | line 2: not valid TOML: a string needs straight quotes, as in ledger = "VALUE"
+          [run]\\nmetrics = 127.0.0.1:80   | as in metrics = "VALUE"
+          [run]\\nrpc = [http://h]         | as in rpc = ["VALUE"]
+          [run]\\nrpc = [\\n  testnet,\\n]   | line 3: not valid TOML: a string needs
+          [run]\\nquiet = true\\nquiet = true\\nidle = 1 | Duplicate key
+          [run]\\nledger = "~root/ledger"  | run.ledger: ~root/ledger: only ~/ is expanded
+          [run]\\nshred_version=1\\nledger="pom.xml"      | run.ledger pom.xml: not a directory
+          [run]\\nshred_version=1\\nledger="pom.xml/a/b"  | not a directory
+          [run]\\nshred_version=1\\nlog="missing/a"       | run.log missing/a cannot be written: no such file
+          [run]\\nshred_version=1\\nevents="src"          | run.events src cannot be written: Is a directory
+          [run]\\nshred_version=1\\ntvu_cpus=[9999]       | run.tvu_cpus: CPU 9999 is not available
+          [run]\\nentrypoint="127.0.0.1:1"\\nledger="l"\\nsource="private+udp://127.0.0.1:2" | add run.no_serve_repair
+          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\naccess_log="missing/a" | proxy.access_log missing/a cannot be written
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
@@ -14,26 +15,38 @@ import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
 
 /// Starts the short-lived node with which a CLI command, such as `vexor send`, receives blocks. The
 /// node does not use AF_XDP or an RPC node.
 public final class TemporaryNode {
-  /// An environment whose `sleep` throws, so that the node fails instead of waiting to retry
-  /// unresponsive entrypoints. Waiting is pointless, because the entrypoints responded to the
-  /// command just before the node was started.
-  private static final NodeEnvironment ENVIRONMENT =
-      new NodeEnvironment() {
-        @Override
-        public PacketEngine tvuEngine(Selection selection) {
-          return PacketEngines.local(selection.engine());
-        }
+  /// Opens ports as `routes` does, but never with AF_XDP. Its `sleep` throws, so that the node
+  /// fails instead of waiting to retry unresponsive entrypoints. Waiting is pointless, because the
+  /// entrypoints responded to the command just before the node was started.
+  private record Environment(NodeEnvironment routes) implements NodeEnvironment {
+    @Override
+    public PacketEngine tvuEngine(Selection selection) throws ConfigException {
+      return routes.isDirect("tvu")
+          ? PacketEngines.local(selection.engine())
+          : routes.tvuEngine(selection);
+    }
 
-        @Override
-        public void sleep(Duration duration) {
-          throw new PortException("the entrypoints have stopped responding", "check --entrypoint");
-        }
-      };
+    @Override
+    public PacketEngine engine(String role, EngineOptions options) throws ConfigException {
+      return routes.engine(role, options);
+    }
+
+    @Override
+    public ProxyUsage proxyUsage() {
+      return routes.proxyUsage();
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+      throw new PortException("the entrypoints have stopped responding", "check --entrypoint");
+    }
+  }
 
   private TemporaryNode() {}
 
@@ -43,11 +56,18 @@ public final class TemporaryNode {
   ///   command needs
   /// @throws PortException if a port cannot be bound, or the entrypoints do not respond
   public static VexorNode start(NodeConfig.Builder config, JoinPlan plan, Endpoint tvu) {
+    return start(config, plan, tvu, NodeEnvironment.SYSTEM);
+  }
+
+  /// Like [#start(NodeConfig.Builder, JoinPlan, Endpoint)], with the ports that `routes` opens,
+  /// such as those of a proxy.
+  public static VexorNode start(
+      NodeConfig.Builder config, JoinPlan plan, Endpoint tvu, NodeEnvironment routes) {
     var entrypoints = new Entrypoints(plan.entrypoints().stream().map(Endpoint::toString).toList());
     try {
       return VexorNode.start(
           config
-              .environment(ENVIRONMENT)
+              .environment(new Environment(routes))
               .cluster(
                   new ClusterConfig(
                       entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))

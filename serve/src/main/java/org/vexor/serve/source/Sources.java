@@ -11,6 +11,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ComponentStatus;
@@ -62,14 +63,21 @@ public final class Sources implements Service {
     this.defaultInterface = defaultInterface;
   }
 
-  @Override
-  public void prepare(NodeContext node) throws ConfigException {
+  /// Refuses a private source if the node would serve its shreds in repair responses.
+  public static void requireNoLeak(List<String> urls, NodeConfig config) throws ConfigException {
     for (String url : urls) {
-      if (SourceAddress.isPrivate(url) && node.config().servesRepair()) {
+      if (SourceAddress.isPrivate(url) && config.servesRepair()) {
         throw new ConfigException(
             "--source %s: --ledger would serve its shreds to other nodes; add --no-serve-repair"
                 .formatted(url));
       }
+    }
+  }
+
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    requireNoLeak(urls, node.config());
+    for (String url : urls) {
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
       node.subscribe().source(sources.getLast());
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /// The options that select and configure the packet I/O backend. [#selection] converts them to a
 /// [Selection]. [Wanted] lists the backends that a user can request, and `Wanted.word()` is the
 /// value of `--backend` for each.
-public final class BackendOptions {
+public final class BackendOptions implements OptionEffects.Conditional {
   @Option(
       names = "--backend",
       paramLabel = "BACKEND",
@@ -56,6 +56,16 @@ public final class BackendOptions {
       description =
           "Detach the XDP program unless Enter is pressed within this many seconds; guards against losing network access to a remote host (default: off)")
   private int confirmSeconds;
+
+  @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(
+        !backend.equals(Wanted.UDP.word()) && !backend.equals(Wanted.IO_URING.word()),
+        "with --backend " + backend,
+        "--xdp-mode",
+        "--queues",
+        "--xdp-confirm");
+  }
 
   /// Returns the `--xdp-confirm` timeout in seconds, or 0 if no confirmation is required.
   public int confirmSeconds() {

@@ -12,7 +12,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /// The options that set the slot leaders explicitly: a single leader or a leader schedule file.
-public final class LeaderOptions implements Validated {
+public final class LeaderOptions implements Validated, OptionEffects.Conditional {
   /// The number of slots in an epoch on the public clusters.
   private static final int EPOCH_SLOTS = 432_000;
 
@@ -42,6 +42,12 @@ public final class LeaderOptions implements Validated {
       description =
           "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0 if the file has only slot indexes)")
   private @Nullable Long epochStartSlot;
+
+  @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(
+        effects.isSet("--leader-schedule"), "without --leader-schedule", "--epoch-start");
+  }
 
   /// Whether `--leader` or `--leader-schedule` is set.
   public boolean isSet() {

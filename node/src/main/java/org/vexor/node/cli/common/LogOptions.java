@@ -3,10 +3,12 @@ package org.vexor.node.cli.common;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.SpellingHint;
 import org.vexor.node.log.EscapingWriter;
 import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.LogFormat;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /// The logging options of commands that run until they are stopped.
-public final class LogOptions {
+public final class LogOptions implements OptionEffects.Conditional {
   /// The name under which these options are registered as a picocli mixin of a command.
   private static final String MIXIN_NAME = "log";
 
@@ -89,6 +91,15 @@ public final class LogOptions {
     }
   }
 
+  @Override
+  public void checkEffects(OptionEffects effects) {
+    for (String name : levels == null ? List.<String>of() : levels.unknownComponents()) {
+      effects.warn(
+          "--log-level: '%s' is not a known component%s"
+              .formatted(name, SpellingHint.of(name, LogLevels.COMPONENTS)));
+    }
+  }
+
   /// Adds the logging options to `command`.
   public static void addTo(CommandSpec command) {
     command.addMixin(MIXIN_NAME, CommandSpec.forAnnotatedObject(new LogOptions()));
@@ -133,7 +144,9 @@ public final class LogOptions {
 
   private void install(CommandLine commandLine, String commandName) throws UserException {
     Optional<Path> path =
-        file == null || file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
+        file == null || file.equals("-")
+            ? Optional.empty()
+            : Optional.of(PathConverter.convert("--log", file));
     try {
       commandLine.setErr(
           ProcessLog.install(

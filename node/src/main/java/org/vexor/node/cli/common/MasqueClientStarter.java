@@ -65,12 +65,11 @@ public final class MasqueClientStarter implements AutoCloseable {
   /// Begins to start the client in the background, if a proxy is enabled.
   ///
   /// @param identity the key for the client certificate, in case the proxy requests one
-  /// @param messages receives configuration warnings and the client's log lines
+  /// @param messages receives the client's log lines
   /// @throws UserException if the options are invalid
   public static MasqueClientStarter begin(
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
       throws UserException {
-    options.printWarnings(messages);
     Optional<MasqueConfig> enabledConfig = options.enabledConfig();
     var starter = new MasqueClientStarter(enabledConfig, identity, messages);
     starter.startTask.ifPresent(task -> registerRoute(enabledConfig.orElseThrow(), task));

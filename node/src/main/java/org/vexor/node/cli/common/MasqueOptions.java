@@ -114,12 +114,6 @@ public final class MasqueOptions implements Validated {
     return Settings.of(command).masque();
   }
 
-  /// Whether `--enable-masque` or `--masque-proxy-host` is set, either on the command line or
-  /// through its environment variable. The `[masque]` table is not considered.
-  public boolean isProxyOptionSet() {
-    return enabled || proxyHost != null;
-  }
-
   /// The outbound connectivity of a command. Closing it closes the proxy client.
   ///
   /// @param egress the routes for outbound traffic
@@ -209,9 +203,14 @@ public final class MasqueOptions implements Validated {
 
   /// Prints a warning if MASQUE settings are present but have no effect.
   public void printWarnings(PrintWriter messages) throws UserException {
+    warnings().forEach(text -> messages.println("warning: " + Settings.explain(command, text)));
+    messages.flush();
+  }
+
+  /// Describes the MASQUE settings that have no effect.
+  public List<String> warnings() throws UserException {
     try {
-      config().warnings().forEach(warning -> messages.println("warning: " + warning));
-      messages.flush();
+      return config().warnings();
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -222,7 +221,9 @@ public final class MasqueOptions implements Validated {
   /// @throws UserException if the configuration is invalid
   public Optional<MasqueConfig> enabledConfig() throws UserException {
     try {
-      return Optional.of(config()).filter(MasqueConfig::enabled);
+      MasqueConfig config = config();
+      config.requireEnabledIfRequired();
+      return Optional.of(config).filter(MasqueConfig::enabled);
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -20,7 +20,7 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import picocli.CommandLine.Option;
 
 /// The options for reporting a command's status and metrics to an aggregator (`vexor aggregate`).
-public final class ReportOptions {
+public final class ReportOptions implements OptionEffects.Conditional {
   @Option(
       names = "--report-to",
       paramLabel = "URL",
@@ -46,6 +46,16 @@ public final class ReportOptions {
       description =
           "HTTP proxy (CONNECT) for the connection to the aggregator; overrides the HTTPS_PROXY environment variable")
   private @Nullable String httpProxyAddress;
+
+  @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(
+        aggregatorUrl != null,
+        "without --report-to",
+        "--report-as",
+        "--report-token",
+        "--report-proxy");
+  }
 
   /// Starts reporting if `--report-to` is set. The caller closes the returned [Uplink], the
   /// WebSocket client that sends the reports.

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.vexor.packet.Endpoint;
@@ -29,12 +30,19 @@ import org.vexor.solana.rpc.RpcUrl;
 /// ports, the clock, RPC methods, gossip, shreds, repair and finalization certificates. It joins
 /// the cluster with a temporary identity. Its report contains no secrets, such as an API key in an
 /// RPC URL. Not thread-safe.
-public final class ClusterDoctor {
+final class ClusterDoctor {
   private static final Duration PORT_CHECK_TIMEOUT = Duration.ofSeconds(2);
 
   /// The fix that is suggested when a query to the RPC node fails.
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
 
+  private static final String[] PORT_CHECKS = {"gossip_port", "tvu_port"};
+  private static final String[] JOIN_CHECKS = {"gossip", "shreds", "repair", "certificate"};
+  private static final String[] RPC_METHOD_CHECKS = {
+    "lookup_tables", "leader_schedule", "validator_set"
+  };
+
+  private final ClusterSetup setup;
   private final ClusterConfig config;
   private final Endpoint tvuAddress;
   private final InstantSource wallClock;
@@ -48,18 +56,13 @@ public final class ClusterDoctor {
 
   /// Creates the checks for one cluster.
   ///
-  /// @param config must contain entrypoints and an RPC URL
-  /// @param tvuAddress the local address of the TVU, the UDP port that receives shreds
   /// @param clockNs a monotonic clock in nanoseconds
   /// @param report receives the result of each check
-  public ClusterDoctor(
-      ClusterConfig config,
-      Endpoint tvuAddress,
-      InstantSource wallClock,
-      LongSupplier clockNs,
-      ClusterReport report) {
-    this.config = config;
-    this.tvuAddress = tvuAddress;
+  ClusterDoctor(
+      ClusterSetup setup, InstantSource wallClock, LongSupplier clockNs, ClusterReport report) {
+    this.setup = setup;
+    this.config = setup.cluster();
+    this.tvuAddress = setup.tvuAddress();
     this.wallClock = wallClock;
     this.clockNs = clockNs;
     this.report = report;
@@ -69,54 +72,91 @@ public final class ClusterDoctor {
   ///
   /// @param timeout how long to wait for peers, shreds, a repair response and a finalization
   ///   certificate
-  public void examine(Duration timeout) throws InterruptedException {
-    Optional<JoinPlan> plan = checkEntrypoints();
+  /// @param runningNode the process ID of the configured node if it is running; its ports are then
+  ///   left alone
+  void examine(Duration timeout, OptionalLong runningNode) throws InterruptedException {
+    Optional<Entrypoints.Survey> survey = checkEntrypoints();
+    String skipReason =
+        runningNode.isPresent()
+            ? "the node is running (process %d); see 'vexor status'"
+                .formatted(runningNode.getAsLong())
+            : "needs an entrypoint";
+    Optional<JoinPlan> plan = survey.filter(_ -> runningNode.isEmpty()).map(this::checkPorts);
+    if (plan.isEmpty()) {
+      report.addSkipped(skipReason, PORT_CHECKS);
+    }
     Optional<EpochFollower> follower = checkRpc();
     try {
       if (plan.isEmpty()) {
-        report.addSkipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
+        report.addSkipped(skipReason, JOIN_CHECKS);
       } else {
-        new TrialNode(plan.get(), follower, clockNs).run(tvuAddress, timeout, report);
+        new TrialNode(plan.get(), follower, clockNs).run(setup, timeout, report);
       }
     } catch (PortException e) {
       report.addProblem(
           "gossip",
           String.valueOf(e.getMessage()),
-          "if a port is in use, stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
+          setup.routes().proxyUsage().hasBoundPorts()
+              ? "check --bound-udp and --bound-udp-ports of the proxy"
+              : "if a port is in use, stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
       report.addSkipped("needs gossip", "shreds", "repair", "certificate");
     } finally {
       follower.ifPresent(EpochFollower::close);
     }
   }
 
-  /// Queries the entrypoints, and checks that an entrypoint can reach the gossip and TVU ports.
-  /// Returns the parameters for joining the cluster, or empty if the shred version or this host's
-  /// public address could not be determined.
-  private Optional<JoinPlan> checkEntrypoints() {
-    Entrypoints.Survey survey = config.entrypoints().query();
-    String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
-    if (survey.shredVersion().isEmpty()) {
-      report.addProblem("entrypoint", survey.problem(), fix);
-      report.addSkipped("needs an entrypoint", "gossip_port", "tvu_port");
+  /// Reports every check as skipped.
+  void skipAll(String reason) {
+    report.addSkipped(reason, "entrypoint");
+    report.addSkipped(reason, PORT_CHECKS);
+    skipRpc(reason);
+    report.addSkipped(reason, JOIN_CHECKS);
+  }
+
+  private void skipRpc(String reason) {
+    report.addSkipped(reason, "rpc", "clock");
+    report.addSkipped(reason, RPC_METHOD_CHECKS);
+  }
+
+  /// Queries the entrypoints. Returns their responses, or empty if the node could not join.
+  private Optional<Entrypoints.Survey> checkEntrypoints() {
+    if (config.entrypoints().isEmpty()) {
+      report.addSkipped("no entrypoint is configured", "entrypoint");
       return Optional.empty();
     }
-    if (survey.addresses().isEmpty()) {
+    Entrypoints.Survey survey = config.entrypoints().query();
+    String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
+    if (survey.answers().isEmpty()
+        || (survey.shredVersion().isEmpty() && setup.shredVersion().isEmpty())) {
+      report.addProblem("entrypoint", survey.problem(), fix);
+      return Optional.empty();
+    }
+    if (survey.addresses().isEmpty()
+        && !setup.routes().proxyUsage().isAvailable()
+        && setup.ports().publicAddress().isEmpty()
+        && tvuAddress.isAnyLocal()) {
       report.addProblem(
           "entrypoint",
           "reachable only through an HTTP proxy, which hides this host's address",
-          "allow direct outbound TCP to an entrypoint; the remaining checks need it");
-      report.addSkipped("needs an entrypoint", "gossip_port", "tvu_port");
+          "allow direct outbound TCP to an entrypoint, or set --public-address");
       return Optional.empty();
     }
-    int shredVersion = survey.shredVersion().getAsInt();
-    Endpoint publicAddress = survey.addresses().getFirst();
+    int shredVersion = shredVersion(survey);
+    if (!survey.versions().isEmpty() && !survey.versions().contains(shredVersion)) {
+      report.addProblem(
+          "entrypoint",
+          "the cluster has shred version %d, not %d"
+              .formatted(survey.versions().getFirst(), shredVersion),
+          "correct --shred-version, or leave it out");
+      return Optional.empty();
+    }
     String summary =
         "%d of %d report shred version %d; this host is seen as %s"
             .formatted(
                 Collections.frequency(survey.versions(), shredVersion),
                 survey.answers().size() + survey.failures().size(),
                 shredVersion,
-                publicAddress.address().getHostAddress());
+                seenAddress(survey).address().getHostAddress());
     if (survey.failures().isEmpty()) {
       report.addOk("entrypoint", summary);
     } else {
@@ -125,16 +165,38 @@ public final class ClusterDoctor {
           summary + "; no response from " + String.join(", ", survey.failures()),
           fix);
     }
-    checkPort("gossip_port", config.gossip(tvuAddress), survey);
-    checkPort("tvu_port", tvuAddress, survey);
-    return Optional.of(
-        new JoinPlan(
-            Keypair.generate(),
-            shredVersion,
-            config.gossip(tvuAddress),
-            publicAddress,
-            survey.resolved(),
-            Optional.empty()));
+    return Optional.of(survey);
+  }
+
+  private int shredVersion(Entrypoints.Survey survey) {
+    return setup.shredVersion().orElseGet(() -> survey.shredVersion().orElseThrow());
+  }
+
+  /// This host's address as the entrypoints see it, which may be that of a proxy.
+  private static Endpoint seenAddress(Entrypoints.Survey survey) {
+    return survey.addresses().isEmpty()
+        ? survey.answers().getFirst().answer().address().withPort(0)
+        : survey.addresses().getFirst();
+  }
+
+  /// Checks that an entrypoint can reach the gossip and TVU ports, and returns the parameters for
+  /// joining the cluster.
+  private JoinPlan checkPorts(Entrypoints.Survey survey) {
+    if (setup.routes().proxyUsage().hasBoundPorts()) {
+      report.addSkipped("the node receives on ports of the MASQUE proxy", PORT_CHECKS);
+    } else if (survey.addresses().isEmpty()) {
+      report.addSkipped("the entrypoints see only a proxy", PORT_CHECKS);
+    } else {
+      checkPort("gossip_port", config.gossip(tvuAddress), survey);
+      checkPort("tvu_port", tvuAddress, survey);
+    }
+    return new JoinPlan(
+        Keypair.generate(),
+        shredVersion(survey),
+        config.gossip(tvuAddress),
+        seenAddress(survey),
+        survey.resolved(),
+        Optional.empty());
   }
 
   private void checkPort(String checkName, Endpoint bindAddress, Entrypoints.Survey survey) {
@@ -155,6 +217,10 @@ public final class ClusterDoctor {
   /// leader schedule, stakes and validator sets up to date and which the caller must close. Returns
   /// empty if the RPC node does not respond or the leader schedule could not be fetched.
   private Optional<EpochFollower> checkRpc() {
+    if (config.rpc().isEmpty()) {
+      skipRpc("no RPC node is configured");
+      return Optional.empty();
+    }
     RpcClients clients = config.rpcClients(wallClock);
     try (RpcClient client = clients.open()) {
       var rpc = new ClusterRpc(client);
@@ -172,7 +238,7 @@ public final class ClusterDoctor {
                           orUnknown(() -> rpc.genesisHash().toString())));
       checkClock(client.clockOffset());
       if (!isResponding) {
-        report.addSkipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
+        report.addSkipped("needs an RPC node", RPC_METHOD_CHECKS);
         return Optional.empty();
       }
       // Warn if any of the configured RPC nodes has failed or lags behind.

@@ -13,16 +13,16 @@ import org.vexor.packet.doctor.State;
 
 /// Collects the findings of a [ClusterDoctor], and passes each one to a listener as it is added.
 /// Not thread-safe.
-public final class ClusterReport {
+final class ClusterReport {
   private final List<Finding> findings = new ArrayList<>();
   private final Consumer<Finding> listener;
 
-  public ClusterReport(Consumer<Finding> listener) {
+  ClusterReport(Consumer<Finding> listener) {
     this.listener = listener;
   }
 
   /// Returns a report that prints each finding as it is added.
-  public static ClusterReport printing(PrintWriter out) {
+  static ClusterReport printing(PrintWriter out) {
     return new ClusterReport(
         finding -> {
           String lineFormat = "  %-9s%-18s%s%n";
@@ -62,13 +62,13 @@ public final class ClusterReport {
   }
 
   /// Whether no check found a problem.
-  public boolean passed() {
+  boolean passed() {
     return findings.stream().noneMatch(finding -> finding.state() == State.PROBLEM);
   }
 
   /// Returns the whole report as JSON. Each element of `checks` has the name of the check, its
   /// state, what was observed (`fact`), and the suggested fix if there is one.
-  public ObjectNode json() {
+  ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("passed", passed());
     ArrayNode checks = json.putArray("checks");
     for (Finding finding : findings) {

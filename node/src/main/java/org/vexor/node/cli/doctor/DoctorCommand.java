@@ -1,29 +1,28 @@
 package org.vexor.node.cli.doctor;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.gateway.masque.doctor.ProxyDoctor;
+import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.BuildVersion;
-import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.NodePortOptions;
 import org.vexor.node.cli.common.ProxyAccessOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.run.ClusterAccessOptions;
-import org.vexor.node.cli.run.ThreadOptions;
-import org.vexor.packet.Endpoint;
+import org.vexor.node.cli.run.NodeNetwork;
+import org.vexor.node.cli.run.RunCommand;
+import org.vexor.node.settings.Settings;
 import org.vexor.packet.PortException;
 import org.vexor.packet.doctor.Diagnosis;
 import org.vexor.packet.doctor.Doctor;
@@ -33,42 +32,52 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.doctor.Validator;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.Selection;
-import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.packet.select.Wanted;
+import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.json.DiagnosisJson;
-import org.vexor.turbine.tvu.TvuReceiver;
+import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// `vexor doctor`: diagnoses the host, a cluster connection or a MASQUE proxy, and prints fixes.
 @Command(
     name = "doctor",
     description = {
-      "Check this host for AF_XDP, or its connection to a cluster or a MASQUE proxy.",
-      "Example: vexor doctor --interface eth0",
+      "Check the host, the MASQUE proxy and the cluster as the configured node would use them.",
+      "Example: sudo vexor doctor",
       "Example: vexor doctor --cluster testnet",
       "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
-      "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which packet backend 'vexor run' would choose. Changes nothing and needs no privileges.",
-      "Accepts every option of 'vexor run', and ignores those that it does not check.",
-      "With --proxy, or with the --enable-masque option of 'vexor run', checks a MASQUE proxy over each HTTP version: DNS, reachability, the handshake, the HTTP SETTINGS frame, a tunnel, a UDP echo and the path MTU.",
-      "With --cluster, or --entrypoint and --rpc, joins the cluster with a temporary identity and checks entrypoints, ports, clock, RPC methods, shreds, repair and a finalization certificate. The output contains no secrets."
+      "Reads [run] and [masque] of the configuration file, and accepts every option of 'vexor run'. Changes nothing, and prints a fix for each problem and no secrets.",
+      "Host: capabilities, kernel, memory, network interfaces, and the packet backend that 'vexor run' would choose.",
+      "Proxy, over each HTTP version: DNS, reachability, the handshake, the HTTP SETTINGS frame, a tunnel, a UDP echo and the path MTU.",
+      "Cluster, joined with a temporary identity: entrypoints, ports, clock, RPC methods, shreds, repair and a finalization certificate."
     },
     exitCodeList = {
-      "1:AF_XDP would not be chosen, the proxy's preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a cluster check fails"
+      "1:AF_XDP would not be chosen (ignored if options name a cluster or a proxy, or the node uses another backend), the proxy's preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a configuration or cluster check fails"
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
-  private static final int EXIT_PROBLEMS_FOUND = 1;
+  private static final List<String> CLUSTER_OPTIONS = List.of("--cluster", "--entrypoint", "--rpc");
+  private static final List<String> PROXY_OPTIONS =
+      List.of("--proxy", "--enable-masque", "--masque-proxy-host");
 
-  @Mixin private BackendOptions backendOptions = new BackendOptions();
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "TOML configuration file of the node (default: /etc/vexor/vexor.toml, unless options name a cluster or a proxy)")
+  @Nullable Path configFile;
 
-  @Mixin private NodePortOptions portOptions = new NodePortOptions();
-
-  @Mixin private MasqueOptions masqueOptions = new MasqueOptions();
+  // These groups list the checked options of `run` in the help; their values are forwarded.
+  @Mixin final BackendOptions backendOptions = new BackendOptions();
+  @Mixin final NodePortOptions portOptions = new NodePortOptions();
+  @Mixin final ClusterAccessOptions clusterOptions = new ClusterAccessOptions();
 
   /// The mutually exclusive options that select the output format. The default is text.
   static final class OutputFormat {
@@ -122,8 +131,6 @@ public final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false, heading = "%nMASQUE proxy check:%n")
   private @Nullable ProxyCheck proxyCheck;
 
-  @Mixin private ClusterAccessOptions clusterOptions = new ClusterAccessOptions();
-
   @Option(
       names = "--cluster-timeout",
       paramLabel = "SECONDS",
@@ -137,159 +144,210 @@ public final class DoctorCommand implements Callable<Integer> {
 
   DoctorCommand() {}
 
-  @Override
-  public Integer call() throws UserException, InterruptedException {
-    RunOnlyOptions.reportIgnored(spec);
-    // A proxy is selected either by `--proxy` or by the MASQUE options of `vexor run`.
-    if (proxyCheck == null && masqueOptions.isProxyOptionSet()) {
-      int proxyExitCode = examineNodeProxy();
-      return clusterOptions.isGiven() ? Math.max(proxyExitCode, examineCluster()) : proxyExitCode;
-    }
-    if (clusterOptions.isGiven()) {
-      return examineCluster();
-    }
-    if (proxyCheck != null) {
-      return examineProxy(proxyCheck.access.access(), Optional.ofNullable(proxyCheck.echoServer));
-    }
-    String osName = System.getProperty("os.name", "unknown");
-    if (!osName.equals("Linux")) {
-      throw new UserException(
-          "the host check requires Linux; on " + osName + " Vexor uses the JDK's UDP sockets");
-    }
-    if (otherValidator != null) {
-      return examineForOtherValidator(otherValidator);
-    }
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(backendSelection());
-    PrintWriter out = spec.commandLine().getOut();
-    if (format.json) {
-      out.println(DiagnosisJson.of(diagnosis).toPrettyString());
-    } else if (format.fixScript) {
-      out.print(FixScript.of(diagnosis));
-    } else {
-      DiagnosisText.print(out, diagnosis);
-    }
-    out.flush();
-    // The host check passes only if AF_XDP would be chosen.
-    return diagnosis.isBest() ? 0 : EXIT_PROBLEMS_FOUND;
+  /// Whether the options name a cluster, a proxy or another validator to check.
+  public static boolean namesSubject(ParseResult options) {
+    return hasAny(options, CLUSTER_OPTIONS)
+        || hasAny(options, PROXY_OPTIONS)
+        || hasAny(options, List.of("--shred-version", "--for"));
   }
 
-  /// Checks the connection to a cluster, prints the result, and returns the exit status.
-  private int examineCluster() throws UserException, InterruptedException {
-    if (proxyCheck != null || otherValidator != null || format.fixScript) {
-      throw new UserException(
-          "a cluster check cannot be combined with --proxy, --for or --fix-script");
+  private static boolean hasAny(ParseResult options, List<String> names) {
+    return names.stream().anyMatch(options::hasMatchedOption);
+  }
+
+  @Override
+  public Integer call() throws UserException, ConfigException, InterruptedException {
+    ParseResult options = spec.commandLine().getParseResult();
+    boolean namesCluster = hasAny(options, CLUSTER_OPTIONS);
+    if (format.fixScript && (otherValidator != null || hasAny(options, PROXY_OPTIONS))) {
+      throw new UserException("--fix-script cannot be combined with --for or a proxy check");
     }
-    if (!clusterOptions.hasEntrypoints() || !clusterOptions.hasRpc()) {
-      throw new UserException(
-          "a cluster check needs --cluster NAME, or both --entrypoint and --rpc");
+    if (namesCluster && otherValidator != null) {
+      throw new UserException("a cluster check cannot be combined with --for");
     }
     if (clusterTimeoutSeconds < 1) {
       throw new UserException(
           "--cluster-timeout " + clusterTimeoutSeconds + ": must be at least 1 s");
     }
-    PrintWriter out = spec.commandLine().getOut();
-    ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
-    clusterOptions.discoverEntrypoint();
-    ClusterConfig config = clusterOptions.config();
-    Endpoint tvuAddress = portOptions.tvu(config);
-    var doctor =
-        new ClusterDoctor(
-            portOptions.withGossip(config, tvuAddress),
-            tvuAddress,
-            InstantSource.system(),
-            System::nanoTime,
-            report);
+    var output = new DoctorOutput(spec.commandLine().getOut(), format.json);
+    if (proxyCheck != null && !isProxyOfNode(options)) {
+      RunOnlyOptions.reportIgnored(spec);
+      examineProxy(
+          output,
+          "",
+          proxyCheck.access.access().options(),
+          Optional.ofNullable(proxyCheck.echoServer));
+      return output.finish();
+    }
+    ParseResult run =
+        Settings.holder(spec)
+            .orElseThrow()
+            .resolve(RunOnlyOptions.forward(options, proxyCheck != null));
+    try {
+      return examine(options, run, output);
+    } catch (UserException | ConfigException e) {
+      throw new UserException(Settings.explain(run.commandSpec(), FileFailure.explain(e)), e);
+    }
+  }
+
+  /// Whether `--proxy` is the option of `run`, and not that of a proxy check on its own.
+  private static boolean isProxyOfNode(ParseResult options) throws UserException {
+    boolean hasOwnOptions =
+        hasAny(
+            options,
+            List.of(
+                "--ca", "--proxy-key", "--auth", "--cert", "--key", "--http-versions", "--echo"));
+    boolean namesCluster = hasAny(options, CLUSTER_OPTIONS);
+    if (hasOwnOptions && namesCluster) {
+      throw new UserException(
+          "a cluster check takes the proxy options of 'vexor run', such as --masque-ca and --masque-auth");
+    }
+    return namesCluster
+        || (!hasOwnOptions
+            && options.matchedOptions().stream()
+                .anyMatch(each -> each.longestName().contains("masque")));
+  }
+
+  /// Checks what the parsed `run` would use, and returns the exit status.
+  private int examine(ParseResult options, ParseResult run, DoctorOutput output)
+      throws UserException, ConfigException, InterruptedException {
+    NodeNetwork node = ((RunCommand) run.commandSpec().userObject()).network();
+    boolean hasCluster = hasAny(run, CLUSTER_OPTIONS);
+    boolean isNode =
+        hasCluster
+            || node.shredVersion().isPresent()
+            || !Settings.of(run.commandSpec()).file().table("run").keys().isEmpty();
+    if (!isNode || format.fixScript || otherValidator != null) {
+      RunOnlyOptions.reportIgnored(spec);
+    }
+    if (otherValidator != null) {
+      examineForOtherValidator(output, otherValidator, node.tvu());
+      return output.finish();
+    }
+    if (format.fixScript) {
+      Diagnosis diagnosis = hostDoctor().examine(node.tvu());
+      output.print(out -> out.print(FixScript.of(diagnosis)));
+      return diagnosis.isBest() ? 0 : 1;
+    }
+    MasqueConfig masque = node.masque().config();
+    if (hasCluster) {
+      masque.requireEnabledIfRequired();
+    }
+    Optional<Keypair> identity = identity(node, isNode);
+    boolean namesProxy = hasAny(options, PROXY_OPTIONS);
+    Optional<ClientOptions> proxy =
+        namesProxy || masque.enabled()
+            ? Optional.of(MasqueNode.clientOptions(masque, identity))
+            : Optional.empty();
+    // The host and the proxy have JSON fields of the same names. Those of the proxy are at the top
+    // level only if options name it.
+    if ((!isNode && proxy.isEmpty()) || (isLinux() && (isNode || !namesProxy))) {
+      boolean avoidsXdp =
+          node.tvu().wanted() == Wanted.UDP
+              || node.tvu().wanted() == Wanted.IO_URING
+              || (masque.enabled() && masque.hasBoundPorts());
+      boolean needsXdp =
+          !namesProxy && !hasAny(options, CLUSTER_OPTIONS) && !(hasCluster && avoidsXdp);
+      examineHost(output, namesProxy ? "host" : "", node.tvu(), needsXdp);
+    }
+    if (proxy.isPresent()) {
+      examineProxy(output, namesProxy ? "" : "masque", proxy.get(), masque.echo());
+    }
+    if (isNode) {
+      examineNode(output, run, node, identity);
+    }
+    return output.finish();
+  }
+
+  /// Returns the identity with which the node authenticates to its proxy.
+  private static Optional<Keypair> identity(NodeNetwork node, boolean isNode) {
+    try {
+      return isNode ? node.identity() : Optional.empty();
+    } catch (UserException _) {
+      return Optional.empty(); // The configuration check reports it.
+    }
+  }
+
+  private static boolean isLinux() {
+    return System.getProperty("os.name", "").equals("Linux");
+  }
+
+  private static Doctor hostDoctor() throws UserException {
+    if (!isLinux()) {
+      throw new UserException(
+          "the host check requires Linux; on %s Vexor uses the JDK's UDP sockets"
+              .formatted(System.getProperty("os.name", "unknown")));
+    }
+    return new Doctor(Surroundings.here());
+  }
+
+  /// Checks the host.
+  ///
+  /// @param needsXdp whether it passes only with AF_XDP, instead of with any backend
+  private static void examineHost(
+      DoctorOutput output, String field, Selection tvu, boolean needsXdp) throws UserException {
+    Diagnosis diagnosis = hostDoctor().examine(tvu);
+    output.print(out -> DiagnosisText.print(out, diagnosis));
+    output.add(
+        needsXdp ? diagnosis.isBest() : diagnosis.choice().isPresent(),
+        field,
+        DiagnosisJson.of(diagnosis));
+  }
+
+  /// Checks the host against the AF_XDP requirements of the validator client named by `--for`. A
+  /// warning counts as a failure.
+  private static void examineForOtherValidator(
+      DoctorOutput output, OtherValidator validatorOptions, Selection tvu) throws UserException {
+    Validator validator =
+        BackendOptions.parseChoice(
+            "--for", validatorOptions.validator, Validator.values(), Validator::word);
+    List<Finding> findings =
+        hostDoctor().examineFor(validator, tvu, Optional.ofNullable(validatorOptions.executable));
+    output.print(out -> DiagnosisText.print(out, Surroundings.here().root(), findings));
+    output.add(
+        findings.stream()
+            .noneMatch(each -> each.state() == State.WARN || each.state() == State.PROBLEM),
+        "",
+        DiagnosisJson.of(findings, Surroundings.here().root()));
+  }
+
+  /// Checks a MASQUE proxy, which passes if the preferred HTTP version works without warnings.
+  ///
+  /// @param echoServer the UDP echo server to test through the proxy, as `HOST:PORT`
+  private static void examineProxy(
+      DoctorOutput output, String field, ClientOptions client, Optional<String> echoServer)
+      throws UserException, InterruptedException {
+    ProxyDiagnosis diagnosis;
+    try {
+      diagnosis = ProxyDoctor.examine(client, echoServer.map(UdpTarget::of));
+    } catch (PortException | IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    output.print(out -> ProxyDiagnosisText.print(out, diagnosis));
+    output.add(diagnosis.isOptimal(), field, ProxyDiagnosisJson.of(diagnosis));
+  }
+
+  /// Checks the configuration of the node, and its cluster if it has one.
+  private void examineNode(
+      DoctorOutput output, ParseResult run, NodeNetwork node, Optional<Keypair> identity)
+      throws UserException, InterruptedException {
     String version;
     try {
       version = BuildVersion.version();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    if (!format.json) {
-      out.println("vexor " + version + ": cluster check");
-      out.flush();
+    output.print(out -> out.println("vexor " + version + ": cluster check"));
+    ClusterReport report =
+        format.json
+            ? new ClusterReport(_ -> {})
+            : ClusterReport.printing(spec.commandLine().getOut());
+    var check = new NodeCheck(run, node, report);
+    check.checkConfiguration();
+    if (hasAny(run, CLUSTER_OPTIONS)) {
+      check.checkCluster(
+          Duration.ofSeconds(clusterTimeoutSeconds), identity, spec.commandLine().getErr());
     }
-    doctor.examine(Duration.ofSeconds(clusterTimeoutSeconds));
-    if (format.json) {
-      out.println(report.json().put("version", version).toPrettyString());
-    }
-    out.flush();
-    return report.passed() ? 0 : 1;
-  }
-
-  /// Checks the host against the AF_XDP requirements of the validator client named by `--for`, and
-  /// returns the exit status. A warning counts as a failure.
-  private int examineForOtherValidator(OtherValidator validatorOptions) throws UserException {
-    if (format.fixScript) {
-      throw new UserException("--fix-script cannot be combined with --for");
-    }
-    Validator validator =
-        BackendOptions.parseChoice(
-            "--for", validatorOptions.validator, Validator.values(), Validator::word);
-    List<Finding> findings =
-        new Doctor(Surroundings.here())
-            .examineFor(
-                validator, backendSelection(), Optional.ofNullable(validatorOptions.executable));
-    PrintWriter out = spec.commandLine().getOut();
-    if (format.json) {
-      out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());
-    } else {
-      DiagnosisText.print(out, Surroundings.here().root(), findings);
-    }
-    out.flush();
-    boolean passed =
-        findings.stream()
-            .noneMatch(
-                finding -> finding.state() == State.WARN || finding.state() == State.PROBLEM);
-    return passed ? 0 : EXIT_PROBLEMS_FOUND;
-  }
-
-  /// Checks the MASQUE proxy that the MASQUE options of `vexor run` select, and returns the exit
-  /// status.
-  private int examineNodeProxy() throws UserException, InterruptedException {
-    try {
-      MasqueConfig config = masqueOptions.config();
-      return examineProxy(config.access(), config.echo());
-    } catch (ConfigException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  /// Checks a MASQUE proxy, prints the result, and returns the exit status. The status is 0 only if
-  /// the preferred HTTP version works without warnings.
-  ///
-  /// @param echoServer the UDP echo server to test through the proxy, as `HOST:PORT`
-  private int examineProxy(ProxyAccess access, Optional<String> echoServer)
-      throws UserException, InterruptedException {
-    if (format.fixScript) {
-      throw new UserException("--fix-script cannot be combined with a proxy check");
-    }
-    ProxyDiagnosis diagnosis;
-    try {
-      diagnosis = ProxyDoctor.examine(access.options(), echoServer.map(UdpTarget::of));
-    } catch (ConfigException | PortException | IllegalArgumentException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
-    PrintWriter out = spec.commandLine().getOut();
-    if (format.json) {
-      out.println(ProxyDiagnosisJson.of(diagnosis).toPrettyString());
-    } else {
-      ProxyDiagnosisText.print(out, diagnosis);
-    }
-    out.flush();
-    return diagnosis.isOptimal() ? 0 : EXIT_PROBLEMS_FOUND;
-  }
-
-  /// Returns the packet backend settings for the TVU (the port that receives shreds), from the
-  /// backend and port options. The buffers are sized for the default threading mode, because
-  /// `doctor` ignores the `--threads` option of `vexor run`.
-  private Selection backendSelection() throws UserException {
-    try {
-      return backendOptions.selection(
-          portOptions.tvu(clusterOptions.config()),
-          TvuReceiver.engineOptions(new ThreadOptions().threading()));
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--tvu-bind: " + e.getMessage(), e);
-    }
+    output.add(report.passed(), "", report.json().put("version", version));
   }
 }

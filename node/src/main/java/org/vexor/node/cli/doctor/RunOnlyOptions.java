@@ -1,5 +1,6 @@
 package org.vexor.node.cli.doctor;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.vexor.node.cli.common.LogOptions;
@@ -7,9 +8,11 @@ import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 /// Lets `vexor doctor` accept the command line of `vexor run`. Each option of `run` that `doctor`
-/// lacks is added as a hidden option that has no effect.
+/// lacks is added to it, hidden unless it is a MASQUE option. `doctor` reads none of them itself:
+/// it [forwards][#forward] them.
 public final class RunOnlyOptions {
   /// The description of each added option, by which [#reportIgnored] recognizes it.
   private static final String IGNORED_MARKER = "Ignored";
@@ -21,7 +24,12 @@ public final class RunOnlyOptions {
     CommandSpec run = CommandSpec.forAnnotatedObject(new RunCommand());
     LogOptions.addTo(run);
     for (OptionSpec option : run.options()) {
-      if (Arrays.stream(option.names()).noneMatch(doctor.optionsMap()::containsKey)) {
+      if (Arrays.stream(option.names()).anyMatch(doctor.optionsMap()::containsKey)) {
+        continue;
+      }
+      if (option.longestName().contains("masque")) {
+        doctor.addOption(option.toBuilder().build());
+      } else {
         doctor.addOption(
             OptionSpec.builder(option.names())
                 .arity(option.arity())
@@ -34,8 +42,28 @@ public final class RunOnlyOptions {
     }
   }
 
-  /// If the `doctor` command was given options that it ignores, prints their names to standard
-  /// error.
+  /// Returns the options of `run` that `doctor` was given, as a command line of `run`.
+  ///
+  /// @param forwardsProxy whether `--proxy` names the proxy of the node
+  static List<String> forward(ParseResult doctor, boolean forwardsProxy) {
+    var arguments = new ArrayList<>(List.of("run"));
+    for (OptionSpec option : doctor.matchedOptionsSet()) {
+      String name = option.longestName();
+      // Doctor's own options are in groups, except for the timeout.
+      boolean isOwn = option.group() != null || name.equals("--cluster-timeout");
+      if (isOwn && !(forwardsProxy && name.equals("--proxy"))) {
+        continue;
+      }
+      if (option.arity().max() > 0) {
+        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
+      } else {
+        arguments.add(option.<Boolean>getValue() ? name : name.replaceFirst("^--no-", "--"));
+      }
+    }
+    return arguments;
+  }
+
+  /// Prints the names of the given options that only the validation of a whole node would check.
   static void reportIgnored(CommandSpec doctor) {
     List<String> ignored =
         doctor.commandLine().getParseResult().matchedOptions().stream()

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.vexor.gossip.node.KnownContact;
-import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -27,6 +28,7 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// obtain a repair response and verify a finalization certificate. Not thread-safe.
 final class TrialNode implements Service {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /// If no peer that serves repair is discovered within this time, the cluster is assumed to have
   /// none.
@@ -70,20 +72,38 @@ final class TrialNode implements Service {
   ///
   /// @throws org.vexor.packet.PortException if the node cannot start, for example because a port
   ///   cannot be bound or the entrypoints no longer respond
-  void run(Endpoint tvuAddress, Duration timeout, ClusterReport report)
-      throws InterruptedException {
+  void run(ClusterSetup setup, Duration timeout, ClusterReport report) throws InterruptedException {
     // Without a leader schedule, the leader lookup always returns false: no leader is known.
     NodeConfig.Builder config =
         NodeConfig.builder()
             .leaders(follower.map(EpochFollower::leaders).orElse((_, _) -> false))
             .stakes(follower.map(EpochFollower::stakes).orElse(Map.of()))
+            .ports(setup.ports())
             .service(this);
-    try (VexorNode node = TemporaryNode.start(config, plan, tvuAddress)) {
+    try (VexorNode node = start(config, setup)) {
       Membership membership = node.context().membership().orElseThrow();
       RepairClient repair = node.context().repairClient().orElseThrow();
       awaitChecks(membership, repair, timeout);
       node.termination().getNow(null); // Throws if the node has failed.
       addResults(membership, node.context().receiver(), repair, report);
+    }
+  }
+
+  /// Starts the node, and interrupts it after [#START_TIMEOUT]: a node waits indefinitely for the
+  /// bound ports of a MASQUE proxy.
+  private VexorNode start(NodeConfig.Builder config, ClusterSetup setup)
+      throws InterruptedException {
+    var task =
+        new FutureTask<>(
+            () -> TemporaryNode.start(config, plan, setup.tvuAddress(), setup.routes()));
+    Thread thread = Thread.ofPlatform().daemon().name("trial-node-start").start(task);
+    if (!thread.join(START_TIMEOUT)) {
+      thread.interrupt();
+    }
+    try {
+      return task.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     }
   }
 

@@ -28,6 +28,8 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.OutputPaths;
+import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
@@ -131,7 +133,9 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     String file = config.accessLog().get();
     try {
       return Optional.of(
-          file.equals("-") ? AccessLogFile.to(out) : AccessLogFile.append(Path.of(file)));
+          file.equals("-")
+              ? AccessLogFile.to(out)
+              : AccessLogFile.append(PathConverter.convert("--access-log", file)));
     } catch (IOException e) {
       throw new UserException("access log " + file + " cannot be written: " + e.getMessage(), e);
     }
@@ -301,6 +305,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
     parsedValues.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
+    new OutputPaths(spec).requireFile("--access-log", config.accessLog().orElse("-"));
     // Check that no two TCP listeners would bind the same port. The --listen address is passed
     // explicitly, because it may come from the configuration file.
     TcpListeners.requireDistinct(

@@ -55,11 +55,6 @@ public final class ClusterAccessOptions {
     return cluster.isSet() || !rpcUrls.isEmpty();
   }
 
-  /// Whether any of these options is set.
-  public boolean isGiven() {
-    return hasEntrypoints() || hasRpc() || expectedGenesisHash != null || gossipBindAddress != null;
-  }
-
   /// Queries the entrypoint of `--cluster localnet`. To join a cluster, call this before [#config].
   public void discoverEntrypoint() throws UserException {
     entrypoints = cluster.entrypoints(entrypoints, rpcUrls);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.RpcUrls;
@@ -57,9 +58,7 @@ final class ClusterOptions {
     readStakes().ifPresent(node::stakes);
     node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
-    if (shredVersion != UNKNOWN_SHRED_VERSION) {
-      node.shredVersion(shredVersion);
-    }
+    shredVersion().ifPresent(node::shredVersion);
   }
 
   /// Returns the keypair in the `--identity` file, if that option is set.
@@ -70,6 +69,13 @@ final class ClusterOptions {
   /// See [ClusterAccessOptions#discoverEntrypoint].
   void discoverEntrypoint() throws UserException {
     accessOptions.discoverEntrypoint();
+  }
+
+  /// Returns the value of `--shred-version`, if it is set.
+  OptionalInt shredVersion() {
+    return shredVersion == UNKNOWN_SHRED_VERSION
+        ? OptionalInt.empty()
+        : OptionalInt.of(shredVersion);
   }
 
   /// Whether gossip entrypoints are configured.

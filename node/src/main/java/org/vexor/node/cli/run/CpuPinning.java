@@ -4,24 +4,25 @@ import java.util.BitSet;
 import java.util.List;
 import org.agrona.concurrent.Agent;
 import org.vexor.linux.process.Affinity;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
-import org.vexor.runtime.status.ConfigException;
 
 /// Pins the threads of the TVU (the pipeline that turns received shreds into blocks) to `cpus`, one
 /// CPU each, in pipeline order: receive, verify, assemble. Each thread runs one [Agent]. If there
 /// are more threads than CPUs in the list, the remaining threads are not pinned.
 record CpuPinning(List<Integer> cpus) implements Service {
-  @Override
-  public void prepare(NodeContext node) throws ConfigException {
+  /// Creates the service after checking that this process may use each CPU.
+  static CpuPinning of(List<Integer> cpus) throws UserException {
     BitSet allowedCpus = Affinity.get();
     for (int cpu : cpus) {
       if (cpu < 0 || !allowedCpus.get(cpu)) {
-        throw new ConfigException(
+        throw new UserException(
             "--tvu-cpus: CPU %d is not available; this process may use %s"
                 .formatted(cpu, allowedCpus));
       }
     }
+    return new CpuPinning(cpus);
   }
 
   @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 
 /// The options of `vexor run` that make up the node's configuration.
 final class NodeOptions {
-  @Mixin private final NodePortOptions ports = new NodePortOptions();
+  @Mixin final NodePortOptions ports = new NodePortOptions();
 
   @Mixin final ClusterOptions cluster = new ClusterOptions();
   @Mixin final BackendOptions backend = new BackendOptions();
@@ -30,31 +30,21 @@ final class NodeOptions {
   @Mixin private final CheckOptions check = new CheckOptions();
   @Mixin private final SenderOptions sender = new SenderOptions();
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
-  @Mixin private final SourceOptions source = new SourceOptions();
+  @Mixin final SourceOptions source = new SourceOptions();
 
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
-    ClusterConfig clusterConfig = cluster.clusterConfig();
-    Endpoint tvuAddress = ports.tvu(clusterConfig);
-    PortConfig portConfig = ports.config();
-    Selection backendSelection =
-        backend.selection(tvuAddress, TvuReceiver.engineOptions(threads.threading()));
-    // The whole cluster is assumed to run on this host if all entrypoints are on loopback and no
-    // public address is configured.
-    boolean isLoopbackCluster =
-        clusterConfig.entrypoints().areLoopback()
-            && portConfig.publicAddress().isEmpty()
-            && portConfig.publicTvu().isEmpty();
+    Selection tvu = tvu();
     NodeConfig.Builder node =
         NodeConfig.builder()
-            .cluster(ports.withGossip(clusterConfig, tvuAddress))
-            .ports(portConfig)
-            .tvu(backendSelection)
+            .cluster(ports.withGossip(cluster.clusterConfig(), tvu.bind()))
+            .ports(ports.config())
+            .tvu(tvu)
             .threading(threads.threading())
             .idle(threads.idle());
-    if (isLoopbackCluster && BackendOptions.isAutomatic(backendSelection)) {
-      node.tvu(backendSelection.withWanted(Wanted.UDP)).service(new LoopbackNotice());
+    if (backend.mayUseXdp() && tvu.wanted() == Wanted.UDP) {
+      node.service(new LoopbackNotice());
     }
     leader.slotLeaders().ifPresent(node::leaders);
     threads.configure(node);
@@ -68,6 +58,24 @@ final class NodeOptions {
     retransmit.configure(node);
     source.configure(node, threads.idle(), backend.networkInterface(), cluster.identity());
     return node;
+  }
+
+  /// Returns the TVU's address and packet backend.
+  Selection tvu() throws UserException {
+    ClusterConfig clusterConfig = cluster.clusterConfig();
+    Endpoint address = ports.tvu(clusterConfig);
+    PortConfig portConfig = ports.config();
+    Selection selection =
+        backend.selection(address, TvuReceiver.engineOptions(threads.threading()));
+    // The whole cluster is assumed to run on this host if all entrypoints are on loopback and no
+    // public address is configured.
+    boolean isLoopbackCluster =
+        clusterConfig.entrypoints().areLoopback()
+            && portConfig.publicAddress().isEmpty()
+            && portConfig.publicTvu().isEmpty();
+    return isLoopbackCluster && BackendOptions.isAutomatic(selection)
+        ? selection.withWanted(Wanted.UDP)
+        : selection;
   }
 
   /// Logs that the backend defaults to UDP sockets because the cluster runs on this host. The

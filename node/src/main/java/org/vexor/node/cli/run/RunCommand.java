@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,8 @@ import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OptionEffects;
+import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
@@ -40,7 +43,7 @@ import picocli.CommandLine.Spec;
       "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
     },
     mixinStandardHelpOptions = true)
-public final class RunCommand implements Callable<Integer>, Validated {
+public final class RunCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   /// The time that is added to the default shutdown timeout, so that the ledger and the streams can
   /// write their pending data.
   private static final Duration EXTRA_SHUTDOWN_TIME = Duration.ofSeconds(8);
@@ -63,9 +66,9 @@ public final class RunCommand implements Callable<Integer>, Validated {
     switchUser();
     nodeOptions.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
-    masqueOptions.requireNoBypass();
     nodeOptions.cluster.discoverEntrypoint();
-    NodeConfig.Builder config = nodeOptions.configure().log(ProcessLog.of(messages));
+    NodeConfig.Builder config = configure().log(ProcessLog.of(messages));
+    OptionEffects.report(spec);
     Optional<LeaderList> leaderList = rpcProxyOptions.openLeaderList(nodeOptions.cluster, messages);
     masqueOptions
         .enabledConfig()
@@ -108,11 +111,34 @@ public final class RunCommand implements Callable<Integer>, Validated {
 
   @Override
   public List<?> validate() throws UserException, ConfigException {
-    var config = nodeOptions.configure().build();
+    return List.of(configure().build());
+  }
+
+  @Override
+  public void checkEffects(OptionEffects effects) throws UserException {
+    new RunEffects(spec, nodeOptions, masqueOptions).check(effects);
+  }
+
+  /// Validates the options, and returns the configuration that they describe. Writes no file and
+  /// leaves no port open.
+  private NodeConfig.Builder configure() throws UserException, ConfigException {
     masqueOptions.requireNoBypass();
+    NodeConfig.Builder config = nodeOptions.configure();
     rpcProxyOptions.validate(nodeOptions.cluster);
+    nodeOptions.source.requireNoLeak(config.build());
     TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
-    return List.of(config);
+    var outputs = new OutputPaths(spec);
+    outputs.requireFile("--events");
+    Optional<Path> ledger = nodeOptions.ledger.directory();
+    if (ledger.isPresent()) {
+      outputs.requireDirectory("--ledger", ledger.get());
+    }
+    return config;
+  }
+
+  /// Returns how this node would use the network.
+  public NodeNetwork network() throws UserException {
+    return new NodeNetwork(nodeOptions, masqueOptions);
   }
 
   /// If `--xdp-confirm` is set and AF_XDP is in use, asks the operator to confirm that the host is

@@ -11,6 +11,7 @@ import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.serve.source.SourceAddress;
 import org.vexor.serve.source.Sources;
@@ -88,6 +89,11 @@ final class SourceOptions {
       node.service(
           new Sources(sourceUrls, idle, networkInterface, shredstreamSubscription(identity)));
     }
+  }
+
+  /// Refuses a private source whose shreds a node with `config` would serve.
+  void requireNoLeak(NodeConfig config) throws ConfigException {
+    Sources.requireNoLeak(sourceUrls, config);
   }
 
   /// Returns the keypair and local address for a `shredstream://` source, which subscribes to the

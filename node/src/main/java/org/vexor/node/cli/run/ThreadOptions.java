@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /// The options for the threading and idle strategy of the TVU, the pipeline that receives shreds,
 /// verifies them and assembles blocks.
-public final class ThreadOptions {
+final class ThreadOptions {
   /// The minimum number of cores at which `--threads auto` selects dedicated threads: two for the
   /// TVU, one for garbage collection and the other threads, and one for the kernel.
   private static final int CORES_FOR_DEDICATED = 4;
@@ -71,11 +71,11 @@ public final class ThreadOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (!pinnedCpus.isEmpty()) {
-      node.service(new CpuPinning(pinnedCpus));
+      node.service(CpuPinning.of(pinnedCpus));
     }
   }
 
-  public ThreadingMode threading() throws UserException {
+  ThreadingMode threading() throws UserException {
     if (threadingModeName.equals("auto")) {
       return Runtime.getRuntime().availableProcessors() >= CORES_FOR_DEDICATED
           ? ThreadingMode.DEDICATED

@@ -2,14 +2,23 @@ package org.vexor.node.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.TomlTable;
+import org.vexor.node.cli.common.PathConverter;
+import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.Settings;
 import org.vexor.node.status.StatusClient;
 import org.vexor.node.status.StatusException;
 import org.vexor.node.status.StatusTable;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,8 +46,8 @@ public final class StatusCommand implements Callable<Integer> {
       names = {"--socket", "--status-socket"},
       paramLabel = "PATH",
       description =
-          "Status socket of the process (default: the socket of the current user's running"
-              + " node, if there is exactly one)")
+          "Status socket of the process (default: status_socket of the configuration file, or else"
+              + " that of the current user's only running process)")
   private @Nullable Path socketPath;
 
   @Option(
@@ -49,10 +58,10 @@ public final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws UserException {
+  public Integer call() throws UserException, ConfigException {
     PrintWriter out = spec.commandLine().getOut();
     try {
-      JsonNode status = StatusClient.query(socketPath == null ? StatusClient.find() : socketPath);
+      JsonNode status = StatusClient.query(socket());
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
       // A component whose JSON has no "healthy" field counts as healthy unless it is degraded.
@@ -66,7 +75,40 @@ public final class StatusCommand implements Callable<Integer> {
                           .asBoolean(!row.path("state").asText().equals("degraded")));
       return failIfUnhealthy && isUnhealthy ? 1 : 0;
     } catch (StatusException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
+      // Printed here, because the list of processes has several lines.
+      spec.commandLine().getErr().println("vexor: " + e.getMessage());
+      spec.commandLine().getErr().flush();
+      return ExitCode.USAGE;
     }
+  }
+
+  private Path socket() throws StatusException, UserException, ConfigException {
+    if (socketPath != null) {
+      return socketPath;
+    }
+    Optional<Settings.Holder> holder = Settings.holder(spec);
+    Optional<Settings> settings = holder.flatMap(Settings.Holder::settings);
+    Optional<Path> configured =
+        settings.isPresent() ? configuredSocket(settings.get().file()) : Optional.empty();
+    // The systemd units override the file's socket on their command lines.
+    boolean isService = holder.flatMap(Settings.Holder::inspectedService).isPresent();
+    return configured.isPresent() && (!isService || Files.exists(configured.get()))
+        ? configured.get()
+        : StatusClient.find();
+  }
+
+  /// Returns the socket of the file's node, or that of its proxy if it has no node.
+  private Optional<Path> configuredSocket(TomlTable file) throws UserException, ConfigException {
+    String table = file.table("run").keys().isEmpty() && file.isTable("proxy") ? "proxy" : "run";
+    String variable = "VEXOR_" + table.toUpperCase(Locale.ROOT) + "_STATUS_SOCKET";
+    String override = Settings.environment(spec).get(variable);
+    if (override != null) {
+      return override.equals(StatusOptions.NONE)
+          ? Optional.empty()
+          : Optional.of(PathConverter.convert(variable, override));
+    }
+    return file.table(table).text("status_socket").filter(StatusOptions.NONE::equals).isPresent()
+        ? Optional.empty()
+        : file.table(table).parse("status_socket", file.paths()::resolve);
   }
 }

@@ -120,15 +120,6 @@ final class RunWithMasqueTest {
     }
   }
 
-  @Test
-  void warnsOfOptionsWithoutEffect() throws Exception {
-    try (VexorProcess node = startNode("--masque-policy", "require")) {
-      String line = node.awaitErr(each -> each.contains("MASQUE"));
-      assertTrue(
-          line.contains("no effect without --enable-masque; all traffic is sent directly"), line);
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"--forward", "--report-proxy"})
   void refusesOptionsThatBypassARequiredProxy(String option) throws Exception {

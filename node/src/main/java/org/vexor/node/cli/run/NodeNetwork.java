@@ -1,0 +1,68 @@
+package org.vexor.node.cli.run;
+
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.vexor.node.cli.common.MasqueClientStarter;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.solana.crypto.Keypair;
+
+/// The addresses, packet backend and routes of a parsed `vexor run`, which `vexor doctor` checks.
+public final class NodeNetwork {
+  private final NodeOptions options;
+  private final MasqueOptions masque;
+  private final Selection tvu;
+
+  NodeNetwork(NodeOptions options, MasqueOptions masque) throws UserException {
+    this.options = options;
+    this.masque = masque;
+    tvu = options.tvu();
+  }
+
+  /// The TVU's address and packet backend.
+  public Selection tvu() {
+    return tvu;
+  }
+
+  /// The entrypoints, the RPC nodes and the gossip address. Queries the entrypoint of a localnet.
+  public ClusterConfig cluster() throws UserException {
+    options.cluster.discoverEntrypoint();
+    return options.ports.withGossip(options.cluster.clusterConfig(), tvu.bind());
+  }
+
+  /// The dynamic port range and the advertised addresses.
+  public PortConfig ports() throws UserException {
+    return options.ports.config();
+  }
+
+  /// The expected shred version, if it is configured.
+  public OptionalInt shredVersion() {
+    return options.cluster.shredVersion();
+  }
+
+  /// The node's identity, if it is configured.
+  public Optional<Keypair> identity() throws UserException {
+    return options.cluster.identity();
+  }
+
+  /// The MASQUE settings, whether or not the proxy is enabled.
+  public MasqueOptions masque() {
+    return masque;
+  }
+
+  /// Starts the MASQUE client if a proxy is enabled, and routes outbound TCP as the node does.
+  public MasqueClientStarter startProxyClient(Optional<Keypair> identity, PrintWriter messages)
+      throws UserException {
+    return MasqueClientStarter.begin(masque, identity, messages);
+  }
+
+  /// Returns the environment that opens UDP ports as the node does, locally or through the proxy.
+  public static NodeEnvironment environment(MasqueClientStarter proxy) {
+    return new ProxyEnvironment(proxy, new StartupMonitor());
+  }
+}

@@ -1,0 +1,105 @@
+package org.vexor.node.cli.run;
+
+import java.util.List;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OptionEffects;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.select.Wanted;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// The conditions under which the options of `vexor run` have an effect. The option groups that
+/// other commands share state their own.
+record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
+  void check(OptionEffects effects) throws UserException {
+    masque.warnings().forEach(effects::warn);
+    checkReception(effects);
+    checkGossip(effects);
+    checkStreams(effects);
+    effects.warnUnless(effects.isSet("--rpc-bind"), "without --rpc-bind", "--ws");
+    effects.warnUnless(effects.isSet("--retransmit"), "without --retransmit", "--retransmit-limit");
+  }
+
+  private void checkReception(OptionEffects effects) throws UserException {
+    boolean isLocal = masque.enabledConfig().filter(MasqueConfig::hasBoundPorts).isEmpty();
+    String onProxy = "on the ports of a MASQUE proxy";
+    effects.refuseUnless(
+        isLocal,
+        onProxy
+            + ", so every sender would be accepted; remove it, and filter in the firewall of the proxy's host",
+        "--tvu-allow");
+    effects.warnUnless(isLocal, onProxy, "--xdp-mode", "--queues", "--xdp-confirm");
+    Wanted backend = node.tvu().wanted();
+    boolean mayUseXdp = backend == Wanted.AUTO || backend == Wanted.AF_XDP;
+    effects.warnUnless(
+        mayUseXdp || !node.backend.mayUseXdp(),
+        "because a cluster on loopback defaults to --backend udp",
+        "--queues",
+        "--xdp-confirm");
+    effects.warnUnless(
+        (isLocal && mayUseXdp) || effects.isSet("--source"),
+        "without AF_XDP or a multicast --source",
+        "--interface");
+    effects.warnUnless(
+        this.<Integer>value("--verify-threads") == 0
+            && this.<Integer>value("--receive-threads") == 1,
+        "with --verify-threads or --receive-threads",
+        "--threads");
+    effects.warnUnless(
+        hasShredstream(),
+        "without a shredstream:// source",
+        "--shredstream-key",
+        "--shredstream-bind");
+  }
+
+  private void checkGossip(OptionEffects effects) {
+    boolean joins = node.cluster.hasEntrypoints();
+    String withoutGossip = "without --entrypoint or --cluster";
+    effects.warnUnless(
+        joins,
+        withoutGossip,
+        "--gossip-bind",
+        "--gossip-port",
+        "--public-tvu-address",
+        "--advertise-shared-tvu",
+        "--contacts",
+        "--serve-repair-port");
+    effects.warnUnless(joins || hasShredstream(), withoutGossip, "--public-address");
+    effects.warnUnless(
+        effects.isSet("--ledger"), "without --ledger", "--ledger-size", "--serve-repair-port");
+    if (this.<Boolean>value("--no-serve-repair")) {
+      effects.warnUnless(false, "with --no-serve-repair", "--serve-repair-port");
+      effects.warnUnless(effects.isSet("--ledger"), "without --ledger", "--no-serve-repair");
+      effects.warnUnless(joins, withoutGossip, "--no-serve-repair");
+    }
+  }
+
+  private static void checkStreams(OptionEffects effects) {
+    effects.warnUnless(
+        effects.isSet("--grpc"),
+        "without --grpc",
+        "--no-grpc-compression",
+        "--grpc-legacy-status-codes",
+        "--grpc-max-request",
+        "--stream-max-filters",
+        "--stream-max-accounts");
+    effects.warnUnless(
+        effects.isSet("--grpc", "--sse"), "without --grpc or --sse", "--stream-max-subscribers");
+    effects.warnUnless(
+        effects.isSet("--grpc", "--sse", "--nats"),
+        "without --grpc, --sse or --nats",
+        "--lookup-table-cache");
+    effects.warnUnless(
+        effects.isSet("--nats"), "without --nats", "--nats-stream", "--nats-replicas");
+  }
+
+  private boolean hasShredstream() {
+    return this.<List<String>>value("--source").stream()
+        .anyMatch(url -> url.contains("shredstream://"));
+  }
+
+  @SuppressWarnings("TypeParameterUnusedInFormals") // As picocli's getValue.
+  private <T> T value(String option) {
+    return command.findOption(option).getValue();
+  }
+}

@@ -1,0 +1,124 @@
+package org.vexor.node.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.base.text.PathResolver;
+import org.vexor.node.settings.ServiceLayout;
+import org.vexor.node.status.StatusServer;
+import org.vexor.solana.crypto.KeypairFile;
+
+/// Tests that `config check`, `doctor` and `status` see the services' file as the services do.
+final class ServiceFileTest {
+  @TempDir private Path root;
+  private Path state = Path.of("");
+
+  @BeforeEach
+  void createConfigurationDirectory() throws IOException {
+    state = root.resolve("state");
+    Files.createDirectory(root.resolve("etc"));
+  }
+
+  /// Runs a command while the services' file is `toml`, with a line break for each `;`.
+  private CliRun run(String toml, String... arguments) throws IOException {
+    Path file = Files.writeString(root.resolve("etc/vexor.toml"), toml.replace(";", "\n"));
+    var out = new StringWriter();
+    var err = new StringWriter();
+    int exitCode =
+        ((ConfiguredCommandLine) VexorCommand.commandLine(Map.of()))
+            .withService(new ServiceLayout(file, state, root.resolve("log")))
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(err, true))
+            .execute(arguments);
+    return new CliRun(exitCode, out.toString(), err.toString());
+  }
+
+  private CliRun check(String toml) throws IOException {
+    return run(toml, "config", "check");
+  }
+
+  @Test
+  void theLayoutIsThatOfTheUnits() throws IOException {
+    for (String name : new String[] {"vexor", "vexor-proxy", "vexor-aggregate"}) {
+      String unit = Files.readString(Path.of("../packaging", name + ".service"));
+      assertTrue(unit.contains("--config " + ServiceLayout.PACKAGED.file()), name);
+      assertTrue(
+          unit.contains("WorkingDirectory=" + ServiceLayout.PACKAGED.stateDirectory()), name);
+    }
+  }
+
+  @Test
+  void pathsAreRelativeToTheStateDirectory() throws IOException {
+    // The tests' working directory has a pom.xml, and neither directory of the services exists yet.
+    String outputs =
+        "[run];shred_version=1;ledger='pom.xml';events='~/e';log='" + root + "/log/l';";
+    assertEquals("", check(outputs).err());
+    assertTrue(check(outputs + "identity='id'").err().contains(state + "/id: no such file"));
+    KeypairFile.generate(Files.createDirectory(state).resolve("id"), false);
+    Files.writeString(state.resolve("capture"), "");
+    Files.writeString(root.resolve("etc/auth"), "bearer a 0123456789abcdef");
+    assertEquals(
+        "",
+        check(
+                outputs
+                    + "identity='id';source='file:capture';[masque];enabled=true;proxy_host='h';auth='auth'")
+            .err());
+  }
+
+  @Test
+  void aTildeIsTheHomeDirectoryInOtherFiles() throws IOException {
+    Path home = PathResolver.PROCESS.resolve("~");
+    Path file = Files.writeString(root.resolve("v.toml"), "[run]\nstakes='~/no-such-stakes'");
+    assertTrue(
+        CliRun.of("config", "check", file.toString()).err().contains(home + "/no-such-stakes"));
+  }
+
+  @Test
+  void theAggregatorMayUseTheCertificateThatTheProxyWillGenerate() throws IOException {
+    String toml =
+        "[proxy];listen='127.0.0.1:1';self_signed='pki';[aggregate];listen=2;key='pki/key.pem';";
+    CliRun pending = check(toml + "cert='pki/cert.pem'");
+    assertEquals(0, pending.exitCode(), pending.err());
+    assertTrue(pending.err().contains("start the proxy first"), pending.err());
+    assertEquals(2, check(toml + "cert='other/cert.pem'").exitCode());
+  }
+
+  @Test
+  void doctorChecksTheServiceUnlessOptionsNameAnotherNode() throws IOException {
+    String toml = "[run];shred_version=1;identity='id'";
+    CliRun service = run(toml, "doctor");
+    assertEquals(1, service.exitCode(), service.err());
+    assertTrue(
+        service.out().contains("run.identity: " + state + "/id: no such file"), service.out());
+    assertTrue(run(toml, "doctor", "--shred-version=2").out().contains("the options are valid"));
+    assertEquals(0, run("not TOML", "doctor", "--help").exitCode());
+  }
+
+  @Test
+  void statusQueriesTheConfiguredSocket() throws Exception {
+    Files.createDirectory(
+        state, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    try (var _ = StatusServer.start(state.resolve("s"), () -> "{\"pid\":4711}")) {
+      assertTrue(run("[run];status_socket='s'", "status").out().contains("process 4711"));
+      assertEquals("{\"pid\":4711}", run("[status];json=true;socket='s'", "status").out().strip());
+      assertEquals("", run("status = not TOML", "status", "--socket=" + state + "/s").err());
+    }
+  }
+
+  @Test
+  void statusDoesNotParseAFileWithoutSettingsForIt() throws IOException {
+    Path file = Files.writeString(root.resolve("v.toml"), "[run]\n# status_socket='s'\nledger='l'");
+    assertFalse(DefaultFile.concerns(file, "status"));
+  }
+}
