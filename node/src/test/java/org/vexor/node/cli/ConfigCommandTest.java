@@ -90,7 +90,7 @@ final class ConfigCommandTest {
             """);
     var environment = Map.of("VEXOR_CONFIG", file.toString());
     // Each value is an invalid public key, so the error message shows which one was used.
-    assertTrue(run(environment, "shreds", "decode", "x").err().contains("decode.leader file"));
+    assertTrue(run(environment, "shreds", "decode", "x").err().contains("--leader file"));
     var environmentWithLeader =
         Map.of("VEXOR_CONFIG", file.toString(), "VEXOR_SHREDS_DECODE_LEADER", "environment");
     assertTrue(

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     description = {
-      "Check the host, the MASQUE proxy and the cluster as the configured node would use them.",
-      "Example: sudo vexor doctor",
+      "Check host, proxy and cluster as the node would use them.",
+      "Example: vexor doctor --config vexor.toml",
       "Example: vexor doctor --cluster testnet",
       "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
       "Reads [run] and [masque] of the configuration file, and accepts every option of 'vexor run'. Changes nothing, and prints a fix for each problem and no secrets.",
@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
       "Cluster, joined with a temporary identity: entrypoints, ports, clock, RPC methods, shreds, repair and a finalization certificate."
     },
     exitCodeList = {
-      "1:AF_XDP would not be chosen (ignored if options name a cluster or a proxy, or the node uses another backend), the proxy's preferred HTTP version fails or has a warning, --for finds a problem or a warning, or a configuration or cluster check fails"
+      "1:A check finds a problem, --for or the preferred HTTP version has a warning, or AF_XDP would not be chosen (unless options name a cluster or proxy)"
     },
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
