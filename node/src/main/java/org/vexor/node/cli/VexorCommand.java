@@ -36,7 +36,6 @@ import picocli.CommandLine.Spec;
       "2:Usage or configuration error",
       "130:Interrupted by SIGINT (Ctrl-C)"
     },
-    versionProvider = BuildVersion.class,
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 public final class VexorCommand implements Runnable {
@@ -144,6 +143,8 @@ public final class VexorCommand implements Runnable {
                 COMMANDS_WITH_LOG_OPTIONS.contains(command.name())
                     && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
+    CommandTree.all(rootCommandLine.getCommandSpec())
+        .forEach(command -> command.versionProvider(new BuildVersion()));
     CommandLine doctor = rootCommandLine.getSubcommands().get("doctor");
     if (doctor != null) {
       RunOnlyOptions.addTo(doctor.getCommandSpec());
