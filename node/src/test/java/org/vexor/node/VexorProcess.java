@@ -61,6 +61,12 @@ public final class VexorProcess implements AutoCloseable {
     return startClass(Main.class, environment, arguments);
   }
 
+  /// Starts `vexor` from a copy of this build.
+  public static VexorProcess startWithClassPath(String classPath, String... arguments)
+      throws IOException {
+    return start(List.of(), classPath, Main.class, Map.of(), arguments);
+  }
+
   /// Starts another main class of this build.
   public static VexorProcess startClass(
       Class<?> main, Map<String, String> environment, String... arguments) throws IOException {
@@ -70,6 +76,16 @@ public final class VexorProcess implements AutoCloseable {
   private static VexorProcess start(
       List<String> wrapper, Class<?> main, Map<String, String> environment, String... arguments)
       throws IOException {
+    return start(wrapper, System.getProperty("java.class.path", ""), main, environment, arguments);
+  }
+
+  private static VexorProcess start(
+      List<String> wrapper,
+      String classPath,
+      Class<?> main,
+      Map<String, String> environment,
+      String... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>(wrapper);
     command.addAll(
         List.of(
@@ -77,7 +93,7 @@ public final class VexorProcess implements AutoCloseable {
             "--enable-native-access=ALL-UNNAMED",
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
             "-cp",
-            System.getProperty("java.class.path"),
+            classPath,
             main.getName()));
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command);

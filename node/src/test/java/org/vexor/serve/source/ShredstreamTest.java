@@ -1,6 +1,7 @@
 package org.vexor.serve.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.testkit.EffectOf;
 
 /// Tests `vexor run --source shredstream://…`, which subscribes to shreds from Jito's ShredStream
 /// service. The server is a [FakeBlockEngine]. It accepts one key, records each heartbeat as
 /// `ADDR:PORT [REGION, ...]`, and rejects other keys with the message "who are you".
 final class ShredstreamTest {
   @Test
+  @EffectOf({"run --shredstream-key", "run --shredstream-bind"})
   void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {
     Path keyFile = directory.resolve("key.json");
     Keypair key = KeypairFile.generate(keyFile, /* overwrite= */ false);
@@ -40,6 +43,7 @@ final class ShredstreamTest {
       String heartbeat = engine.heartbeats.getFirst();
       assertTrue(heartbeat.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), heartbeat);
       int port = Integer.parseInt(heartbeat.replaceAll(".*:(\\d+) .*", "$1"));
+      assertNotEquals(20000, port, "the default of --shredstream-bind");
       // Send a datagram that is not a valid shred to the UDP port that the heartbeat advertises.
       sender.send(new DatagramPacket(new byte[9], 9, InetAddress.getLoopbackAddress(), port));
       assertEquals(0, node.terminate());

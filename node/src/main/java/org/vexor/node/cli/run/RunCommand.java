@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MasqueClientStarter;
@@ -61,6 +62,9 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
   @Mixin private RpcProxyOptions rpcProxyOptions = new RpcProxyOptions();
   @Spec private CommandSpec spec;
 
+  /// Lets a test observe and stop the node, by changing its configuration last.
+  Consumer<NodeConfig.Builder> customizer = _ -> {};
+
   @Override
   public Integer call() throws UserException, ConfigException, InterruptedException {
     switchUser();
@@ -94,6 +98,7 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
                   nodeOptions.ledger.directory(),
                   rpcProxyService,
                   new NodePublisher(httpOptions, statusOptions, environment, messages)));
+      customizer.accept(config);
       NodeConfig nodeConfig = config.build();
       // Start-up may have to wait for gossip entrypoints, an RPC node or the MASQUE proxy. If any
       // of them is configured, report the progress on the monitoring ports in the meantime.

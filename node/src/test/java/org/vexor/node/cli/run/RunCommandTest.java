@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,12 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.net.RequiresRoot;
 
 final class RunCommandTest {
   @TempDir private Path tempDirectory;
@@ -142,6 +147,7 @@ final class RunCommandTest {
   }
 
   @Test
+  @EffectOf({"* --quiet", "* --log-format"})
   void honoursQuietAndLogFormat() throws Exception {
     Path directory =
         Files.createDirectory(
@@ -166,6 +172,68 @@ final class RunCommandTest {
     }
     CliRun invalidRun = CliRun.of(concat(nodeArguments, "--quiet", "--threads", "many"));
     assertEquals(1, invalidRun.errLines().size(), invalidRun.err());
+  }
+
+  @Test
+  @EffectOf({"* --log", "* --log-level", "run --no-slot-lines"})
+  void logsToTheFileAndPrintsNoSlotLines() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(tempDirectory.resolve("generated.bin"), 2);
+    Path log = tempDirectory.resolve("node.log");
+    String socket = tempDirectory.resolve("status.sock").toString();
+    try (VexorProcess node =
+        VexorProcess.start(
+            "run",
+            "--shred-version=" + GeneratedCapture.VERSION,
+            "--tvu-bind=127.0.0.1:0",
+            "--backend=udp",
+            "--source=file:" + capture.file(),
+            "--status-socket=" + socket,
+            "--log=" + log,
+            "--log-level=warn",
+            "--no-slot-lines")) {
+      node.await(
+          () ->
+              CliRun.of("status", "--json", "--socket", socket)
+                  .out()
+                  .matches("(?s).*\"blocks_complete\" ?: ?2.*"));
+      assertEquals(0, node.terminate());
+
+      assertEquals(List.of(), node.out());
+      String text = Files.readString(log);
+      assertTrue(
+          text.contains("signatures are NOT checked") && !text.contains("TVU started"), text);
+    }
+  }
+
+  @Test
+  @RequiresRoot
+  @EffectOf("run --user")
+  void runsAsTheUser() throws Exception {
+    // The class path may be in root's home directory, so the other user gets a copy.
+    List<String> entries =
+        Stream.of(System.getProperty("java.class.path", "").split(":", -1))
+            .filter(entry -> entry.startsWith("/") && Files.exists(Path.of(entry)))
+            .distinct()
+            .toList();
+    String[] copy = {"cp", "-r", "--parents", "-t", tempDirectory.toString()};
+    String[] share = {"chmod", "-R", "a+rX", tempDirectory.toString()};
+    for (String[] command : List.of(concat(copy, entries.toArray(String[]::new)), share)) {
+      assertEquals(
+          0, new ProcessBuilder(command).redirectError(Redirect.INHERIT).start().waitFor());
+    }
+
+    try (VexorProcess node =
+        VexorProcess.startWithClassPath(
+            entries.stream().map(entry -> tempDirectory + entry).collect(Collectors.joining(":")),
+            "run",
+            "--shred-version=1",
+            "--tvu-bind=127.0.0.1:0",
+            "--backend=udp",
+            "--status-socket=none",
+            "--user=nobody")) {
+      String _ = node.awaitErr(line -> line.startsWith("TVU started"));
+      assertEquals(Optional.of("nobody"), ProcessHandle.of(node.pid()).orElseThrow().info().user());
+    }
   }
 
   private static String[] concat(String[] arguments, String... more) {

@@ -20,6 +20,7 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -156,6 +157,40 @@ final class RunOnXdpTest {
                 .matcher(hosts.right().run("cat", "/proc/net/snmp"))
                 .find();
         assertEquals(backend.equals("af_xdp"), kernelSentFewDatagrams);
+      }
+    }
+  }
+
+  /// By default the node would use all queues of `v0`, which has the default route.
+  @Test
+  @EffectOf({"run --interface", "run --queues", "run --xdp-mode", "run --xdp-confirm"})
+  void attachesAsConfiguredAndDetachesWithoutAConfirmation() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun")) {
+      VirtualHosts.Host host = hosts.right();
+      host.ip("route", "replace", "default", "via", hosts.left().ipv4());
+      host.ip("link add w0 numrxqueues 2 numtxqueues 2 type veth peer name w1".split(" ", -1));
+      host.ip("address", "add", "10.78.0.1/24", "dev", "w0");
+      host.ip("link", "set", "w0", "up");
+      host.ip("link", "set", "w1", "up");
+      try (var node =
+          VexorProcess.startWithWrapper(
+              List.of("ip", "netns", "exec", host.namespace()),
+              "run",
+              "--shred-version=1",
+              "--status-socket=none",
+              "--events=-",
+              "--backend=af_xdp",
+              "--interface=w0",
+              "--queues=1-1",
+              "--xdp-mode=generic",
+              "--xdp-confirm=1")) {
+        node.await(() -> node.out().toString().contains("not confirmed within 1 s"));
+
+        JsonNode device = new ObjectMapper().readTree(node.out().getFirst()).path("device");
+        assertEquals("w0", device.path("interface").asText());
+        assertEquals("[1]", device.path("queues").toString());
+        assertEquals("generic", device.path("mode_asked").asText());
+        assertEquals("generic, copy", device.path("mode_obtained").asText());
       }
     }
   }
