@@ -134,7 +134,7 @@ public record MasqueConfig(
   public void requireEnabledIfRequired() throws ConfigException {
     if (isRequired() && !enabled) {
       throw new ConfigException(
-          "--masque-policy require has no effect without --enable-masque, so all traffic would be sent directly; enable the proxy, or remove the policy");
+          "--masque-policy require has no effect without --enable-masque or --proxy, so all traffic would be sent directly; enable the proxy, or remove the policy");
     }
   }
 
@@ -153,7 +153,7 @@ public record MasqueConfig(
     if (!enabled) {
       return equals(DEFAULT)
           ? List.of()
-          : List.of("the MASQUE settings have no effect without --enable-masque");
+          : List.of("the MASQUE settings have no effect without --enable-masque or --proxy");
     }
     var warnings = new ArrayList<String>();
     if (port != HTTPS_PORT
@@ -175,8 +175,7 @@ public record MasqueConfig(
         host.orElseThrow(
             () ->
                 new ConfigException(
-                    "no MASQUE proxy address: set --masque-proxy-host HOST --masque-proxy-port PORT, or "
-                        + "proxy_host in [masque]"));
+                    "no MASQUE proxy address: set --proxy URL, or " + "proxy_host in [masque]"));
     if (port < 1 || port > 0xffff) {
       throw new ConfigException("MASQUE proxy port " + port + ": must be between 1 and 65535");
     }

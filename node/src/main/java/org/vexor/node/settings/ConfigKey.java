@@ -21,7 +21,7 @@ public record ConfigKey(String name, String sample, String description) {
                   "false",
                   "Use a MASQUE proxy for the commands 'run', 'send', 'transfer', 'tpu send' and 'vote send'"),
               new ConfigKey(
-                  "proxy_host", "\"HOST\"", "Host name or IP address of the MASQUE proxy"),
+                  "proxy_host", "\"HOST\"", "Host name, IP address or URL of the MASQUE proxy"),
               new ConfigKey("proxy_port", "443", "UDP and TCP port of the MASQUE proxy"),
               new ConfigKey(
                   "ca",
@@ -42,7 +42,7 @@ public record ConfigKey(String name, String sample, String description) {
               new ConfigKey(
                   "policy",
                   "\"direct\"",
-                  "When to use the proxy: direct (only if the direct path fails), race (try both paths), bind (like direct, plus bind = true) or require (always)"),
+                  "When to use the proxy: direct (only if the direct path fails), race (try both paths) or require (always)"),
               new ConfigKey(
                   "bind",
                   "false",

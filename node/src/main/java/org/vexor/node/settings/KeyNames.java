@@ -21,7 +21,7 @@ final class KeyNames {
         .results()
         .map(match -> table.command().optionsMap().get(match.group()))
         .filter(Objects::nonNull)
-        .filter(table::hasKey)
+        .filter(OptionTable::hasKey)
         .toList();
   }
 
@@ -33,7 +33,7 @@ final class KeyNames {
             match -> {
               OptionSpec option = table.command().optionsMap().get(match.group());
               return Matcher.quoteReplacement(
-                  option != null && table.hasKey(option)
+                  option != null && OptionTable.hasKey(option)
                       ? table.qualifiedKey(option)
                       : match.group());
             });

@@ -40,8 +40,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
-      String name = option.longestName();
-      if (!OPTIONS_WITHOUT_KEY.contains(name) && masqueKey(option).isEmpty()) {
+      if (hasKey(option) && masqueKey(option).isEmpty()) {
         options.put(key(option), option);
       }
     }
@@ -74,9 +73,15 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return accepted;
   }
 
-  /// Whether `option` can be set in this table or in `[masque]`.
-  boolean hasKey(OptionSpec option) {
-    return !OPTIONS_WITHOUT_KEY.contains(option.longestName());
+  /// Whether `option` can be set in its command's table or in `[masque]`.
+  static boolean hasKey(OptionSpec option) {
+    return !OPTIONS_WITHOUT_KEY.contains(option.longestName()) && !isProxyShorthand(option);
+  }
+
+  /// Whether `option` is the `--proxy` that stands for several keys of `[masque]`. The `--proxy` of
+  /// `tunnel` and `doctor` is a required option with a key of its own.
+  static boolean isProxyShorthand(OptionSpec option) {
+    return option.longestName().equals("--proxy") && !option.required();
   }
 
   /// Returns the table and key of an option, such as `run.tvu_bind` or `masque.policy`.
@@ -90,6 +95,9 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// closest documented key.
   String hint(String unknownKey) {
     for (OptionSpec option : command.options()) {
+      if (isProxyShorthand(option) && key(option).equals(unknownKey)) {
+        return "; write enabled = true and proxy_host in [masque]";
+      }
       if (masqueKey(option).isPresent() && keys(option).contains(unknownKey)) {
         return "; write " + masqueKey(option).orElseThrow() + " in [masque]";
       }

@@ -289,7 +289,7 @@ public final class Settings {
     Set<Origin> origins = EnumSet.noneOf(Origin.class);
     for (OptionSpec option : options) {
       Entry entry = entries.get(OptionTable.key(option));
-      if (entry != null && optionTable.hasKey(option)) {
+      if (entry != null && OptionTable.hasKey(option)) {
         origins.add(entry.origin());
       } else if (OptionTable.masqueKey(option)
           .filter(key -> tomlRoot.has(VexorToml.MASQUE, key))
@@ -333,7 +333,19 @@ public final class Settings {
   ///
   /// @throws ConfigException if a value is invalid
   public MasqueConfig masque() throws ConfigException {
-    return MasqueConfig.of(withOverrides(VexorToml.masque(tomlRoot), OptionTable::masqueKey));
+    TomlTable values = withOverrides(VexorToml.masque(tomlRoot), OptionTable::masqueKey);
+    for (Entry entry : entries.values()) {
+      Setting setting = entry.setting();
+      if (OptionTable.isProxyShorthand(setting.option())) {
+        String url = setting.values().getLast();
+        values =
+            values
+                .with("enabled", true, setting.source())
+                .with("proxy_host", url.contains("://") ? url : "https://" + url, setting.source())
+                .with("proxy_port", (long) MasqueConfig.DEFAULT.port(), setting.source());
+      }
+    }
+    return MasqueConfig.of(values);
   }
 
   /// Returns the configuration of `vexor proxy`. If the flag `--udp` or `--tcp` is set, the flags

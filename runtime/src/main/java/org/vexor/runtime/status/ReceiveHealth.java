@@ -184,6 +184,6 @@ public final class ReceiveHealth {
                 ? "set --bound-udp-ports on the MASQUE proxy, and open that UDP range in its firewall"
                 : "check that peers can reach this address, and that firewalls and NAT pass UDP port "
                     + port
-                    + "; without port forwarding, use a MASQUE proxy with --masque-bind or --masque-policy bind");
+                    + "; without port forwarding, use a MASQUE proxy with --proxy URL --masque-bind");
   }
 }

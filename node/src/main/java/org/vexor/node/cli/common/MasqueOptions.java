@@ -3,6 +3,7 @@ package org.vexor.node.cli.common;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The MASQUE client options. Each option other than `--config` overrides the corresponding key in
-/// the `[masque]` table of the configuration file.
+/// the `[masque]` table of the configuration file; `--proxy` overrides `enabled`, `proxy_host` and
+/// `proxy_port`.
 ///
 /// The started client is a [ProxyUse], and a [ProxyVerdict] is the result of its latest health
 /// check of the proxy.
@@ -42,20 +44,29 @@ public final class MasqueOptions implements Validated {
   private static final Duration REQUIRED_PROXY_TIMEOUT = Duration.ofSeconds(12);
 
   @Option(
+      names = "--proxy",
+      paramLabel = "URL",
+      description =
+          "Use this MASQUE proxy according to --masque-policy: https://HOST:PORT or HOST:PORT")
+  private @Nullable String proxyUrl;
+
+  @Option(
       names = "--enable-masque",
-      description = "Use a MASQUE proxy according to --masque-policy (default: off)")
+      description =
+          "Use the MASQUE proxy at --masque-proxy-host; --proxy implies this (default: off)")
   private boolean enabled;
 
   @Option(
       names = "--masque-proxy-host",
       paramLabel = "HOST|URL",
-      description = "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT")
+      description =
+          "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT; with --enable-masque, an alternative to --proxy")
   private @Nullable String proxyHost;
 
   @Option(
       names = "--masque-proxy-port",
       paramLabel = "PORT",
-      description = "UDP and TCP port of the MASQUE proxy (default: 443)")
+      description = "UDP and TCP port of --masque-proxy-host (default: 443)")
   private @Nullable Integer proxyPort;
 
   @Option(
@@ -82,9 +93,9 @@ public final class MasqueOptions implements Validated {
 
   @Option(
       names = "--masque-policy",
-      paramLabel = "direct|race|bind|require",
+      paramLabel = "direct|race|require",
       description =
-          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths), bind (like direct, plus --masque-bind) or require (always) (default: direct)")
+          "When to use the MASQUE proxy: direct (only if the direct path fails), race (try both paths) or require (always) (default: direct)")
   private @Nullable String policy;
 
   @Option(
@@ -210,7 +221,11 @@ public final class MasqueOptions implements Validated {
   /// Describes the MASQUE settings that have no effect.
   public List<String> warnings() throws UserException {
     try {
-      return config().warnings();
+      var warnings = new ArrayList<>(config().warnings());
+      if (proxyUrl != null && (proxyHost != null || proxyPort != null)) {
+        warnings.add("--masque-proxy-host and --masque-proxy-port have no effect with --proxy");
+      }
+      return warnings;
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
       "Run a node: receive shreds, reassemble blocks, verify finality.",
       "Example: vexor run --cluster localnet",
       "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
-      "Example: vexor run --cluster mainnet --rpc https://rpc.example",
+      "Example: vexor run --cluster mainnet --rpc https://rpc.example --proxy proxy.example:443",
       "Example: vexor run --config vexor.toml",
       "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
     },

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.Localnet;
+import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
@@ -27,11 +30,13 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.EffectOf;
+import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.rpc.StubRpc;
 import picocli.CommandLine;
 
-/// Tests `--cluster` with every command that has it. No test contacts a public cluster.
-final class ClusterOptionTest {
+/// Tests `--cluster` and `--proxy` with the commands that share them. No test contacts a public
+/// cluster.
+final class ClusterAndProxyOptionsTest {
   @TempDir private Path directory;
   private String transfer = "";
   private String send = "";
@@ -71,7 +76,7 @@ final class ClusterOptionTest {
   }
 
   @Test
-  @EffectOf("spy --cluster")
+  @EffectOf({"spy --cluster", "vote send --proxy"})
   void findsALocalnetByItsRpcPort() throws Exception {
     try (var cluster = new RunningLocalnet()) {
       Localnet localnet = cluster.localnet();
@@ -87,10 +92,7 @@ final class ClusterOptionTest {
           transfer + option + " --tvu-bind=127.0.0.1:0", localnet.entrypoint().toString());
       try (Socket proxy = closedPort()) {
         assertRefused(
-            vote
-                + option
-                + " --masque-policy=require --enable-masque --masque-proxy-host=https://127.0.0.1:"
-                + proxy.getLocalPort(),
+            vote + option + " --masque-policy=require --proxy=127.0.0.1:" + proxy.getLocalPort(),
             "gossip of --cluster would bypass the proxy");
       }
     }
@@ -154,6 +156,31 @@ final class ClusterOptionTest {
     assertRefused("spy", "set --cluster NAME or --entrypoint");
     for (String name : List.of("local", "localnet:0", "localnet:65536")) {
       assertRefused("spy --cluster=" + name, "is not one of mainnet");
+    }
+  }
+
+  /// Only a command that has connected to the proxy can learn that it requires credentials.
+  @Test
+  @EffectOf({"run --proxy", "transfer --proxy", "send --proxy", "tpu send --proxy"})
+  void oneOptionEnablesAndLocatesTheProxy() throws Exception {
+    try (MasqueProxy proxy = LocalProxy.startWithAuthentication(directory, "127.0.0.1", "[]");
+        var rpc = new StubRpc(Pubkey.ZERO.toString());
+        var target = new DatagramSocket(Endpoint.loopback(0).toSocketAddress())) {
+      String address = "127.0.0.1:" + target.getLocalPort();
+      String options =
+          " --proxy=127.0.0.1:%d --masque-policy=require --masque-ca=%s --masque-echo=%s"
+              .formatted(
+                  proxy.localAddress().getPort(), ProxyFiles.caCertificate(directory), address);
+      for (String command :
+          List.of(
+              "run --shred-version=1 --tvu-bind=127.0.0.1:0 --backend=udp --status-socket=none",
+              transfer + " --rpc=" + rpc.url(),
+              send + " --rpc=" + rpc.url(),
+              "tpu send --to=" + address)) {
+        assertRefused(command + options, "credentials are not accepted");
+      }
+      assertRefused(
+          "tpu send --masque-proxy-port=1 --to=" + address + options, "no effect with --proxy");
     }
   }
 
