@@ -36,10 +36,21 @@ find_jdk() {
   return 1
 }
 
+# Removes the user's collector, heap and CDS options from the environment: they are meant for Vexor, and can keep a build tool from
+# starting. System properties stay, since Maven may need them for a proxy.
+drop_jvm_tuning() {
+  for variable in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+    if value=$(printenv "$variable"); then
+      export "$variable=$(printf '%s\n' "$value" | sed -E 's/(^|[[:space:]])(-X|@)[^[:space:]]*//g')"
+    fi
+  done
+}
+
 # Extracts this machine's native libraries, which would otherwise be loaded from /tmp and fail where that is mounted noexec.
 #
 # unpack_native JDK JAR_DIRECTORY NEW_DIRECTORY
 unpack_native() (
+  drop_jvm_tuning
   work=$(mktemp -d "$3.XXXXXX") || exit 1
   trap 'rm -rf "$work"' EXIT
   machine=$(uname -m | sed s/x86_64/amd64/)
@@ -56,6 +67,7 @@ unpack_native() (
 #
 # archive_classes JAVA JAR ARCHIVE
 archive_classes() (
+  drop_jvm_tuning
   rm -f "$3"
   work=$(mktemp -d) || exit 0
   proxy='' node='' sender=''

@@ -1,4 +1,43 @@
-# Sourced by both launchers: sets $options for the command in $1.
+# Sourced by both launchers: sets $options for the command in $1, and $shared for the CDS archive $archive.
+# The user's own JVM options take precedence.
+
+user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+for word in $user_options; do
+  case $word in
+    @* | -XX:Flags=* | -XX:VMOptionsFile=*)
+      word=${word#@}
+      word=${word#-XX:*=}
+      [ ! -f "$word" ] || user_options="$user_options $(sed 's/#.*//' "$word")"
+      ;;
+  esac
+done
+
+# Tests whether the user's options contain one of the arguments.
+user_sets() {
+  for word in "$@"; do
+    case $user_options in *"$word"*) return 0 ;; esac
+  done
+  return 1
+}
+
+user_selects_collector() {
+  user_sets UseSerialGC +UseParallelGC +UseG1GC +UseZGC +UseShenandoahGC +UseEpsilonGC +AggressiveHeap
+}
+
+# Tests whether the user sets the option $1, or one that it would override or conflict with.
+user_overrides() {
+  case $1 in
+    -XX:+UseSerialGC) user_selects_collector ;;
+    -XX:MaxNewSize=*) user_sets NewSize= NewRatio= -Xmn ;;
+    -XX:ErgoHeapSizeLimit=* | -XX:MaxRAMPercentage=* | -XX:MinRAMPercentage=*)
+      user_sets ErgoHeapSizeLimit= MaxRAMPercentage= MinRAMPercentage=
+      ;;
+    -XX:*HeapFreeRatio=*) user_sets HeapFreeRatio= -Xminf -Xmaxf ;;
+    -XX:TieredStopAtLevel=*) user_sets Tiered CompilationMode= ;;
+    -XX:*=*) word=${1#-XX:} && user_sets "${word%%=*}=" ;;
+    *) return 1 ;;
+  esac
+}
 
 # Short-lived commands exit before the C2 compiler pays off.
 options=
@@ -11,10 +50,28 @@ case ${1:-} in
   # The profile is flat: less inlining halves the compilation time at the same throughput.
   proxy | tunnel)
     options='-XX:FreqInlineSize=100 -XX:TrimNativeHeapInterval=5000'
-    # The live heap is small, so a small serial heap saves hundreds of megabytes. The user's own GC settings take precedence.
-    case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
-      *-XX:+Use*GC* | *-Xm[snx]*) ;;
-      *) options="$options -XX:+UseSerialGC -Xms48m -Xmn24m -Dvexor.heap.trim=true" ;;
-    esac
+    # The live heap is small, so a small serial heap saves hundreds of megabytes.
+    if ! user_selects_collector && ! user_sets -Xms -Xmn -Xmx InitialHeapSize= MinHeapSize= MaxHeapSize= InitialRAMPercentage= NewSize= NewRatio=; then
+      options="$options -XX:+UseSerialGC -Xms48m -Xmn24m -Dvexor.heap.trim=true"
+    fi
     ;;
 esac
+
+defaults=$options
+options=
+for option in $defaults; do
+  user_overrides "$option" || options="$options $option"
+done
+
+# The JVM ignores a CDS archive that does not match the JDK, the jars or the collector.
+shared=
+if [ -f "$archive" ] && ! user_sets SharedArchiveFile= AOTCache AOTMode= AOTConfiguration=; then
+  shared=-XX:SharedArchiveFile=$archive
+fi
+
+# The JVM logs its warnings to standard output by default, where they would corrupt JSON.
+if user_sets -Xlog -verbose PrintGC; then
+  user_sets -Xlog:cds -Xlog:aot || options="$options -Xlog:cds=off -Xlog:aot=off"
+else
+  options="$options -Xlog:disable -Xlog:all=warning,cds=off,aot=off:stderr"
+fi

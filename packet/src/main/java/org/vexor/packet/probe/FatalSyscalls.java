@@ -86,8 +86,12 @@ final class FatalSyscalls {
                 SyscallProbeProcess.class.getName()));
     calls.forEach(call -> command.add(call.name()));
     try {
-      Process child =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+      // The parent's JVM options can keep the child from starting: another collector, or an agent
+      // whose port is in use.
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+          .forEach(builder.environment()::remove);
+      Process child = builder.start();
       child.getOutputStream().close();
       if (!child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         child.destroyForcibly();

@@ -117,8 +117,10 @@ final class DoctorSituationsTest {
 
   @Test
   void aSeccompFilterThatKillsIsReportedWithoutKillingTheDoctor() throws Exception {
+    // The probing child process selects another collector, so it must not inherit this one.
+    List<String> wrappers = List.of("env", "JAVA_TOOL_OPTIONS=-XX:+UseG1GC");
     JsonNode diagnosis =
-        doctor(List.of(), SeccompLauncher.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
+        doctor(wrappers, SeccompLauncher.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
     String fact = fact(diagnosis, "seccomp");
     assertTrue(fact.contains("kills the process for bpf() (SIGSYS)"), fact);
     assertTrue(fact.contains("kills the process for io_uring_enter() (SIGSYS)"), fact);
