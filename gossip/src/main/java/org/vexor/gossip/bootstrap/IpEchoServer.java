@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 
@@ -62,7 +63,7 @@ public final class IpEchoServer implements AutoCloseable {
       } catch (IOException e) {
         connectionPermits.release();
         if (!server.isClosed()) {
-          LOG.log(System.Logger.Level.WARNING, "IP echo: {0}", e.getMessage());
+          FileDescriptors.PROCESS.pauseAfterAcceptFailure(localEndpoint(), e);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

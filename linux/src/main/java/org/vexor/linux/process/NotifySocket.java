@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.function.Consumer;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
@@ -20,13 +21,32 @@ public record NotifySocket(String path) {
   ///
   /// @throws org.vexor.linux.KernelException if they cannot be sent
   public void send(String state) {
-    String what = "notification socket " + path;
+    try (FileDescriptor socket = openSocket()) {
+      send(socket, state);
+    }
+  }
+
+  /// Returns a thread-safe equivalent of [#send] whose socket stays open until the process exits,
+  /// so that it also works while no file descriptor is free.
+  ///
+  /// @throws org.vexor.linux.KernelException if the socket cannot be opened
+  public Consumer<String> open() {
+    FileDescriptor socket = openSocket();
+    return state -> send(socket, state);
+  }
+
+  private String description() {
+    return "notification socket " + path;
+  }
+
+  private FileDescriptor openSocket() {
+    long result = Syscall.SOCKET.call(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
+    return FileDescriptor.own(Syscall.SOCKET.check(result, description()), description());
+  }
+
+  private void send(FileDescriptor socket, String state) {
     byte[] name = path.replaceFirst("^@", "\0").getBytes(UTF_8);
-    try (Arena arena = Arena.ofConfined();
-        var socket =
-            FileDescriptor.own(
-                Syscall.SOCKET.check(Syscall.SOCKET.call(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0), what),
-                what)) {
+    try (Arena arena = Arena.ofConfined()) {
       MemorySegment address = arena.allocate((long) Short.BYTES + name.length, Short.BYTES);
       address.set(ValueLayout.JAVA_SHORT, 0, AF_UNIX);
       MemorySegment.copy(name, 0, address, ValueLayout.JAVA_BYTE, Short.BYTES, name.length);
@@ -39,7 +59,7 @@ public record NotifySocket(String path) {
               MSG_DONTWAIT,
               address.address(),
               address.byteSize()),
-          what);
+          description());
     }
   }
 }

@@ -13,6 +13,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.quic.DatagramTransport;
 
 /// A local SOCKS5 (RFC 1928) and HTTP proxy that forwards traffic through a MASQUE proxy: TCP with
@@ -57,6 +58,7 @@ public final class SocksFront implements AutoCloseable {
             .channel(NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .handler(new AcceptErrorHandler())
             .childHandler(new Acceptor(services))
             .bind(listenAddress)
             .awaitUninterruptibly();

@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.vexor.base.text.Printable;
-import org.vexor.linux.process.NotifySocket;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
@@ -73,10 +71,6 @@ public final class HealthMonitor {
   /// Schedules the monitoring of `sources` on the supervisor. Monitoring begins when the supervisor
   /// starts.
   public static void attach(MonitoringSources sources, Supervisor supervisor, NodeLog log) {
-    Optional<NotifySocket> socket =
-        Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))
-            .filter(path -> !path.isEmpty())
-            .map(NotifySocket::new);
     String watchdogMicros = System.getenv().getOrDefault("WATCHDOG_USEC", "");
     Duration watchdogTimeout =
         Duration.of(
@@ -87,7 +81,7 @@ public final class HealthMonitor {
                 sources,
                 supervisor,
                 log,
-                state -> socket.ifPresent(notifySocket -> notifySocket.send(state)),
+                Systemd.notifier(),
                 watchdogTimeout)
             ::tick);
   }

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
+import org.vexor.base.host.FileDescriptors;
 
 /// Serves the status socket: writes the status document to each client of a Unix socket, and closes
 /// the connection. Only this process's user and root are served. A single thread serves one client
@@ -27,6 +26,7 @@ public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
   private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
+  private static final long WRITE_RETRY_NS = 1_000_000L;
 
   /// The file type bits of a file's mode, and their value for a socket (inode(7)).
   private static final int S_IFMT = 0xf000;
@@ -116,19 +116,24 @@ public final class StatusServer implements AutoCloseable {
 
   private void serve() {
     while (serverChannel.isOpen()) {
-      try (SocketChannel client = serverChannel.accept()) {
-        if (isAuthorized(client)) {
-          respond(client);
-        }
-      } catch (AsynchronousCloseException e) {
+      try {
+        serve(serverChannel.accept());
+      } catch (ClosedChannelException _) {
         return; // The server was closed.
-      } catch (ClosedChannelException e) {
-        return;
-      } catch (IOException | RuntimeException e) {
-        // For example, the client disconnected, or generating the document failed. Serve the next
-        // client.
-        LOG.log(System.Logger.Level.WARNING, "a status request failed: " + e);
+      } catch (IOException e) {
+        FileDescriptors.PROCESS.pauseAfterAcceptFailure(socket, e);
       }
+    }
+  }
+
+  private void serve(SocketChannel client) {
+    try (client) {
+      if (isAuthorized(client)) {
+        respond(client);
+      }
+    } catch (IOException | RuntimeException e) {
+      // For example, the client disconnected, or generating the document failed.
+      LOG.log(System.Logger.Level.WARNING, "a status request failed: " + e);
     }
   }
 
@@ -146,17 +151,10 @@ public final class StatusServer implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.wrap((document.get() + "\n").getBytes(StandardCharsets.UTF_8));
     client.configureBlocking(false);
     long deadlineNs = clockNs.getAsLong() + WRITE_TIMEOUT_NS;
-    try (Selector selector = Selector.open()) {
-      client.register(selector, SelectionKey.OP_WRITE);
-      while (bytes.hasRemaining()) {
-        long remainingNs = deadlineNs - clockNs.getAsLong();
-        if (remainingNs <= 0) {
-          return;
-        }
-        if (client.write(bytes) == 0) {
-          selector.select(Math.max(1, remainingNs / 1_000_000));
-          selector.selectedKeys().clear();
-        }
+    // A selector would need file descriptors, and the status must show when none is free.
+    while (bytes.hasRemaining() && deadlineNs - clockNs.getAsLong() > 0) {
+      if (client.write(bytes) == 0) {
+        LockSupport.parkNanos(WRITE_RETRY_NS);
       }
     }
   }

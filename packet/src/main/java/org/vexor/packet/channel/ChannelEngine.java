@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.DatagramHandler;
@@ -70,7 +71,7 @@ public final class ChannelEngine implements PacketEngine {
       this.selector = Selector.open();
     } catch (IOException e) {
       throw new PortException(
-          "cannot open a selector: " + e.getMessage() + "; raise the open file limit (ulimit -n)",
+          "cannot open a selector: " + e.getMessage() + "; " + FileDescriptors.REMEDY,
           e);
     }
   }

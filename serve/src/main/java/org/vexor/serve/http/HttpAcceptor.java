@@ -11,6 +11,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.quic.tls.TcpTlsContext;
 
 /// Binds the ports of an HTTP server and enforces its connection limit. Connections beyond the
@@ -54,6 +55,7 @@ public final class HttpAcceptor {
     return new ServerBootstrap()
         .group(eventLoop)
         .channel(NioServerSocketChannel.class)
+        .handler(new AcceptErrorHandler())
         .childHandler(
             new ChannelInitializer<>() {
               @Override

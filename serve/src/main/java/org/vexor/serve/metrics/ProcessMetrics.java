@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.vexor.base.host.FileDescriptors;
 
 /// CPU, memory and JVM metrics, named as in the standard Prometheus client libraries where those
 /// have an equivalent.
@@ -40,6 +41,12 @@ public final class ProcessMetrics implements MetricsSource {
     String descriptorsMetric = "process_open_fds";
     out.gauge(descriptorsMetric, "Open file descriptors");
     openDescriptorCount().ifPresent(count -> out.sample(descriptorsMetric, count, Map.of()));
+    String limitMetric = "process_max_fds";
+    out.gauge(limitMetric, "Limit of open file descriptors");
+    FileDescriptors.limit().ifPresent(limit -> out.sample(limitMetric, limit, Map.of()));
+    String failuresMetric = "vexor_out_of_fds_total";
+    out.counter(failuresMetric, "Attempts to accept or open a socket that got no file descriptor");
+    out.sample(failuresMetric, FileDescriptors.PROCESS.failures(), Map.of());
     String heapMetric = "jvm_memory_used_bytes";
     Runtime jvm = Runtime.getRuntime();
     out.gauge(heapMetric, "JVM memory in use, including garbage")

@@ -35,6 +35,7 @@ import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.tunnel.Client;
+import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
@@ -105,6 +106,7 @@ public final class StreamFront implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
+            .handler(new AcceptErrorHandler())
             .childHandler(new Acceptor())
             .bind(address)
             .awaitUninterruptibly();

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.packet.Endpoint;
 
 /// Tracks the IP addresses of this host. They can change at run time, through temporary IPv6
@@ -50,9 +51,16 @@ public final class OwnAddresses {
   }
 
   /// Whether an address belongs to this host, ignoring the port.
+  ///
+  /// @throws IllegalStateException if the addresses cannot be listed, which needs a socket
   public boolean contains(Endpoint target) {
     if (clockNs.getAsLong() - snapshot.takenAtNs > CACHE_TTL_NS) {
-      snapshot = takeSnapshot();
+      try {
+        snapshot = takeSnapshot();
+      } catch (IllegalStateException e) {
+        FileDescriptors.PROCESS.recordFailure("list this host's addresses", e);
+        throw e;
+      }
     }
     return snapshot.addresses.contains(target.withPort(0));
   }

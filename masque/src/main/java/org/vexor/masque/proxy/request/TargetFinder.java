@@ -92,6 +92,15 @@ public final class TargetFinder {
   }
 
   private Found checkAccess(List<InetAddress> addresses, int port, AddressPolicy policy) {
+    try {
+      return allowedOf(addresses, port, policy);
+    } catch (IllegalStateException _) {
+      // OwnAddresses got no socket to list the host's addresses, and has reported it.
+      return refused(RefusalReason.NO_SOCKET, "the proxy is out of sockets");
+    }
+  }
+
+  private Found allowedOf(List<InetAddress> addresses, int port, AddressPolicy policy) {
     var allowed = new ArrayList<Endpoint>();
     String denialReason = "";
     for (InetAddress address : addresses) {

@@ -84,12 +84,20 @@ public final class PeerFilter {
       entry.low = low;
       entry.port = port;
       entry.expiresNs = nowNs + DECISION_TTL_NS;
-      entry.allowed =
-          port == FRAGMENT
-              ? policy.allowsFragment(high, low)
-              : policy.judge(Endpoint.address(high, low), port) instanceof Verdict.Allowed;
+      entry.allowed = isAllowed(policy, high, low, port);
     }
     return entry.allowed;
+  }
+
+  /// Fails closed while the host's own addresses cannot be listed.
+  private static boolean isAllowed(AddressPolicy policy, long high, long low, int port) {
+    try {
+      return port == FRAGMENT
+          ? policy.allowsFragment(high, low)
+          : policy.judge(Endpoint.address(high, low), port) instanceof Verdict.Allowed;
+    } catch (IllegalStateException _) {
+      return false; // OwnAddresses has reported it.
+    }
   }
 
   /// Counts a datagram that is about to be sent to a peer, and returns whether it may be sent.

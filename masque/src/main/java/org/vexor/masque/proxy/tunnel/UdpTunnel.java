@@ -10,7 +10,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.linux.Errno;
-import org.vexor.linux.KernelException;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.FlowCounters;
@@ -140,12 +139,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   private static Refusal refusal(Throwable failure) {
-    boolean isOutOfDescriptors =
-        failure.getCause() instanceof KernelException kernelError
-            && kernelError.errno() == Errno.EMFILE;
-    return isOutOfDescriptors
-        ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets")
-        : Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
+    return SocketShortage.refusal(failure)
+        .orElseGet(() -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target"));
   }
 
   private void refuse(Refusal refusal) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.masque.proxy.request.RefusalReason;
+import org.vexor.masque.proxy.request.TargetFinder;
+import org.vexor.masque.uri.UdpTarget;
 
 /// Tests destination access control: the ranges that are denied by default, and allow and deny
 /// rules.
@@ -213,6 +217,27 @@ final class AddressPolicyTest {
     nowNs.addAndGet(200_000_000);
     assertTrue(!isAllowed(policy, "9.9.9.8", 53));
     assertTrue(isAllowed(policy, "9.9.9.9", 53));
+  }
+
+  @Test
+  void aTargetIsRefusedWhileTheHostsAddressesCannotBeListed() {
+    var nowNs = new AtomicLong();
+    var own =
+        new OwnAddresses(
+            () -> {
+              if (nowNs.get() > 0) {
+                throw new IllegalStateException("Too many open files");
+              }
+              return Set.of();
+            },
+            nowNs::get);
+    nowNs.set(200_000_000);
+    TargetFinder.Found found =
+        new TargetFinder(_ -> new CompletableFuture<>(), _ -> false)
+            .find(UdpTarget.of("9.9.9.8:53"), new AddressPolicy(List.of(), List.of(), own))
+            .toCompletableFuture()
+            .join();
+    assertEquals(RefusalReason.NO_SOCKET, ((TargetFinder.Found.Refused) found).refusal().reason());
   }
 
   @Test

@@ -122,10 +122,11 @@ public class MetricsOption implements Validated {
   }
 
   /// Creates the dashboard feed, which streams the status of `components` to browsers. Also adds
-  /// the status of the process's log and event outputs to `components`.
+  /// the status of the process's log, event outputs and open files to `components`.
   public static PageFeed createFeed(String commandName, Components components)
       throws UserException {
     components.add(LineOutput::statusOfAll);
+    components.add(OpenFileLimit::status);
     try {
       return new PageFeed(commandName, BuildVersion.version(), components);
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.netty.internal.AcceptErrorHandler;
 
 /// A handler for the listening channel that closes new connections while the connection limit is
 /// reached. grpc-java has no such limit of its own.
@@ -21,7 +22,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   /// Creates a listening channel that has this handler in its pipeline.
   NioServerSocketChannel newServerChannel() {
     var serverChannel = new NioServerSocketChannel();
-    serverChannel.pipeline().addLast(this);
+    serverChannel.pipeline().addLast(new AcceptErrorHandler(), this);
     return serverChannel;
   }
 
