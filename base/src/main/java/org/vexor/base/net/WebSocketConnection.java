@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.host.Ipv6Support;
 
 /// One connection of a [ReconnectingWebSocket]. It reassembles messages, queues sends, and records
 /// the first failure. Thread-safe.
@@ -135,7 +136,7 @@ final class WebSocketConnection implements WebSocket.Listener {
     if (cause instanceof ConnectException && cause.getMessage() == null) {
       return cause.getCause() instanceof UnresolvedAddressException
           ? "the host name does not resolve"
-          : "Connection refused";
+          : Ipv6Support.explain(cause).orElse("Connection refused");
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
   }

@@ -1,5 +1,6 @@
 package org.vexor.gateway.tunnel;
 
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -7,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.ip.NameServers;
 import org.vexor.gateway.transparent.RedirectRules;
 import org.vexor.gateway.transparent.TransparentRules;
+import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.front.FrontLimits;
@@ -26,6 +29,10 @@ public final class TransparentMode implements TunnelMode {
   private final TunnelEvents events;
   private final TransparentFront listener;
   private final TransparentRules rules;
+
+  /// Whether IPv6 destinations are selected, but there is no IPv6 listener.
+  private final boolean missesIpv6;
+
   private volatile Optional<String> routingFailure = Optional.empty();
 
   /// @param selection what to capture; the proxy and the host's name servers are always excluded
@@ -45,7 +52,14 @@ public final class TransparentMode implements TunnelMode {
             only,
             Stream.concat(directHosts(template.host()), selection.outside().stream()).toList());
     listener = TransparentFront.start(proxy.client(), limits, events);
+    missesIpv6 =
+        listener.tcp().stream().allMatch(Endpoint::isIpv4)
+            && (only.isEmpty()
+                || only.stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low())));
     try {
+      if (missesIpv6 && hostUsesIpv6()) {
+        throw new IllegalStateException(ipv6Bypass());
+      }
       rules = TransparentRules.open(traffic, listener);
     } catch (IllegalStateException e) {
       listener.close();
@@ -91,19 +105,43 @@ public final class TransparentMode implements TunnelMode {
 
   @Override
   public void tick() {
+    Optional<String> failure =
+        restoreRoutes()
+            .or(() -> missesIpv6 && hostUsesIpv6() ? Optional.of(ipv6Bypass()) : Optional.empty());
+    if (routingFailure.isEmpty()) {
+      failure.ifPresent(why -> report(Level.WARNING, why));
+    }
+    routingFailure = failure;
+  }
+
+  /// Returns the reason if traffic may bypass the proxy.
+  private Optional<String> restoreRoutes() {
     try {
       if (rules.restoreRoutes()) {
         report(Level.WARNING, "restored the policy routing that another program had removed");
       }
-      routingFailure = Optional.empty();
+      return Optional.empty();
     } catch (KernelException e) {
-      String why =
-          "cannot restore policy routing, so traffic may bypass the proxy: " + e.getMessage();
-      if (routingFailure.isEmpty()) {
-        report(Level.WARNING, why);
-      }
-      routingFailure = Optional.of(why);
+      // EACCES: IPv6 has been disabled since the start. The IPv4 routes were restored before it.
+      return e.errno() == Errno.EACCES && !hostUsesIpv6()
+          ? Optional.empty()
+          : Optional.of(
+              "cannot restore policy routing, so traffic may bypass the proxy: " + e.getMessage());
     }
+  }
+
+  private static boolean hostUsesIpv6() {
+    try {
+      return Ipv6Support.hostHasGlobalAddress();
+    } catch (IOException _) {
+      return true; // A bypass cannot be ruled out.
+    }
+  }
+
+  private static String ipv6Bypass() {
+    return "this host has an IPv6 address, but IPv6 traffic cannot be captured: "
+        + Ipv6Support.explanation()
+        + "; restart with IPv6 enabled, or select IPv4 networks with --route";
   }
 
   @Override

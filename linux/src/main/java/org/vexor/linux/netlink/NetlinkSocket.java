@@ -99,7 +99,27 @@ final class NetlinkSocket implements AutoCloseable {
 
   /// Sends a request and returns the messages that precede its acknowledgement.
   List<Message> request(Request request) {
-    return exchange(request).messages();
+    try {
+      return exchange(request).messages();
+    } catch (KernelException e) {
+      throw explainIpv6(request, e);
+    }
+  }
+
+  /// Replaces the fix of an error that means that IPv6 is off. The kernel reports `disable_ipv6` as
+  /// EACCES, and a missing capability as EPERM.
+  private static KernelException explainIpv6(Request request, KernelException error) {
+    String remedy =
+        switch (error.errno()) {
+          case Errno.EACCES ->
+              "IPv6 is disabled; set net.ipv6.conf.all.disable_ipv6=0 with sysctl, or use only IPv4";
+          case Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT ->
+              "boot a kernel with IPv6 and without ipv6.disable=1, or use only IPv4";
+          default -> "";
+        };
+    return request.isIpv6() && !remedy.isEmpty() && error.call().equals("netlink")
+        ? new KernelException(error.call(), error.errno(), request.toString(), remedy)
+        : error;
   }
 
   static List<Message> retryUntilConsistent(Request request, Supplier<Response> dump) {

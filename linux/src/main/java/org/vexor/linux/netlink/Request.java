@@ -3,6 +3,7 @@ package org.vexor.linux.netlink;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketAddress;
 
 /// Builds one netlink request: header, family header, attributes.
@@ -56,6 +57,11 @@ final class Request {
     byte[] bytes = ByteBuffer.allocate(16).putLong(high).putLong(low).array();
     return attribute(
         attribute, SocketAddress.isIpv4(high, low) ? Arrays.copyOfRange(bytes, 12, 16) : bytes);
+  }
+
+  /// Whether the family header names AF_INET6, as for an IPv6 address, route or rule.
+  boolean isIpv6() {
+    return buffer.get(Message.HEADER_BYTES) == AddressFamily.INET6.number();
   }
 
   byte[] encode(int sequence) {

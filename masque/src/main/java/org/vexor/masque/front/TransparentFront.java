@@ -14,6 +14,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -25,6 +26,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.netty.internal.AcceptErrorHandler;
 import org.vexor.packet.Endpoint;
 
 /// A transparent proxy: accepts traffic that the kernel intercepts (TPROXY, or REDIRECT for TCP
@@ -55,16 +57,17 @@ public final class TransparentFront implements AutoCloseable {
             1, new DefaultThreadFactory("masque-transparent", true), LastingEpoll.newFactory());
   }
 
-  /// Binds the ports and starts serving, also over IPv6 if the host supports it.
+  /// Binds the ports and starts serving, also over IPv6 if the loopback interface has it.
   ///
   /// @param client the MASQUE client, which [#close] does not close
   /// @throws IllegalStateException if the loopback interface is down, or Netty's epoll transport or
   ///   CAP_NET_ADMIN is missing
   public static TransparentFront start(
       MasqueClient client, FrontLimits limits, FrontListener listener) {
-    if (!isLoopbackUp()) {
-      throw new IllegalStateException("the loopback interface is down: ip link set lo up");
-    }
+    NetworkInterface loopback =
+        activeLoopback()
+            .orElseThrow(
+                () -> new IllegalStateException("the loopback interface is down: ip link set lo up"));
     if (!Epoll.isAvailable()) {
       throw new IllegalStateException(
           "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());
@@ -72,24 +75,23 @@ public final class TransparentFront implements AutoCloseable {
     var front = new TransparentFront(client, limits, listener);
     try {
       front.listen(IPV4_LOOPBACK);
+      // With IP_TRANSPARENT, binding ::1 would succeed even where IPv6 is disabled.
+      if (loopback.inetAddresses().anyMatch(Inet6Address.class::isInstance)) {
+        front.listen(IPV6_LOOPBACK);
+      }
     } catch (KernelException | IllegalStateException e) {
       front.close();
       throw new IllegalStateException(e.getMessage(), e);
     }
-    try {
-      front.listen(IPV6_LOOPBACK);
-    } catch (KernelException | IllegalStateException _) {
-      // IPv6 is optional: a host without it has no IPv6 traffic to intercept.
-    }
     return front;
   }
 
-  private static boolean isLoopbackUp() {
+  private static Optional<NetworkInterface> activeLoopback() {
     try {
       NetworkInterface loopback = NetworkInterface.getByName("lo");
-      return loopback != null && loopback.isUp();
+      return loopback != null && loopback.isUp() ? Optional.of(loopback) : Optional.empty();
     } catch (SocketException _) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -103,6 +105,7 @@ public final class TransparentFront implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
+            .handler(new AcceptErrorHandler())
             .childHandler(new Acceptor())
             .bind(address.toSocketAddress())
             .awaitUninterruptibly();

@@ -3,6 +3,7 @@ package org.vexor.masque.link;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.vexor.base.host.Ipv6Support;
 
 /// Signals that an attempt to connect to a proxy failed. The message is a one-line reason.
 public final class DialException extends RuntimeException {
@@ -56,6 +57,7 @@ public final class DialException extends RuntimeException {
     String message = cause.getMessage();
     return cause instanceof DialException && message != null
         ? message
-        : cause.getClass().getSimpleName() + (message == null ? "" : ": " + message);
+        : Ipv6Support.explain(cause)
+            .orElse(cause.getClass().getSimpleName() + (message == null ? "" : ": " + message));
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.gateway.transparent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.MarkedRoutes;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
@@ -155,6 +158,38 @@ final class TunnelTransparentTest {
 
   private static boolean hasLogged(VexorProcess process, String text) {
     return process.out().stream().anyMatch(line -> line.contains(text));
+  }
+
+  @Test
+  void tunnelsIpv4WhereIpv6IsDisabledAndReportsALaterIpv6Address() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("transparent")) {
+      VirtualHosts.Host serverHost = hosts.left();
+      VirtualHosts.Host clientHost = hosts.right();
+      String server = SERVER_ADDRESSES.getFirst();
+      serverHost.ip("addr", "add", server + "/32", "dev", "lo");
+      clientHost.ip("route", "add", "default", "via", serverHost.ipv4());
+      clientHost.run("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1");
+      KernelException refused =
+          runOn(
+              clientHost,
+              () -> assertThrows(KernelException.class, () -> MarkedRoutes.open(1, 99, true, true)));
+      assertTrue(refused.remedy().contains("disable_ipv6"), refused::toString);
+      try (MasqueProxy proxy =
+              runOn(
+                  serverHost,
+                  () ->
+                      LocalProxy.startWithAuthentication(
+                          directory, serverHost.ipv4(), "[\"192.0.2.0/24\"]"));
+          var _ = runOn(serverHost, () -> startTcpServer(server));
+          VexorProcess tunnel = startTunnel(hosts, proxy.localAddress().getPort())) {
+        assertEquals(
+            InetAddress.getByName(server), runOn(clientHost, () -> sourceSeenOverTcp(server)));
+        assertFalse(hasLogged(tunnel, "IPv6"), tunnel.out()::toString);
+        clientHost.run("sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=0");
+        clientHost.ip("addr", "add", clientHost.ipv6() + "/64", "dev", "v0");
+        tunnel.await(() -> hasLogged(tunnel, "IPv6 traffic cannot be captured"));
+      }
+    }
   }
 
   @Test

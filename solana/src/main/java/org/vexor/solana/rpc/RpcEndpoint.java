@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.host.Ipv6Support;
 import org.vexor.base.net.Connector;
 
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
@@ -372,7 +373,8 @@ final class RpcEndpoint {
       case HttpConnectTimeoutException _ ->
           "connect timeout after " + http.connectTimeout().orElse(timeout).toSeconds() + " s";
       case HttpTimeoutException _ -> "response timeout after " + timeout.toSeconds() + " s";
-      case ConnectException _ when e.getMessage() == null -> "connection refused";
+      case ConnectException _ when e.getMessage() == null ->
+          Ipv6Support.explain(e).orElse("connection refused");
       default ->
           e.getMessage() == null
               ? "the connection failed: " + e.getClass().getSimpleName()
