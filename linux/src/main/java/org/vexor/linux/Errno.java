@@ -200,7 +200,7 @@ public final class Errno {
       case ENOSYS -> "run a newer kernel, or one whose seccomp profile allows the call";
       case ENODEV, ENXIO -> "choose an interface that exists in this network namespace";
       case ENOBUFS, ENOMEM -> "raise the locked memory limit (ulimit -l) or request less memory";
-      case EMFILE -> 
+      case EMFILE ->
           "raise the open file limit with 'ulimit -n', or with LimitNOFILE= in the systemd unit";
       case EADDRINUSE -> "choose another port, or stop the process that uses it";
       case EADDRNOTAVAIL -> "choose an address of this host (see 'ip address')";

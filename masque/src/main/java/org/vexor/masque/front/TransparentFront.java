@@ -67,7 +67,8 @@ public final class TransparentFront implements AutoCloseable {
     NetworkInterface loopback =
         activeLoopback()
             .orElseThrow(
-                () -> new IllegalStateException("the loopback interface is down: ip link set lo up"));
+                () ->
+                    new IllegalStateException("the loopback interface is down: ip link set lo up"));
     if (!Epoll.isAvailable()) {
       throw new IllegalStateException(
           "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());

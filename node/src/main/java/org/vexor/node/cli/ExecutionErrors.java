@@ -5,6 +5,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.text.Printable;
+import org.vexor.node.cli.common.AddressWait;
+import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.io.FileFailure;
@@ -37,7 +39,11 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
               + Printable.line(
                   Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));
       err.flush();
-      return CommandLine.ExitCode.USAGE;
+      // A service must be restarted, because the address can come back.
+      return LogOptions.isLongRunning(command.getCommandSpec())
+              && AddressWait.isCausedByMissingAddress(error)
+          ? CommandLine.ExitCode.SOFTWARE
+          : CommandLine.ExitCode.USAGE;
     }
     err.println(
         "vexor: unexpected failure: " + firstLine(error) + "; details " + saveStackTrace(error));

@@ -77,13 +77,7 @@ public final class HealthMonitor {
             watchdogMicros.matches("[0-9]{1,18}") ? Long.parseLong(watchdogMicros) : 0,
             ChronoUnit.MICROS);
     supervisor.everySecond(
-        new HealthMonitor(
-                sources,
-                supervisor,
-                log,
-                Systemd.notifier(),
-                watchdogTimeout)
-            ::tick);
+        new HealthMonitor(sources, supervisor, log, Systemd.notifier(), watchdogTimeout)::tick);
   }
 
   /// Checks the components and notifies systemd when either is due. Call this once a second.

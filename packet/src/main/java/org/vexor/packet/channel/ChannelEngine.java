@@ -71,8 +71,7 @@ public final class ChannelEngine implements PacketEngine {
       this.selector = Selector.open();
     } catch (IOException e) {
       throw new PortException(
-          "cannot open a selector: " + e.getMessage() + "; " + FileDescriptors.REMEDY,
-          e);
+          "cannot open a selector: " + e.getMessage() + "; " + FileDescriptors.REMEDY, e);
     }
   }
 

@@ -27,7 +27,7 @@ import org.vexor.runtime.status.NodeLog;
 /// The nodes that an aggregator knows, including those that have stopped reporting. Thread-safe,
 /// but only one thread may call [#tick].
 public final class NodeRegistry implements ComponentSource {
-  static final int MAX_NODES = 1_000;
+  public static final int MAX_NODES = 1_000;
   static final Pattern NAME_PATTERN = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
   private static final String NAME_RULE =
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";

@@ -68,7 +68,7 @@ public final class HttpPort implements AutoCloseable {
       if (!bindResult.isSuccess()) {
         server.close();
         throw new IOException(
-            "cannot bind TCP port %s:%d: %s; choose another port"
+            "cannot bind TCP port %s:%d: %s; choose another address or port"
                 .formatted(
                     address.getAddress().getHostAddress(),
                     address.getPort(),

@@ -13,7 +13,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -21,7 +23,6 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.HealthMonitor;
 import org.vexor.node.process.StopSignal;
-import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
@@ -107,12 +108,15 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException, ConfigException {
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
+    Optional<TlsIdentity> identity = loadTlsIdentity();
     Optional<TcpTlsContext> tls =
-        loadTlsIdentity().map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
+        identity.map(initialIdentity -> reloadingTlsContext(initialIdentity, log));
     if (tls.isEmpty() && !listensOnLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
     var registry = new NodeRegistry(Optional.ofNullable(stateFile), log, System::nanoTime);
+    AddressWait.of(spec).await();
+    OpenFileLimit.check(spec, NodeRegistry.MAX_NODES, "the maximum number of nodes");
     var components = new Components();
     components.add(registry);
     var termination = new CompletableFuture<Optional<NodeFailure>>();
@@ -131,8 +135,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         var _ =
             supervisor.failure().thenAccept(failure -> termination.complete(Optional.of(failure)));
         supervisor.start();
-        printUrls(
-            (tls.isPresent() ? "https://" : "http://") + advertisedAddress(httpPort.address()));
+        printUrls(httpPort.address(), identity);
         termination
             .join()
             .ifPresent(
@@ -148,15 +151,12 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// Returns the address that nodes should report to. If `boundAddress` is a wildcard address, to
-  /// which nodes cannot connect, the host name is used instead.
-  private static String advertisedAddress(InetSocketAddress boundAddress) throws UserException {
-    return boundAddress.getAddress().isAnyLocalAddress()
-        ? ReportOptions.hostName() + ":" + boundAddress.getPort()
-        : Endpoint.of(boundAddress).toString();
-  }
-
-  private void printUrls(String url) {
+  private void printUrls(InetSocketAddress bound, Optional<TlsIdentity> identity)
+      throws UserException {
+    String host =
+        AdvertisedHost.of(
+            bound.getAddress(), ReportOptions.hostName(), identity.map(TlsIdentity::names));
+    String url = (identity.isPresent() ? "https://" : "http://") + host + ":" + bound.getPort();
     PrintWriter out = spec.commandLine().getOut();
     out.println("  dashboard     " + url + "/");
     out.println("  metrics       " + url + "/metrics");

@@ -110,6 +110,11 @@ public final class LogOptions implements OptionEffects.Conditional {
         .map(mixin -> (LogOptions) mixin.userObject());
   }
 
+  /// Whether `command` runs until it is stopped. Exactly those commands have the logging options.
+  public static boolean isLongRunning(CommandSpec command) {
+    return optionsOf(command).isPresent();
+  }
+
   /// Whether `--quiet` or `--log-format json` is set. Either one suppresses the line of text that
   /// `vexor run` prints for each slot.
   public static boolean isTerse(CommandSpec command) {

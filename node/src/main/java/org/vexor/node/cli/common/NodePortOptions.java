@@ -129,13 +129,16 @@ public final class NodePortOptions {
   ///
   /// @param reservedPort a port that is set aside for another socket; 0 if there is none
   private Optional<Endpoint> firstFreePort(Endpoint host, int reservedPort) throws UserException {
+    // An address that the node will wait for cannot be bound yet. A port that is free on the
+    // wildcard address is free on all.
+    Endpoint probed = ListenAddress.isMissing(host.address()) ? host.anyLocal() : host;
     return dynamicRange()
         .map(
             ports ->
                 IntStream.range(ports.min(), ports.max())
                     .filter(port -> port != reservedPort)
+                    .filter(port -> PortCheck.isFree(probed.withPort(port)))
                     .mapToObj(host::withPort)
-                    .filter(PortCheck::isFree)
                     .findFirst()
                     .orElse(host.withPort(ports.min())));
   }

@@ -29,7 +29,8 @@ public final class OpenFileLimit {
   /// Like [#check], for the stream and RPC clients of `vexor run`.
   public static void checkNode(CommandSpec run) {
     boolean hasStreams = isSet(run, "--grpc") || isSet(run, "--sse");
-    long subscribers = hasStreams ? run.findOption("--stream-max-subscribers").<Integer>getValue() : 0;
+    long subscribers =
+        hasStreams ? run.findOption("--stream-max-subscribers").<Integer>getValue() : 0;
     long rpcClients = isSet(run, "--rpc-bind") ? HttpLimits.DEFAULT.connections() : 0;
     check(
         run,

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 /// doctor`. Messages name keys instead of options where the settings come from a file.
 ///
 /// @param values what [Validated#validate] returned for the command and its option groups
-/// @param warnings the options that would have no effect
+/// @param warnings the options that would have no effect, and listen addresses that this host lacks
 public record Validation(List<Object> values, List<String> warnings) {
   /// Validates a command that was parsed with its settings.
   ///
@@ -34,7 +34,10 @@ public record Validation(List<Object> values, List<String> warnings) {
       var values = new ArrayList<Object>();
       validate(command, values);
       new OutputPaths(command).requireFile("--log");
-      List<String> warnings = isComplete ? OptionEffects.check(command) : List.of();
+      var warnings = new ArrayList<>(isComplete ? OptionEffects.check(command) : List.<String>of());
+      if (LogOptions.isLongRunning(command)) {
+        warnings.addAll(AddressWait.of(command).warnings());
+      }
       return new Validation(
           values, warnings.stream().map(text -> Settings.explain(command, text)).toList());
     } catch (UserException | ConfigException e) {

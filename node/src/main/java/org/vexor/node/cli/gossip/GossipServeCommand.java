@@ -12,6 +12,7 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.GossipNodeOptions;
@@ -91,6 +92,7 @@ final class GossipServeCommand implements Callable<Integer> {
               + listenAddress
               + ": cannot advertise a wildcard address; use one that peers can reach");
     }
+    AddressWait.of(spec).await();
     var options =
         GossipOptions.of(
             shredVersion,

@@ -10,6 +10,7 @@ import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.HttpOptions;
@@ -112,6 +113,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       throw new UserException(
           "--loss " + lossFraction + " is out of range: must be 0 to 1, such as 0.2");
     }
+    AddressWait.of(spec).await();
     long slotCount =
         runsUntilStopped
             ? LocalnetOptions.MAX_SLOTS

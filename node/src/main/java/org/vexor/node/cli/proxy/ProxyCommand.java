@@ -26,8 +26,10 @@ import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
@@ -90,6 +92,11 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       AccessLog accessLogSink = accessLogFile.isPresent() ? accessLogFile.get() : AccessLog.NONE;
       Optional<StakedNodes> stakedNodes = proxyOptions.stakedNodes();
       Optional<BindService> bindService = proxyOptions.bindService();
+      AddressWait.of(spec).await();
+      OpenFileLimit.check(
+          spec,
+          (long) config.limits().tunnels() + config.limits().connections(),
+          "the tunnels and connections of [proxy.limits]");
       Optional<ProxyClient> upstream = proxyOptions.upstream();
       var dependencies =
           new ProxyService.Dependencies(

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.StatusOptions;
@@ -100,11 +102,18 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
                   new NodePublisher(httpOptions, statusOptions, environment, messages)));
       customizer.accept(config);
       NodeConfig nodeConfig = config.build();
-      // Start-up may have to wait for gossip entrypoints, an RPC node or the MASQUE proxy. If any
-      // of them is configured, report the progress on the monitoring ports in the meantime.
-      if (nodeConfig.joins() || nodeConfig.hasRpc() || proxy.usage().isAvailable()) {
+      OpenFileLimit.checkNode(spec);
+      AddressWait addresses = AddressWait.of(spec);
+      addresses.awaitOptions(httpOptions.listenAddresses().keySet());
+      // Start-up may have to wait for a local address, gossip entrypoints, an RPC node or the
+      // MASQUE proxy. If so, report the progress on the monitoring ports in the meantime.
+      if (addresses.isNeeded()
+          || nodeConfig.joins()
+          || nodeConfig.hasRpc()
+          || proxy.usage().isAvailable()) {
         startup.open(httpOptions, statusOptions, messages);
       }
+      addresses.await(startup::setWaitReason);
       proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
       try (VexorNode node = VexorNode.start(nodeConfig)) {
         promptForXdpConfirmation(node.context(), messages);

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.IdentityOption;
 import org.vexor.node.cli.common.StakesFile;
@@ -117,6 +118,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     Keypair keypair = identityOption.keypair();
     Stakes stakes = readStakes();
     Selection selection = selectBackend(listenAddress);
+    AddressWait.of(spec).await();
     try (PortLoops loops =
             PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
         TpuServer server =

@@ -16,8 +16,10 @@ import org.vexor.gateway.tunnel.TunnelRunner;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.link.MarkedSockets;
+import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.ProxyAccessOptions;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
@@ -79,9 +81,16 @@ final class TunnelSession {
     }
   }
 
+  /// Warns if the open file limit is too low for `--tunnels` local connections. Each may need a
+  /// second socket, for HTTP/1.1 or for UDP.
+  void checkOpenFileLimit(int connections) {
+    OpenFileLimit.check(command, 2L * connections, "--tunnels " + connections);
+  }
+
   private int run(
       TunnelMode.Factory modeFactory, Function<ClientOptions, ProxyClient> clientFactory)
       throws UserException {
+    AddressWait.of(command).await();
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);

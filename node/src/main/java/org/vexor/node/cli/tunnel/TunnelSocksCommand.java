@@ -77,6 +77,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
     }
     // The local listener's limits: UDP flows, TCP connections, and the idle timeout of a UDP flow.
     var limits = new FrontLimits(maxTunnels, maxTunnels, FrontLimits.DEFAULT.idle());
+    session.checkOpenFileLimit(maxTunnels);
     return session.run(
         (proxy, events) -> new SocksMode(proxy, events, listenAddress, limits, login));
   }

@@ -69,6 +69,7 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     var rules = new RedirectRules(includedNetworks, excludedNetworks);
+    session.checkOpenFileLimit(maxTunnels);
     return session.runWithMarkedSockets(
         (proxy, events) -> new TransparentMode(proxy, events, limits, rules, !noContainers));
   }

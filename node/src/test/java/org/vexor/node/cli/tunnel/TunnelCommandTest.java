@@ -41,6 +41,20 @@ final class TunnelCommandTest {
   }
 
   @Test
+  void aMissingListenAddressEndsWithStatusOneAfterTheDuration() {
+    CliRun run =
+        CliRun.of(
+            "tunnel",
+            "udp",
+            "--proxy=127.0.0.1:9",
+            "--target=192.0.2.1:53",
+            "--listen=192.0.2.9:0",
+            "--seconds=1");
+    assertEquals(1, run.exitCode(), run.err());
+    assertTrue(run.err().contains("vexor: cannot bind 192.0.2.9 (--listen) after 1 s"), run.err());
+  }
+
+  @Test
   void invalidArgumentsGiveOneErrorLineWithoutSecrets() {
     String[][] invalidArguments = {
       {},
@@ -51,7 +65,6 @@ final class TunnelCommandTest {
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--auth", "hunter2"},
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--http", "4"},
       {"--target", "192.0.2.1:53", "--listen", "127.0.0.1:0", "--tunnels", "0"},
-      {"--target", "192.0.2.1:53", "--listen", "192.0.2.9:0"},
     };
     for (String[] arguments : invalidArguments) {
       var command = new ArrayList<>(List.of("tunnel", "udp", "--proxy", "127.0.0.1:9"));

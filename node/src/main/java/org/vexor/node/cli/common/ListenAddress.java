@@ -1,0 +1,110 @@
+package org.vexor.node.cli.common;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.vexor.node.settings.Settings;
+import org.vexor.serve.source.SourceAddress;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// A local IP address that a command binds, for UDP or TCP.
+///
+/// @param option the name of the option that sets it
+record ListenAddress(String option, InetAddress address) {
+  /// Options whose value is `[ADDR:]PORT`.
+  private static final Set<String> WITH_PORT =
+      Set.of(
+          "--listen",
+          "--tvu-bind",
+          "--gossip-bind",
+          "--votor-bind",
+          "--shredstream-bind",
+          "--rpc-bind",
+          "--grpc",
+          "--sse",
+          "--metrics",
+          "--http");
+
+  /// Options whose value is `ADDR[=PUBLIC]`.
+  private static final Set<String> WITHOUT_PORT = Set.of("--bind-address", "--bound-udp");
+
+  /// Returns the addresses in the options and settings of a parsed command. Malformed values are
+  /// skipped, because the command itself reports them.
+  static List<ListenAddress> allOf(CommandSpec command) {
+    // Keys that a proxy can reload are not passed as options.
+    Map<String, List<String>> configured = new HashMap<>();
+    Settings.holder(command)
+        .flatMap(Settings.Holder::settings)
+        .ifPresent(
+            settings ->
+                settings
+                    .byKey()
+                    .values()
+                    .forEach(each -> configured.put(each.option().longestName(), each.values())));
+    var addresses = new ArrayList<ListenAddress>();
+    for (OptionSpec option : command.options()) {
+      List<String> names = List.of(option.names());
+      List<String> values =
+          option.stringValues().isEmpty()
+              ? configured.getOrDefault(option.longestName(), List.of())
+              : option.stringValues();
+      for (String value : values) {
+        parse(names, value)
+            .ifPresent(address -> addresses.add(new ListenAddress(names.getFirst(), address)));
+      }
+    }
+    return addresses;
+  }
+
+  /// Returns the local address in `value`, if the option with these names sets one.
+  static Optional<InetAddress> parse(List<String> names, String value) {
+    try {
+      if (names.stream().anyMatch(WITH_PORT::contains) && value.contains(":")) {
+        return Optional.of(MetricsOption.address(value).getAddress());
+      }
+      if (names.stream().anyMatch(WITHOUT_PORT::contains)) {
+        return Optional.of(InetAddress.getByName(value.replaceFirst("=.*", "")));
+      }
+      return names.contains("--source")
+              && SourceAddress.parse(value) instanceof SourceAddress.Udp udp
+          ? Optional.of(udp.endpoint().address())
+          : Optional.empty();
+    } catch (IllegalArgumentException | UnknownHostException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Whether binding `address` fails with EADDRNOTAVAIL: no interface has it, or it is a tentative
+  /// IPv6 address. Trying to bind it, unlike listing the interfaces, also respects local routes and
+  /// `ip_nonlocal_bind`.
+  static boolean isMissing(InetAddress address) {
+    if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
+      return false;
+    }
+    try (DatagramChannel probe = DatagramChannel.open()) {
+      probe.bind(new InetSocketAddress(address, 0));
+      return false;
+    } catch (BindException _) {
+      return true;
+    } catch (IOException | UnsupportedAddressTypeException _) {
+      return false; // Waiting would not help; the listener reports the error.
+    }
+  }
+
+  @Override
+  public String toString() {
+    return NetUtil.toAddressString(address) + " (" + option + ")";
+  }
+}
