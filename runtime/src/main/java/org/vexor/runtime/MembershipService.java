@@ -33,6 +33,7 @@ final class MembershipService extends ReportingService {
                 host::currentTimeMillis,
                 host.random(),
                 host::background),
+            host::nanoTime,
             localAddresses,
             node.stakes()::current,
             node.log().named("gossip"),

@@ -30,7 +30,11 @@ public final class TableSize {
     for (byte[] datagram : datagrams) {
       if (reader.read(datagram, 0, datagram.length) instanceof MessageReader.Reading.Read read
           && read.message() instanceof GossipMessage.Push push) {
-        push.values().forEach(value -> table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS));
+        push.values()
+            .forEach(
+                value ->
+                    table.insert(
+                        value, Route.PUSH, GeneratedContacts.NOW_MS, GeneratedContacts.NOW_MS));
       }
     }
     long bytes = usedBytes() - before;

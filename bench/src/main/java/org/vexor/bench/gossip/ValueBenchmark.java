@@ -101,7 +101,12 @@ public class ValueBenchmark {
   }
 
   private void store(Verified verified) {
-    verified.good().forEach(value -> table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS));
+    verified
+        .good()
+        .forEach(
+            value ->
+                table.insert(
+                    value, Route.PUSH, GeneratedContacts.NOW_MS, GeneratedContacts.NOW_MS));
   }
 
   /// Decodes and inserts, without verification.
@@ -111,7 +116,7 @@ public class ValueBenchmark {
     var reader = new MessageReader();
     for (byte[] datagram : datagrams) {
       for (CrdsValue value : read(reader, datagram).values()) {
-        table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS);
+        table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS, GeneratedContacts.NOW_MS);
       }
     }
     require(table.contactCount() == NODES, "not all were stored");
@@ -140,7 +145,7 @@ public class ValueBenchmark {
   @OperationsPerInvocation(NODES)
   public void store() {
     for (CrdsValue value : contacts.values()) {
-      table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS);
+      table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS, GeneratedContacts.NOW_MS);
     }
     require(table.contactCount() == NODES, "not all were stored");
   }

@@ -12,7 +12,8 @@ import org.vexor.solana.transaction.Octets;
 /// A node's advertised sockets and software version. Immutable.
 ///
 /// @param outsetUs process start time in Unix microseconds; of two instances with the same
-///   identity, the later one wins
+///   identity, the later one wins. A Vexor node raises it to supersede its own earlier values after
+///   a step of the wall clock.
 /// @param shredVersion identifies the node's cluster
 /// @param addresses the distinct IP addresses that `sockets` refer to
 /// @param sockets sorted by port number

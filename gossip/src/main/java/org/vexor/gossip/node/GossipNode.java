@@ -1,5 +1,6 @@
 package org.vexor.gossip.node;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.CrdsValue;
@@ -45,7 +47,8 @@ public final class GossipNode implements AutoCloseable {
   private final GossipSigner signer;
   private final GossipOptions options;
   private final VerifyQueue queue;
-  private final LongSupplier clockMs;
+  private final GossipClock clock;
+  private final OwnContact ownContact;
   private final PacketEngine engine;
   private final PacketPort port;
   private final GossipCounters counters = new GossipCounters();
@@ -66,11 +69,11 @@ public final class GossipNode implements AutoCloseable {
   private volatile int peerCount;
   private volatile List<KnownContact> contacts = List.of();
 
-  /// Opens the port. Nothing is sent before the first [#doWork].
+  /// Opens the port, and derives the monotonic time from the wall clock.
   ///
-  /// @param engine polled by [#doWork]; the caller closes it
   /// @param clockMs Unix time in milliseconds
-  /// @param random used only by this node; must be unpredictable, since it generates ping tokens
+  /// @deprecated a forward step of `clockMs` expires peers; also pass a monotonic clock
+  @Deprecated(since = "0.3.0")
   public GossipNode(
       PacketEngine engine,
       PortOptions portOptions,
@@ -80,9 +83,37 @@ public final class GossipNode implements AutoCloseable {
       LongSupplier clockMs,
       ChaCha random,
       GossipListener listener) {
+    this(
+        engine,
+        portOptions,
+        signer,
+        requestedOptions,
+        queue,
+        new ForwardOnlyClock(clockMs),
+        clockMs,
+        random,
+        listener);
+  }
+
+  /// Opens the port. Nothing is sent before the first [#doWork].
+  ///
+  /// @param engine polled by [#doWork]; the caller closes it
+  /// @param clockNs a monotonic clock, for all intervals
+  /// @param unixMs Unix time in milliseconds, for timestamps on the wire
+  /// @param random used only by this node; must be unpredictable, since it generates ping tokens
+  public GossipNode(
+      PacketEngine engine,
+      PortOptions portOptions,
+      GossipSigner signer,
+      GossipOptions requestedOptions,
+      VerifyQueue queue,
+      LongSupplier clockNs,
+      LongSupplier unixMs,
+      ChaCha random,
+      GossipListener listener) {
     this.signer = signer;
     this.queue = queue;
-    this.clockMs = clockMs;
+    this.clock = new GossipClock(clockNs, unixMs);
     this.engine = engine;
     Pubkey identity = signer.publicKey();
     this.dispatcher = new TableEventDispatcher(listener);
@@ -93,7 +124,7 @@ public final class GossipNode implements AutoCloseable {
             dispatcher);
     this.receivedCache = new ReceivedCache(identity);
     this.inboundHandler =
-        new InboundHandler(identity, table, receivedCache, queue, counters, clockMs);
+        new InboundHandler(identity, table, receivedCache, queue, counters, clock);
     this.port = engine.open(portOptions, inboundHandler);
     this.options = requestedOptions.withBoundPort(port.localEndpoint().port());
     this.sockets = options.sockets();
@@ -110,16 +141,17 @@ public final class GossipNode implements AutoCloseable {
             new ActiveSet(identity, random),
             receivedCache,
             outbox,
-            counters);
+            counters,
+            clock);
+    this.ownContact = new OwnContact(shared, () -> sockets);
     this.rounds = new Rounds(shared, new PullFilters(table, random), random);
     this.messageHandler =
         new MessageHandler(
-            shared, new PullServer(table, random), pullBudget, dispatcher::onRejected);
-    long nowMs = clockMs.getAsLong();
+            shared, ownContact, new PullServer(table, random), pullBudget, dispatcher::onRejected);
     pullBudget.resize(0);
-    this.timers = new GossipTimers(nowMs, rounds::randomOffset);
+    this.timers = new GossipTimers(clock.uptimeMs(), rounds::randomOffset);
     dispatcher.connect(rounds::pushQueue, counters);
-    refreshContactInfo(nowMs);
+    ownContact.refresh();
   }
 
   /// Runs one duty cycle: packet I/O, verified messages and timers. Never blocks.
@@ -127,7 +159,7 @@ public final class GossipNode implements AutoCloseable {
   /// @return the work count; 0 if idle
   public int doWork() {
     int work = engine.doWork();
-    long nowMs = clockMs.getAsLong();
+    long nowMs = clock.uptimeMs();
     work += queue.drain(this::onVerified, MAX_VERIFIED_PER_CYCLE);
     work += publishQueue.drain(this::publishNow);
     work += runTimers(nowMs);
@@ -137,22 +169,22 @@ public final class GossipNode implements AutoCloseable {
   }
 
   private void onVerified(Verified verified) {
-    long nowMs = clockMs.getAsLong();
     inboundHandler.onVerified(verified.checked().source(), verified.badCount());
-    messageHandler.onVerified(verified, nowMs);
+    messageHandler.onVerified(verified, clock.uptimeMs());
   }
 
   private int runTimers(long nowMs) {
     int firedCount = 0;
-    if (timers.isRefreshDue(nowMs)) {
-      refreshContactInfo(nowMs);
+    // Peers may have expired this node while its clock was wrong, so advertise after each step.
+    if (clock.pollStep() || timers.isRefreshDue(nowMs)) {
+      ownContact.refresh();
       rounds.refresh();
       firedCount++;
     }
     if (timers.isPullDue(nowMs)) {
       // Sign a fresh contact info for each round: peers reject a pull request whose contact info is
       // stale, and withhold values newer than its wallclock.
-      rounds.pull(signContactInfo(nowMs), destinations.entrypoints(), nowMs);
+      rounds.pull(ownContact.sign(), destinations.entrypoints(), nowMs);
       peerCount = rounds.peerCount();
       firedCount++;
     }
@@ -169,23 +201,6 @@ public final class GossipNode implements AutoCloseable {
       firedCount++;
     }
     return firedCount;
-  }
-
-  /// Signs a fresh contact info and queues it for push.
-  private void refreshContactInfo(long nowMs) {
-    table.insertOwn(signContactInfo(nowMs), nowMs);
-  }
-
-  private CrdsValue signContactInfo(long nowMs) {
-    return CrdsValue.sign(
-        ContactInfo.of(
-            signer.publicKey(),
-            nowMs,
-            options.outsetUs(),
-            options.shredVersion(),
-            options.version(),
-            sockets),
-        signer);
   }
 
   /// Replaces the entrypoints, for example after a new DNS lookup of their host names. Thread-safe.
@@ -206,8 +221,8 @@ public final class GossipNode implements AutoCloseable {
   public boolean sockets(Map<SocketKey, Endpoint> newSockets) {
     sockets = Map.copyOf(newSockets);
     return publish(
-        nowMs -> {
-          refreshContactInfo(nowMs);
+        _ -> {
+          ownContact.refresh();
           return List.of();
         });
   }
@@ -231,13 +246,12 @@ public final class GossipNode implements AutoCloseable {
   ///   for each further proof.
   /// @return false if the publish queue is full
   public boolean publish(DuplicateProof proof, int firstIndex) {
-    return publish(nowMs -> proof.chunks(firstIndex, nowMs));
+    return publish(unixMs -> proof.chunks(firstIndex, unixMs));
   }
 
   private void publishNow(LongFunction<List<CrdsData>> values) {
-    long nowMs = clockMs.getAsLong();
-    for (CrdsData data : values.apply(nowMs)) {
-      table.insertOwn(CrdsValue.sign(data, signer), nowMs);
+    for (CrdsData data : values.apply(clock.unixMs())) {
+      table.insertOwn(CrdsValue.sign(data, signer), clock.uptimeMs());
     }
   }
 
@@ -267,6 +281,18 @@ public final class GossipNode implements AutoCloseable {
     return peerCount;
   }
 
+  /// Returns how far the wall clock has stepped (negative if backward) since it last agreed with a
+  /// peer's timestamp; empty within the 15 s that peers tolerate. Thread-safe.
+  public Optional<Duration> unconfirmedClockStep() {
+    return clock.unconfirmedStep();
+  }
+
+  /// Returns the Unix time in milliseconds at which this node started, corrected by the steps of
+  /// the wall clock that peers' timestamps have confirmed. Thread-safe.
+  public long startUnixMs() {
+    return clock.confirmedStartMs();
+  }
+
   /// Returns all known nodes except this one, from a snapshot taken every second. Thread-safe.
   public List<KnownContact> contacts() {
     return contacts;
@@ -274,12 +300,14 @@ public final class GossipNode implements AutoCloseable {
 
   private List<KnownContact> snapshotContacts() {
     var list = new ArrayList<KnownContact>(table.contactCount());
+    long startMs = clock.startMs();
     table.forEachContact(
         entry -> {
           if (entry.value().data() instanceof ContactInfo info
               && !info.owner().equals(signer.publicKey())) {
             list.add(
-                new KnownContact(info, entry.localMs(), table.stakes().lamports(info.owner())));
+                new KnownContact(
+                    info, startMs + entry.localMs(), table.stakes().lamports(info.owner())));
           }
         });
     return List.copyOf(list);

@@ -5,7 +5,6 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.DecodedValues;
 import org.vexor.gossip.message.GossipMessage;
@@ -52,7 +51,7 @@ final class InboundHandler implements DatagramHandler {
   private final ReceivedCache receivedCache;
   private final VerifyQueue queue;
   private final GossipCounters counters;
-  private final LongSupplier clockMs;
+  private final GossipClock clock;
   private final VerificationBudget verificationBudget;
   private final MessageReader reader = new MessageReader(new DecodedValues(DECODED_CACHE_CAPACITY));
   private final byte[] packetBuffer = new byte[MessageReader.MAXIMUM_BYTES + 1];
@@ -65,22 +64,22 @@ final class InboundHandler implements DatagramHandler {
       ReceivedCache receivedCache,
       VerifyQueue queue,
       GossipCounters counters,
-      LongSupplier clockMs) {
+      GossipClock clock) {
     this.self = self;
     this.table = table;
     this.receivedCache = receivedCache;
     this.queue = queue;
     this.counters = counters;
-    this.clockMs = clockMs;
+    this.clock = clock;
     verificationBudget =
         new VerificationBudget(
-            UNTRUSTED_VERIFICATIONS_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clockMs.getAsLong()));
+            UNTRUSTED_VERIFICATIONS_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clock.uptimeMs()));
   }
 
   @Override
   public void onDatagram(PacketPort port, Datagram datagram) {
     counters.count(GossipCount.DATAGRAMS);
-    long nowMs = clockMs.getAsLong();
+    long nowMs = clock.uptimeMs();
     Endpoint source = datagram.source();
     if (!budgets.hasTokens(source, nowMs)) {
       counters.count(GossipCount.OVER_BUDGET);

@@ -45,6 +45,8 @@ final class MessageHandler {
   private final PullBudget pullBudget;
   private final Outbox outbox;
   private final GossipCounters counters;
+  private final GossipClock clock;
+  private final OwnContact ownContact;
   private final BiConsumer<CrdsValue, InsertOutcome> rejectionListener;
 
   /// The origins for which a pushed value was stored since prune messages were last sent.
@@ -56,6 +58,7 @@ final class MessageHandler {
   /// @param rejectionListener notified of values that the table did not store
   MessageHandler(
       NodeState shared,
+      OwnContact ownContact,
       PullServer pullServer,
       PullBudget pullBudget,
       BiConsumer<CrdsValue, InsertOutcome> rejectionListener) {
@@ -70,6 +73,8 @@ final class MessageHandler {
     this.pullBudget = pullBudget;
     this.outbox = shared.outbox();
     this.counters = shared.counters();
+    this.clock = shared.clock();
+    this.ownContact = ownContact;
     this.rejectionListener = rejectionListener;
   }
 
@@ -85,7 +90,7 @@ final class MessageHandler {
         table.touch(response.from(), nowMs);
       }
       case GossipMessage.Push push -> onPush(push.from(), verified.good(), nowMs);
-      case GossipMessage.Prune prune -> onPrune(prune.data(), nowMs);
+      case GossipMessage.Prune prune -> onPrune(prune.data());
       case Ping ping -> outbox.pong(ping, source);
       case Pong pong -> onPong(pong, source, nowMs);
     }
@@ -95,7 +100,7 @@ final class MessageHandler {
     boolean isServed =
         request.caller().data() instanceof ContactInfo info
             && info.shredVersion() == shredVersion
-            && Math.abs(nowMs - info.wallclockMs()) <= PullServer.CALLER_WINDOW_MS
+            && Math.abs(clock.unixMs() - info.wallclockMs()) <= PullServer.CALLER_WINDOW_MS
             && request.filter().isServed();
     if (!isServed) {
       counters.count(GossipCount.CALLERS_REFUSED);
@@ -152,17 +157,22 @@ final class MessageHandler {
       counters.count(GossipCount.CONTACTS_UNVERIFIED);
       return InsertOutcome.UNREACHABLE;
     }
-    InsertOutcome outcome = table.insert(value, route, nowMs);
+    if (!isForeign && route == Route.PULL_RESPONSE && value.data() instanceof ContactInfo info) {
+      ownContact.supersedeIfOlder(info);
+    }
+    InsertOutcome outcome = table.insert(value, route, nowMs, clock.unixMs());
     counters.outcome(outcome);
-    if (!outcome.isTaken()) {
+    if (outcome.isTaken()) {
+      clock.onPeerTimestamp(value.data().wallclockMs());
+    } else {
       rejectionListener.accept(value, outcome);
     }
     return outcome;
   }
 
-  private void onPrune(PruneData prune, long nowMs) {
+  private void onPrune(PruneData prune) {
     if (!prune.destination().equals(signer.publicKey())
-        || prune.wallclockMs() < nowMs - PRUNE_WINDOW_MS) {
+        || prune.wallclockMs() < clock.unixMs() - PRUNE_WINDOW_MS) {
       counters.count(GossipCount.PRUNES_REFUSED);
       return;
     }
@@ -190,13 +200,13 @@ final class MessageHandler {
     pushedOrigins.clear();
     byPeer.forEach(
         (peer, origins) ->
-            peerVerifier.address(peer, nowMs).ifPresent(to -> prune(peer, origins, to, nowMs)));
+            peerVerifier.address(peer, nowMs).ifPresent(to -> prune(peer, origins, to)));
   }
 
-  private void prune(Pubkey peer, List<Pubkey> origins, Endpoint to, long nowMs) {
+  private void prune(Pubkey peer, List<Pubkey> origins, Endpoint to) {
     for (int first = 0; first < origins.size(); first += PruneData.MAXIMUM_ORIGINS) {
       int last = Math.min(origins.size(), first + PruneData.MAXIMUM_ORIGINS);
-      PruneData data = PruneData.sign(signer, origins.subList(first, last), peer, nowMs);
+      PruneData data = PruneData.sign(signer, origins.subList(first, last), peer, clock.unixMs());
       outbox.prune(new GossipMessage.Prune(data), to);
     }
   }

@@ -17,4 +17,5 @@ record NodeState(
     ActiveSet activeSet,
     ReceivedCache receivedCache,
     Outbox outbox,
-    GossipCounters counters) {}
+    GossipCounters counters,
+    GossipClock clock) {}

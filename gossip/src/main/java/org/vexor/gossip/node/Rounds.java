@@ -40,6 +40,7 @@ final class Rounds {
   private final PullFilters filters;
   private final Outbox outbox;
   private final GossipCounters counters;
+  private final GossipClock clock;
   private final ChaCha random;
   private final ArrayDeque<CrdsEntry> pushQueue = new ArrayDeque<>();
   private List<Peer> peers = List.of();
@@ -59,6 +60,7 @@ final class Rounds {
     this.filters = filters;
     this.outbox = shared.outbox();
     this.counters = shared.counters();
+    this.clock = shared.clock();
     this.random = random;
   }
 
@@ -76,10 +78,11 @@ final class Rounds {
   void push(long nowMs) {
     Map<Pubkey, List<CrdsValue>> byPeer = new LinkedHashMap<>();
     int sends = 0;
+    long unixMs = clock.unixMs();
     while (!pushQueue.isEmpty() && sends < MAX_SENDS_PER_PUSH_ROUND) {
       CrdsValue value = pushQueue.removeFirst().value();
       boolean isCurrent =
-          Math.abs(nowMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.isHere(value);
+          Math.abs(unixMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.isHere(value);
       if (isCurrent) {
         for (Pubkey peer : activeSet.peersFor(value.data().owner(), table.stakes())) {
           byPeer.computeIfAbsent(peer, key -> new ArrayList<>()).add(value);

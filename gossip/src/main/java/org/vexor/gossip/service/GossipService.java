@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.bootstrap.ContactFile;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipNode;
@@ -59,10 +61,10 @@ public final class GossipService implements AutoCloseable {
   private final Thread nodeThread;
   private final Thread verifierThread;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final LongSupplier clockMs;
+  private final LongSupplier clockNs;
   private volatile boolean stopped;
   private volatile @Nullable Thread parkedVerifier;
-  private long nextSaveMs;
+  private long savedNs;
   private long savePeriodMs = FIRST_SAVE_MS;
 
   private GossipService(
@@ -72,10 +74,11 @@ public final class GossipService implements AutoCloseable {
       GossipOptions options,
       GossipListener listener,
       Optional<Path> contactFile,
-      LongSupplier clockMs,
+      LongSupplier clockNs,
+      LongSupplier unixMs,
       RandomGenerator random) {
-    this.clockMs = clockMs;
-    nextSaveMs = clockMs.getAsLong() + FIRST_SAVE_MS;
+    this.clockNs = clockNs;
+    savedNs = clockNs.getAsLong();
     this.engine = engine;
     this.contactFile = contactFile;
     this.queue = new VerifyQueue(VERIFY_QUEUE_CAPACITY);
@@ -88,7 +91,8 @@ public final class GossipService implements AutoCloseable {
             GossipSigner.of(identity),
             options,
             queue,
-            clockMs,
+            clockNs,
+            unixMs,
             ChaCha.chaCha20().seed(seed, 0),
             listener);
     this.verifier =
@@ -122,16 +126,18 @@ public final class GossipService implements AutoCloseable {
             options,
             listener,
             contactFile,
+            System::nanoTime,
             System::currentTimeMillis,
             new SecureRandom());
     service.startThreads();
     return service;
   }
 
-  /// Like [#start], but starts no threads. The caller either calls [#startThreads], or calls
-  /// [#doWork] and [#verify] itself and stops doing so before [#close].
+  /// Opens a service without threads, and derives the monotonic time from the wall clock.
   ///
   /// @param clockMs Unix time in milliseconds
+  /// @deprecated a forward step of `clockMs` expires peers; also pass a monotonic clock
+  @Deprecated(since = "0.3.0")
   public static GossipService open(
       PacketEngine engine,
       PortOptions port,
@@ -141,11 +147,38 @@ public final class GossipService implements AutoCloseable {
       Optional<Path> contactFile,
       LongSupplier clockMs,
       RandomGenerator random) {
+    return open(
+        engine,
+        port,
+        identity,
+        options,
+        listener,
+        contactFile,
+        new ForwardOnlyClock(clockMs),
+        clockMs,
+        random);
+  }
+
+  /// Like [#start], but starts no threads. The caller either calls [#startThreads], or calls
+  /// [#doWork] and [#verify] itself and stops doing so before [#close].
+  ///
+  /// @param clockNs a monotonic clock, for all intervals
+  /// @param unixMs Unix time in milliseconds, for timestamps on the wire
+  public static GossipService open(
+      PacketEngine engine,
+      PortOptions port,
+      Keypair identity,
+      GossipOptions options,
+      GossipListener listener,
+      Optional<Path> contactFile,
+      LongSupplier clockNs,
+      LongSupplier unixMs,
+      RandomGenerator random) {
     GossipService service;
     try {
       service =
           new GossipService(
-              engine, port, identity, options, listener, contactFile, clockMs, random);
+              engine, port, identity, options, listener, contactFile, clockNs, unixMs, random);
     } catch (RuntimeException e) {
       engine.close();
       throw e;
@@ -188,11 +221,11 @@ public final class GossipService implements AutoCloseable {
     if (queue.waiting() > 0) {
       LockSupport.unpark(parkedVerifier);
     }
-    long nowMs = clockMs.getAsLong();
-    if (nowMs >= nextSaveMs) {
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - savedNs >= TimeUnit.MILLISECONDS.toNanos(savePeriodMs)) {
       saveContacts();
       savePeriodMs = Math.min(2 * savePeriodMs, MAX_SAVE_INTERVAL_MS);
-      nextSaveMs = nowMs + savePeriodMs;
+      savedNs = nowNs;
     }
     return work;
   }

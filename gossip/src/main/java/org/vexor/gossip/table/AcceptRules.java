@@ -28,7 +28,7 @@ final class AcceptRules {
   ///
   /// @param contact the owner's stored contact info, if any
   InsertOutcome check(
-      CrdsValue value, Route route, Stakes stakes, @Nullable ContactInfo contact, long nowMs) {
+      CrdsValue value, Route route, Stakes stakes, @Nullable ContactInfo contact, long unixMs) {
     Pubkey owner = value.data().owner();
     if (owner.equals(options.self())) {
       return checkOwnValue(value, contact);
@@ -46,11 +46,11 @@ final class AcceptRules {
     }
     long wallclockMs = value.data().wallclockMs();
     if (route != Route.PULL_RESPONSE) {
-      return Math.abs(nowMs - wallclockMs) <= PUSH_WINDOW_MS
+      return Math.abs(unixMs - wallclockMs) <= PUSH_WINDOW_MS
           ? InsertOutcome.INSERTED
           : InsertOutcome.WALLCLOCK;
     }
-    boolean fresh = nowMs - wallclockMs <= timeoutMs(owner, stakes);
+    boolean fresh = unixMs - wallclockMs <= timeoutMs(owner, stakes);
     return fresh || contact != null ? InsertOutcome.INSERTED : InsertOutcome.EXPIRED;
   }
 
@@ -87,14 +87,13 @@ final class AcceptRules {
     return version == options.shredVersion();
   }
 
-  /// Returns the local timestamp to store with a value. An expired value from a pull response keeps
-  /// its own wallclock, so the next purge removes it unless its owner is still active.
-  long localMs(CrdsValue value, Route route, Stakes stakes, long nowMs) {
-    long wallclockMs = value.data().wallclockMs();
+  /// Returns the age with which a value enters the table. An expired value from a pull response
+  /// keeps its age, so the next purge removes it unless its owner is still active.
+  long initialAgeMs(CrdsValue value, Route route, Stakes stakes, long unixMs) {
+    long ageMs = unixMs - value.data().wallclockMs();
     boolean expired =
-        route == Route.PULL_RESPONSE
-            && nowMs - wallclockMs > timeoutMs(value.data().owner(), stakes);
-    return expired ? wallclockMs : nowMs;
+        route == Route.PULL_RESPONSE && ageMs > timeoutMs(value.data().owner(), stakes);
+    return expired ? ageMs : 0;
   }
 
   /// Returns how long an owner's values are kept after its last activity.

@@ -27,8 +27,7 @@ public final class CrdsEntry {
     return hashPrefix;
   }
 
-  /// Returns the local time, in Unix milliseconds, at which the entry was inserted or last
-  /// refreshed.
+  /// Returns the monotonic time at which the entry was inserted or last refreshed.
   public long localMs() {
     return localMs;
   }

@@ -83,14 +83,26 @@ public final class CrdsTable {
     return AcceptRules.isServed(value, stakes);
   }
 
-  /// Inserts a value of this node, bypassing the admission rules.
+  /// Inserts a value of this node, bypassing the admission rules. It replaces the stored one even
+  /// if its wallclock is earlier, as it is after a backward step of the clock.
   public InsertOutcome insertOwn(CrdsValue value, long nowMs) {
-    return takes(value.data().kind()) ? upsert(value, nowMs) : InsertOutcome.KIND_REMOVED;
+    return takes(value.data().kind()) ? upsert(value, nowMs, true) : InsertOutcome.KIND_REMOVED;
+  }
+
+  /// Inserts a received value, with one time for both clocks.
+  ///
+  /// @deprecated use [#insert(CrdsValue, Route, long, long)]
+  @Deprecated(since = "0.3.0")
+  public InsertOutcome insert(CrdsValue value, Route route, long nowMs) {
+    return insert(value, route, nowMs, nowMs);
   }
 
   /// Inserts a received value if it passes the admission rules. The caller has verified its
   /// signature.
-  public InsertOutcome insert(CrdsValue value, Route route, long nowMs) {
+  ///
+  /// @param nowMs monotonic time, from which the value's timeout runs
+  /// @param unixMs Unix time, with which the value's wallclock is compared
+  public InsertOutcome insert(CrdsValue value, Route route, long nowMs, long unixMs) {
     if (isHere(value)) {
       return InsertOutcome.DUPLICATE;
     }
@@ -98,14 +110,15 @@ public final class CrdsTable {
       return InsertOutcome.KIND_REMOVED;
     }
     InsertOutcome admission =
-        rules.check(value, route, stakes, contactOrNull(value.data().owner()), nowMs);
+        rules.check(value, route, stakes, contactOrNull(value.data().owner()), unixMs);
     if (admission != InsertOutcome.INSERTED) {
       if (route == Route.PULL_RESPONSE && admission == InsertOutcome.EXPIRED) {
         rejectedHashes.add(value, nowMs);
       }
       return admission;
     }
-    InsertOutcome outcome = upsert(value, rules.localMs(value, route, stakes, nowMs));
+    InsertOutcome outcome =
+        upsert(value, nowMs - rules.initialAgeMs(value, route, stakes, unixMs), false);
     if (outcome == InsertOutcome.OUTDATED) {
       (route == Route.PUSH ? purgedHashes : rejectedHashes).add(value, nowMs);
     }
@@ -118,13 +131,13 @@ public final class CrdsTable {
     return entry != null && entry.value().equals(value);
   }
 
-  private InsertOutcome upsert(CrdsValue value, long localMs) {
+  private InsertOutcome upsert(CrdsValue value, long localMs, boolean isOwn) {
     CrdsLabel label = value.label();
     CrdsEntry old = entries.get(label);
     if (old != null && old.value().equals(value)) {
       return InsertOutcome.DUPLICATE;
     }
-    if (old != null && !overrides(value, old.value())) {
+    if (old != null && !isOwn && !overrides(value, old.value())) {
       return InsertOutcome.OUTDATED;
     }
     var entry = new CrdsEntry(value, localMs);

@@ -3,7 +3,8 @@
 ///
 /// The number of owners exceeds its limit by at most 10%. Eviction takes the lowest stake first
 /// and, among equal stakes, the newest owner, so that a flood of new identities does not displace
-/// established ones. Callers verify signatures and supply the time. Not thread-safe.
+/// established ones. Callers verify signatures and supply the time: `nowMs` is monotonic, and
+/// `unixMs` is the wall clock. Not thread-safe.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.gossip.table;

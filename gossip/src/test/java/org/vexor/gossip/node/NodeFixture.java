@@ -57,6 +57,7 @@ final class NodeFixture implements AutoCloseable {
                     java.util.List.of())
                 .withBounds(MAXIMUM_OWNERS, 1000, 5000),
             queue,
+            () -> nowMs * 1_000_000,
             () -> nowMs,
             ChaCha.chaCha20(),
             GossipListener.NONE);

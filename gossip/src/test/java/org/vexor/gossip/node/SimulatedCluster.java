@@ -68,6 +68,7 @@ final class SimulatedCluster implements AutoCloseable {
               TestIdentities.signer(number),
               options,
               queue,
+              () -> cluster.nowMs * 1_000_000,
               () -> cluster.nowMs + clockOffsetMs,
               ChaCha.chaCha8().seed(seed, 0),
               new Recorder(events));

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +25,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
+import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.crypto.Keypair;
 
 /// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
@@ -72,6 +75,31 @@ final class GossipServiceTest {
     assertEquals(
         services.getFirst().node().port().localEndpoint(),
         restarted.node().contacts().getFirst().info().socket(SocketKey.GOSSIP).orElseThrow());
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void withOneClockItStillPullsAndSavesContactsAfterABackwardStep() {
+    Path file = directory.resolve("contact-info.bin");
+    Endpoint bind = Endpoint.loopback(8001);
+    var unixMs = new AtomicLong(1_800_000_000_000L);
+    try (var service =
+        GossipService.open(
+            new MemoryNetwork(1, () -> 0).engine(ENGINE_OPTIONS),
+            PortOptions.bind(bind),
+            Keypair.generate(),
+            GossipOptions.of(4242, Map.of(SocketKey.GOSSIP, bind), 1, List.of(bind.withPort(8002))),
+            GossipListener.NONE,
+            Optional.of(file),
+            unixMs::get,
+            new SplittableRandom(1))) {
+      unixMs.addAndGet(-3_600_000);
+      service.doWork();
+      unixMs.addAndGet(5_000);
+      service.doWork();
+      assertTrue(service.node().counters().get(GossipCount.SENT_PULL_REQUESTS) > 0);
+      assertTrue(Files.exists(file));
+    }
   }
 
   private GossipService start(

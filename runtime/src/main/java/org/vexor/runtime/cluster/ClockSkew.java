@@ -24,4 +24,13 @@ public final class ClockSkew {
                     offset.abs().plusMillis(500).toSeconds(),
                     offset.isNegative() ? "behind" : "ahead of"));
   }
+
+  /// Describes a step of the wall clock that no peer's timestamp has confirmed.
+  ///
+  /// @param step negative if backward
+  static String describeStep(Duration step) {
+    return "this host's clock stepped %d s %s, and no peer's timestamp has agreed with it since"
+        .formatted(
+            step.abs().plusMillis(500).toSeconds(), step.isNegative() ? "backward" : "forward");
+  }
 }

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipCount;
@@ -35,10 +36,6 @@ import org.vexor.turbine.repair.RepairPeer;
 /// A node's gossip membership: advertises its sockets, learns its peers, and notices a cluster
 /// restart or a new public address.
 public final class Membership implements AutoCloseable {
-  /// Gossip counts as silent after this long without a new value. Peers refresh their contact info
-  /// every 7.5 s.
-  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
-
   private final GossipService service;
   private final Supplier<Map<Pubkey, Long>> stakes;
   private final NodeLog log;
@@ -46,14 +43,11 @@ public final class Membership implements AutoCloseable {
   private final Executor background;
   private volatile JoinPlan plan;
   private Optional<EntrypointMonitor> monitor = Optional.empty();
-  private long valuesReceived = -1;
-  private long valueReceivedNs;
-  private volatile boolean isGossipSilent;
+  private final GossipMonitor gossipMonitor;
   private volatile boolean isTurbineSilent;
   private volatile Optional<String> versionMismatch = Optional.empty();
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> publishedStakes = Map.of();
-  private int loggedPeers = -1;
   private final SharedAddressCheck sharedAddressCheck;
 
   /// The TVU's public address, whether or not it is advertised.
@@ -73,7 +67,8 @@ public final class Membership implements AutoCloseable {
     this.background = host.background();
     this.tvu = tvu;
     sharedAddressCheck =
-        new SharedAddressCheck(plan.identity().publicKey(), host.unixMs().getAsLong());
+        new SharedAddressCheck(plan.identity().publicKey(), service.node()::startUnixMs);
+    gossipMonitor = new GossipMonitor(service.node(), log);
     this.plan = plan;
     this.sockets = Map.copyOf(sockets);
     this.service = service;
@@ -117,6 +112,7 @@ public final class Membership implements AutoCloseable {
             plan,
             new Host(
                 engine, System::currentTimeMillis, new SecureRandom(), Thread::startVirtualThread),
+            System::nanoTime,
             served,
             stakes,
             log,
@@ -129,7 +125,7 @@ public final class Membership implements AutoCloseable {
     return membership;
   }
 
-  /// The packet engine, clock and randomness that gossip uses.
+  /// The packet engine, wall clock and randomness that gossip uses.
   ///
   /// @param engine closed with the membership, or when it cannot be opened
   /// @param background runs the blocking queries of entrypoints
@@ -143,12 +139,30 @@ public final class Membership implements AutoCloseable {
         Worker.parking(Worker.agent("gossip-verify", service::verify), service::awaitUnverified));
   }
 
+  /// Joins without threads, and derives the monotonic time from the wall clock.
+  ///
+  /// @deprecated a forward step of the wall clock expires peers; also pass a monotonic clock
+  @Deprecated(since = "0.3.0")
+  public static Membership open(
+      JoinPlan plan,
+      Host host,
+      Map<SocketKey, Endpoint> served,
+      Supplier<Map<Pubkey, Long>> stakes,
+      NodeLog log,
+      Consumer<String> ousted,
+      Consumer<CrdsData.Vote> votes) {
+    return open(
+        plan, host, new ForwardOnlyClock(host.unixMs()), served, stakes, log, ousted, votes);
+  }
+
   /// Joins without threads; the caller runs the [#workers].
   ///
+  /// @param clockNs a monotonic clock
   /// @param ousted receives the reason when the node must exit
   public static Membership open(
       JoinPlan plan,
       Host host,
+      LongSupplier clockNs,
       Map<SocketKey, Endpoint> served,
       Supplier<Map<Pubkey, Long>> stakes,
       NodeLog log,
@@ -177,6 +191,7 @@ public final class Membership implements AutoCloseable {
                 plan.entrypoints()),
             listener,
             plan.contacts(),
+            clockNs,
             host.unixMs(),
             host.random());
     sockets.put(SocketKey.GOSSIP, plan.publicAddress(service.node().port().localEndpoint()));
@@ -251,29 +266,16 @@ public final class Membership implements AutoCloseable {
       service.node().stakes(Stakes.of(now));
       publishedStakes = now;
     }
-    int peers = service.node().contacts().size();
-    // On a public cluster the count changes every second: log only when it doubles or halves.
-    if (peers != loggedPeers && (peers >= 2 * loggedPeers || 2 * peers < loggedPeers)) {
-      log.info("gossip: " + peers + " peers");
-      loggedPeers = peers;
-    }
   }
 
   private void supervise(long nowNs) {
-    GossipCounters counters = node().counters();
-    long values =
-        counters.get(GossipCount.VALUES_INSERTED) + counters.get(GossipCount.VALUES_REPLACED);
-    if (values != valuesReceived) {
-      valuesReceived = values;
-      valueReceivedNs = nowNs;
-    }
-    isGossipSilent = nowNs - valueReceivedNs >= SILENCE_NS;
+    gossipMonitor.tick(nowNs);
     if (monitor.isEmpty()) {
       monitor =
           plan.supervision().map(given -> new EntrypointMonitor(given.query(), background, nowNs));
     }
     monitor
-        .flatMap(running -> running.poll(plan, isGossipSilent || isTurbineSilent, nowNs))
+        .flatMap(running -> running.poll(plan, isSilent() || isTurbineSilent, nowNs))
         .ifPresent(this::apply);
   }
 
@@ -331,7 +333,7 @@ public final class Membership implements AutoCloseable {
 
   /// Whether no new gossip value has arrived lately. Staked peers stay in the table regardless.
   boolean isSilent() {
-    return isGossipSilent;
+    return gossipMonitor.isSilent();
   }
 
   /// A known reason for peers to ignore this node.
@@ -342,6 +344,7 @@ public final class Membership implements AutoCloseable {
             () ->
                 plan.supervision()
                     .flatMap(given -> given.clockSkew().get())
+                    .or(gossipMonitor::clockStep)
                     .map(why -> new ReceiveHealth.Trouble(why, ClockSkew.FIX)));
   }
 

@@ -3,6 +3,7 @@ package org.vexor.runtime.cluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
@@ -43,7 +44,7 @@ final class SharedAddressCheck {
     }
   }
 
-  private final long startMs;
+  private final LongSupplier startMs;
 
   /// The delay before advertising again after a neighbor has left. It differs by identity, so that
   /// two nodes that both withdrew their TVU do not advertise again at the same time.
@@ -57,8 +58,9 @@ final class SharedAddressCheck {
   private long neighborSeenNs;
   private volatile Optional<Neighbor> neighbor = Optional.empty();
 
-  /// @param startMs the Unix time at which this node started
-  SharedAddressCheck(Pubkey identity, long startMs) {
+  /// @param startMs the Unix time at which this node started; it changes when the wall clock is
+  ///   corrected
+  SharedAddressCheck(Pubkey identity, LongSupplier startMs) {
     this.startMs = startMs;
     holdNs =
         TimeUnit.SECONDS.toNanos(
@@ -110,7 +112,7 @@ final class SharedAddressCheck {
   private Optional<Neighbor> asNeighbor(ContactInfo info, Endpoint tvu) {
     return info.socket(SocketKey.TVU)
         .filter(other -> isSameHost(other, tvu))
-        .filter(other -> other.port() != tvu.port() || info.wallclockMs() > startMs)
+        .filter(other -> other.port() != tvu.port() || info.wallclockMs() > startMs.getAsLong())
         .map(other -> new Neighbor(info.owner(), other));
   }
 

@@ -20,7 +20,8 @@ import org.vexor.solana.crypto.Keypair;
 final class SharedAddressCheckTest {
   private static final long START_MS = 1_000_000;
 
-  private final SharedAddressCheck check = new SharedAddressCheck(Pubkey.ZERO, START_MS);
+  private long startMs = START_MS;
+  private final SharedAddressCheck check = new SharedAddressCheck(Pubkey.ZERO, () -> startMs);
   private final List<KnownContact> contacts = new ArrayList<>();
   private Endpoint ownTvu = Endpoint.parse("203.0.113.1:9004");
   private long nowNs;
@@ -81,6 +82,16 @@ final class SharedAddressCheckTest {
     addPeer("203.0.113.1:9004", START_MS - 1);
     assertTrue(mayAdvertiseAfter(10));
     assertEquals(Optional.empty(), check.neighbor());
+  }
+
+  @Test
+  void followsACorrectionOfTheStartTime() {
+    startMs = START_MS - 60_000;
+    addPeer("203.0.113.2:9004", START_MS);
+    addPeer("203.0.113.1:9004", START_MS - 1);
+    assertFalse(mayAdvertiseAfter(10));
+    startMs = START_MS;
+    assertTrue(mayAdvertiseAfter(40));
   }
 
   @Test

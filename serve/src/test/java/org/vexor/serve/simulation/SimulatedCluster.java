@@ -82,6 +82,9 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   /// False for an RPC node of Agave 4.4, which has no method for validator sets.
   boolean servesValidatorSets = true;
 
+  /// How far the wall clock of the running node is ahead of the validators'.
+  volatile long clockOffsetMs;
+
   private final PacketPort turbinePort;
   private final List<GossipService> gossipServices = new ArrayList<>();
   private final List<RepairServer> repairServers = new ArrayList<>();
@@ -114,7 +117,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
                   store.content(),
                   Map::of,
                   this::nanoTime,
-                  this::currentTimeMillis)));
+                  this::clusterTimeMillis)));
       var options =
           GossipOptions.of(
               ScriptedChain.SHRED_VERSION,
@@ -133,7 +136,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
               options,
               new GossipListener() {},
               Optional.empty(),
-              this::currentTimeMillis,
+              this::nanoTime,
+              this::clusterTimeMillis,
               random()));
     }
   }
@@ -280,6 +284,10 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   @Override
   public long currentTimeMillis() {
+    return clusterTimeMillis() + clockOffsetMs;
+  }
+
+  private long clusterTimeMillis() {
     return 1_800_000_000_000L + nanoTime() / 1_000_000;
   }
 
