@@ -9,6 +9,10 @@ import java.util.random.RandomGenerator;
 /// The faults that one simulation run injects, each over a range of slots. They all end well before
 /// the chain does, so that the node can catch up.
 record FaultSchedule(List<Fault> faults) {
+  /// Far beyond the 15 s that gossip tolerates, but within the ten minutes that repair does, so a
+  /// step excuses no gap.
+  private static final long CLOCK_STEP_MS = 9 * 60_000;
+
   /// The kinds of faults. The argument of each constant is the fault's maximum duration in slots.
   enum Kind {
     /// The network loses 10% of all packets, and turbine additionally drops 37% of its shreds.
@@ -54,7 +58,11 @@ record FaultSchedule(List<Fault> faults) {
     /// All writes to the ledger fail.
     DISK_WRITE_ERRORS(8),
     /// In each slot, one byte of a segment of the ledger changes.
-    DISK_CORRUPTION(3);
+    DISK_CORRUPTION(3),
+    /// The node's wall clock steps forward, and back when the fault ends.
+    CLOCK_AHEAD(30),
+    /// The node's wall clock steps back, and forward when the fault ends.
+    CLOCK_BEHIND(30);
 
     private final int maxSlots;
 
@@ -111,6 +119,25 @@ record FaultSchedule(List<Fault> faults) {
             Kind.NATS_LATENCY),
         second);
     return new FaultSchedule(second);
+  }
+
+  /// Adds a step of the wall clock in each direction. Both end by [#lastSlot], so that they do not
+  /// prolong the run.
+  FaultSchedule withClockSteps(RandomGenerator random) {
+    List<Fault> all = new ArrayList<>(faults);
+    for (Kind kind : List.of(Kind.CLOCK_AHEAD, Kind.CLOCK_BEHIND)) {
+      long firstSlot = random.nextLong(ScriptedChain.FIRST_SLOT, lastSlot() + 1);
+      all.add(
+          new Fault(
+              kind, firstSlot, Math.min(lastSlot(), firstSlot + random.nextInt(kind.maxSlots))));
+    }
+    return new FaultSchedule(all);
+  }
+
+  /// How far the node's wall clock is ahead in a slot.
+  long clockOffsetMs(long slot) {
+    return (isActive(Kind.CLOCK_AHEAD, slot) ? CLOCK_STEP_MS : 0)
+        - (isActive(Kind.CLOCK_BEHIND, slot) ? CLOCK_STEP_MS : 0);
   }
 
   private static void generate(

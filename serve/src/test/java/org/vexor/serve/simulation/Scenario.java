@@ -55,6 +55,13 @@ record Scenario(int chainVariant, List<Node> nodes, NatsLimits natsLimits) {
     return new Scenario(chainVariant, nodes, natsLimits);
   }
 
+  /// Adds steps of the first node's wall clock.
+  Scenario withClockSteps(RandomGenerator random) {
+    List<Node> all = new ArrayList<>(nodes);
+    all.set(0, new Node(nodes.getFirst().ledgerBytes(), faults().withClockSteps(random)));
+    return new Scenario(chainVariant, all, natsLimits);
+  }
+
   private static long ledgerBytes(RandomGenerator random) {
     return switch (random.nextInt(6)) {
       case 0 -> NO_LEDGER;

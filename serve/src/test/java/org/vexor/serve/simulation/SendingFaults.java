@@ -1,5 +1,6 @@
 package org.vexor.serve.simulation;
 
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// The clock and the faults of a [SendingSimulation]. Time passes in steps, and slots at a pace
@@ -13,6 +14,12 @@ final class SendingFaults {
 
   /// Longer than a blockhash lasts at the normal pace, and than the sender's outage timeout.
   private static final int MAX_STALL_STEPS = 1_000;
+
+  private static final List<Long> CLOCK_OFFSETS_MS =
+      List.of(0L, 3_600_000L, 0L, -3_600_000L, 90_000L, -90_000L);
+
+  /// Coprime with the length of an episode, so that the clock steps in all phases of one.
+  private static final int STEPS_PER_CLOCK_OFFSET = 73;
 
   enum Fault {
     NONE,
@@ -99,6 +106,12 @@ final class SendingFaults {
 
   long nowNs() {
     return stepCount * STEP_NS;
+  }
+
+  /// The wall clock, which cycles through [#CLOCK_OFFSETS_MS] during all other faults.
+  long unixMs() {
+    int index = (int) (stepCount / STEPS_PER_CLOCK_OFFSET % CLOCK_OFFSETS_MS.size());
+    return 1_800_000_000_000L + nowNs() / 1_000_000 + CLOCK_OFFSETS_MS.get(index);
   }
 
   long elapsedSlots() {

@@ -315,7 +315,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   @Override
   public long currentTimeMillis() {
-    return 1_800_000_000_000L + nanoTime() / 1_000_000;
+    return faults.unixMs();
   }
 
   @Override

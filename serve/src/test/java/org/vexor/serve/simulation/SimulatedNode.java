@@ -26,7 +26,7 @@ final class SimulatedNode implements AutoCloseable {
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
   /// A running node.
-  private record Instance(VexorNode node, SimulatedStreams streams) {}
+  private record Instance(VexorNode node, SimulatedStreams streams, GossipObserver gossip) {}
 
   final NodeObserver observer;
   private final int number;
@@ -101,11 +101,15 @@ final class SimulatedNode implements AutoCloseable {
       disk.corruptSegment();
     }
     VexorNode node = instance.node();
+    // A node cannot find its repair peers with a wrong clock, and would have unavoidable gaps.
+    cluster.clockOffsetMs = instance.gossip().hasJoined() ? faults.clockOffsetMs(slot) : 0;
     for (int cycles = 0; node.doWork() > 0; cycles++) {
       assertTrue(cycles < 1_000, "the node must become idle within 1,000 cycles");
     }
     // Throws if the node has failed.
     node.termination().getNow(null);
+    instance.gossip().check();
+    cluster.clockOffsetMs = 0;
     if (!faults.isActive(Kind.STREAM_THREAD_STALL, cluster.slot())) {
       var transport = new InProcessTransport(instance.streams());
       subscribers.ifPresent(clients -> clients.step(transport));
@@ -138,7 +142,7 @@ final class SimulatedNode implements AutoCloseable {
     try {
       VexorNode node = VexorNode.startEmbedded(config.build());
       node.context().supervisor().decorate(this::withStalls);
-      instance = new Instance(node, streams);
+      instance = new Instance(node, streams, new GossipObserver(node, cluster));
     } catch (ConfigException e) {
       assertTrue(disk.isFailing(), () -> "the node does not start: " + e.getMessage());
       trace.accept("cannot start: " + e.getMessage());

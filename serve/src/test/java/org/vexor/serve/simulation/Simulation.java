@@ -70,9 +70,11 @@ final class Simulation implements AutoCloseable {
   }
 
   /// Runs the scenario that a seed generates, and returns a trace of everything that the nodes
-  /// reported, with timestamps.
+  /// reported, with timestamps. The wall clock steps in two of three seeds.
   static List<String> run(long seed, Path directory) throws Exception {
-    return run(seed, Scenario.generate(new SplittableRandom(seed)), directory);
+    var random = new SplittableRandom(seed);
+    Scenario scenario = Scenario.generate(random);
+    return run(seed, seed % 3 == 1 ? scenario : scenario.withClockSteps(random), directory);
   }
 
   /// Runs a given scenario. The seed determines packet loss and the behaviour of the clients.
