@@ -50,8 +50,12 @@ public final class QuicServer extends QuicEndpoint {
     this.tls = TlsContext.server(tls);
     this.application = application;
     this.admission = new AdmissionControl(limits, System::nanoTime);
+    var random = new SecureRandom();
+    // Clients can read a token's expiry time; the random offset hides the host's uptime.
+    long offsetMs = random.nextLong(1L << 48);
     this.gateFactory =
-        new AdmissionGate.Maker(admission, new SecureRandom(), System::currentTimeMillis);
+        new AdmissionGate.Maker(
+            admission, random, () -> offsetMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     var dispatcher = new Dispatcher();
     this.channels =
         ChannelSet.bind(

@@ -1,7 +1,6 @@
 package org.vexor.gateway.masque;
 
-import java.time.Duration;
-import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ public final class ClientRow implements ComponentSource {
             "MASQUE client",
             state(status),
             status.toString(),
-            "for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s",
+            "since " + status.since().truncatedTo(ChronoUnit.SECONDS),
             action(client, status),
             metrics(status)));
   }

@@ -29,7 +29,7 @@ public final class ProxyCertificate {
   private final FileWatcher files;
   private volatile TlsIdentity current;
   private volatile boolean reloadRequested;
-  private Instant nextReload = Instant.now().plus(RELOAD_INTERVAL);
+  private long loadedNs = System.nanoTime();
 
   private ProxyCertificate(ProxyConfig config) throws ConfigException {
     this.config = config;
@@ -154,11 +154,11 @@ public final class ProxyCertificate {
   ///   the old one in place
   public Optional<String> poll() {
     boolean changed = files.settled();
-    if (!reloadRequested && !changed && Instant.now().isBefore(nextReload)) {
+    if (!reloadRequested && !changed && System.nanoTime() - loadedNs < RELOAD_INTERVAL.toNanos()) {
       return Optional.empty();
     }
     reloadRequested = false;
-    nextReload = Instant.now().plus(RELOAD_INTERVAL);
+    loadedNs = System.nanoTime();
     try {
       TlsIdentity now = read();
       if (now.certificates().equals(current.certificates())) {

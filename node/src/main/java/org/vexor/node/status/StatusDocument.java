@@ -29,6 +29,7 @@ public final class StatusDocument implements Supplier<String> {
   private final Optional<Supplier<EngineStatus>> engine;
 
   private final Instant startTime = Instant.now();
+  private final long startNs = System.nanoTime();
 
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
     this(version, ProcessRole.UNKNOWN, components, Optional.of(engine));
@@ -56,7 +57,7 @@ public final class StatusDocument implements Supplier<String> {
     json.put("pid", ProcessHandle.current().pid());
     role.addTo(json);
     json.put("started", startTime.toString());
-    json.put("uptime_seconds", Duration.between(startTime, Instant.now()).toSeconds());
+    json.put("uptime_seconds", Duration.ofNanos(System.nanoTime() - startNs).toSeconds());
     ArrayNode rows = json.putArray("components");
     for (ComponentStatus status : components.status()) {
       ObjectNode row = rows.addObject();

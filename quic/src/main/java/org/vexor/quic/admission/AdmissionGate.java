@@ -43,16 +43,16 @@ public final class AdmissionGate implements QuicTokenHandler {
     private final AdmissionControl control;
     private final UsedTokens usedTokens;
     private final byte[] key = new byte[RetryTokens.KEY_LENGTH_BYTES];
-    private final LongSupplier clockMs;
+    private final LongSupplier monotonicMs;
 
     /// Creates a factory with a new random token key, so tokens do not survive a restart.
     ///
-    /// @param clockMs the wall clock, in milliseconds
-    public Maker(AdmissionControl control, SecureRandom random, LongSupplier clockMs) {
+    /// @param monotonicMs a monotonic clock in milliseconds, for the lifetime of tokens
+    public Maker(AdmissionControl control, SecureRandom random, LongSupplier monotonicMs) {
       this.control = control;
-      this.clockMs = clockMs;
+      this.monotonicMs = monotonicMs;
       this.usedTokens =
-          new UsedTokens(USED_TOKENS_PER_CONNECTION * control.limits().connections(), clockMs);
+          new UsedTokens(USED_TOKENS_PER_CONNECTION * control.limits().connections(), monotonicMs);
       random.nextBytes(key);
     }
 
@@ -60,7 +60,7 @@ public final class AdmissionGate implements QuicTokenHandler {
     ///
     /// @param connectionIdBytes the length of the connection IDs that the channel's codec issues
     public AdmissionGate gate(int connectionIdBytes) {
-      var tokens = new RetryTokens(key, control.limits().tokenLifetime().toMillis(), clockMs);
+      var tokens = new RetryTokens(key, control.limits().tokenLifetime().toMillis(), monotonicMs);
       return new AdmissionGate(control, tokens, usedTokens, connectionIdBytes);
     }
   }

@@ -33,13 +33,13 @@ final class RetryTokens {
 
   private final Mac mac;
   private final long lifetimeMs;
-  private final LongSupplier clockMs;
+  private final LongSupplier monotonicMs;
 
   /// Creates an issuer and validator of tokens.
   ///
   /// @param key 32 secret random bytes
-  /// @param clockMs a wall clock in milliseconds, which all users of the key share
-  RetryTokens(byte[] key, long lifetimeMs, LongSupplier clockMs) {
+  /// @param monotonicMs a monotonic clock in milliseconds, which all users of the key share
+  RetryTokens(byte[] key, long lifetimeMs, LongSupplier monotonicMs) {
     try {
       mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(key, ALGORITHM));
@@ -47,13 +47,13 @@ final class RetryTokens {
       throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);
     }
     this.lifetimeMs = lifetimeMs;
-    this.clockMs = clockMs;
+    this.monotonicMs = monotonicMs;
   }
 
   /// Issues a token for an Initial packet that came from `address` and has the destination
   /// connection ID `connectionId`.
   byte[] issue(InetSocketAddress address, byte[] connectionId) {
-    long expiryMs = clockMs.getAsLong() + lifetimeMs;
+    long expiryMs = monotonicMs.getAsLong() + lifetimeMs;
     return ByteBuffer.allocate(CONNECTION_ID_OFFSET + connectionId.length)
         .put(VERSION)
         .putLong(expiryMs)
@@ -75,7 +75,7 @@ final class RetryTokens {
     if (!MessageDigest.isEqual(computeMac(expiryMs, address, connectionId), receivedMac)) {
       return TokenVerdict.BAD_MAC;
     }
-    return clockMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.VALID;
+    return monotonicMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.VALID;
   }
 
   /// Returns the expiry time of a well-formed token.

@@ -11,11 +11,11 @@ import java.util.function.LongSupplier;
 final class UsedTokens {
   private final Map<Long, Long> expiryMsByTag = new LinkedHashMap<>();
   private final int capacity;
-  private final LongSupplier clockMs;
+  private final LongSupplier monotonicMs;
 
-  UsedTokens(int capacity, LongSupplier clockMs) {
+  UsedTokens(int capacity, LongSupplier monotonicMs) {
     this.capacity = capacity;
-    this.clockMs = clockMs;
+    this.monotonicMs = monotonicMs;
   }
 
   synchronized boolean contains(long tag) {
@@ -36,7 +36,7 @@ final class UsedTokens {
   /// soon after they are issued, so insertion order is nearly expiry order. An entry that is out of
   /// order only delays the removal of later ones.
   private void removeExpired() {
-    long nowMs = clockMs.getAsLong();
+    long nowMs = monotonicMs.getAsLong();
     Iterator<Long> expiries = expiryMsByTag.values().iterator();
     while (expiries.hasNext() && expiries.next() < nowMs) {
       expiries.remove();

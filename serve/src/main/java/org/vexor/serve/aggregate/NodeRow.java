@@ -55,14 +55,16 @@ final class NodeRow {
   }
 
   private void updateTraffic(JsonNode topicValue) {
-    double seconds = (topicValue.path("atMs").asLong() - lastTrafficMs) / MS_PER_SECOND;
+    // Older nodes report only the wall clock.
+    long sampledMs = topicValue.path("monotonicMs").asLong(topicValue.path("atMs").asLong());
+    double seconds = (sampledMs - lastTrafficMs) / MS_PER_SECOND;
     long totalReceived = topicValue.path("allIn").asLong(topicValue.path("in").asLong());
-    if (lastTrafficMs > 0 && seconds > 0) {
+    if (lastTrafficMs != 0 && seconds > 0) {
       receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
     receivedPackets = totalReceived;
     backend = truncate(topicValue.path("by").path("backend").asText());
-    lastTrafficMs = topicValue.path("atMs").asLong();
+    lastTrafficMs = sampledMs;
     droppedPackets = 0;
     for (JsonNode count : topicValue.path("drops")) {
       droppedPackets += count.asLong();

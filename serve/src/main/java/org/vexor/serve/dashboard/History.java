@@ -16,18 +16,22 @@ final class History {
 
   private final ObjectNode seriesByName = JsonNodeFactory.instance.objectNode();
   private final Map<String, JsonNode> previousTotals = new HashMap<>();
-  private long lastSampleMs;
+  private long lastSampleNs;
+  private long lastUnixMs;
 
   /// Appends a point to each series, computed from the current values of the topics `traffic`,
   /// `chain` and `slots`. For a topic that is unavailable, pass Jackson's `MissingNode`.
-  void sample(long nowMs, JsonNode traffic, JsonNode chain, JsonNode slots) {
-    long elapsedMs = nowMs - lastSampleMs;
-    lastSampleMs = nowMs;
-    if (elapsedMs <= 0) {
-      seriesByName.removeAll();
-      previousTotals.clear(); // The clock was set back.
+  ///
+  /// @param nowNs monotonic time, for the rates
+  /// @param unixMs the point's timestamp
+  void sample(long nowNs, long unixMs, JsonNode traffic, JsonNode chain, JsonNode slots) {
+    long elapsedMs = Math.max(1, (nowNs - lastSampleNs) / 1_000_000);
+    if (unixMs <= lastUnixMs) {
+      seriesByName.removeAll(); // The wall clock stepped back, and a chart needs ascending times.
     }
-    seriesWithRoom("time").add(nowMs / 1_000);
+    lastSampleNs = nowNs;
+    lastUnixMs = unixMs;
+    seriesWithRoom("time").add(unixMs / 1_000);
     for (String name : List.of("in", "inBytes", "allIn", "allInBytes", "out")) {
       addRate(name, traffic.path(name), elapsedMs);
     }

@@ -90,6 +90,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
           executor.scheduleWithFixedDelay(
               () ->
                   history.sample(
+                      System.nanoTime(),
                       System.currentTimeMillis(),
                       currentValue("traffic"),
                       currentValue("chain"),

@@ -32,6 +32,7 @@ final class ProcessJson implements Supplier<JsonNode> {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
+            .put("uptimeMs", TimeUnit.NANOSECONDS.toMillis(nowNs))
             .put("cores", jvm.availableProcessors())
             .put("cpuPercent", percent(cpuNs - previousProcessCpuNs, elapsedNs))
             .put("heapBytes", jvm.totalMemory() - jvm.freeMemory())

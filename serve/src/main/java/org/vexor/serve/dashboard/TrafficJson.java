@@ -32,6 +32,7 @@ public final class TrafficJson {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
+    json.put("monotonicMs", System.nanoTime() / 1_000_000);
     json.put("in", engine.totals().received());
     json.put("inBytes", engine.totals().receivedBytes());
     TrafficCounters others = TrafficCounters.sumOf(List.copyOf(countersByRole.values()));
@@ -76,6 +77,7 @@ public final class TrafficJson {
   public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
+    json.put("monotonicMs", System.nanoTime() / 1_000_000);
     json.put("in", sum(counters, "datagrams_from_clients"::equals));
     json.put(
         "inBytes",

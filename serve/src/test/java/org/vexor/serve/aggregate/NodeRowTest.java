@@ -3,6 +3,8 @@ package org.vexor.serve.aggregate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
@@ -28,5 +30,14 @@ final class NodeRowTest {
     assertEquals(
         "[{\"name\":\"Gossip\",\"state\":\"degraded\",\"why\":\"no peers\",\"action\":\"open the port\"}]",
         row.json().path("alerts").toString());
+  }
+
+  @Test
+  void thePacketRateIgnoresStepsOfTheNodesWallClock() {
+    var row = new NodeRow();
+    ObjectNode traffic = JsonNodeFactory.instance.objectNode();
+    row.update("traffic", traffic.put("atMs", 1_000).put("monotonicMs", 500).put("in", 0));
+    row.update("traffic", traffic.put("atMs", 3_603_000).put("monotonicMs", 2_500).put("in", 14));
+    assertEquals(7, row.json().path("inPerSecond").asLong());
   }
 }

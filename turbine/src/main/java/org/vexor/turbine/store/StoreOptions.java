@@ -6,7 +6,8 @@ import java.time.Duration;
 ///
 /// @param maxBytes the maximum size on disk; the oldest segment is deleted when a new one would
 ///   exceed it
-/// @param maxAge a segment is deleted when its newest shred is older than this
+/// @param maxAge a segment is deleted when its newest shred is older than this by the wall clock,
+///   since the age must survive restarts
 /// @param segmentBytes the length at which a segment is closed and the next one is started
 public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
   private static final int DEFAULT_SEGMENT_BYTES = 64 << 20;

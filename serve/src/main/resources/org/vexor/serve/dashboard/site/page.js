@@ -28,7 +28,7 @@ const topics = {
   parts: it => { panels.parts(it); gaps.parts(it); },
   slots: it => { slots.update(it); panels.slots(); },
   traffic: panels.traffic,
-  process: it => about?.program !== 'aggregate' && resources.process(it),
+  process: it => { panels.uptime(it); if (about?.program !== 'aggregate') resources.process(it); },
   disk: resources.disk,
   transactions: panels.transactions,
   routes: panels.routes,

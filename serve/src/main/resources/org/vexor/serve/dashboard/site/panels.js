@@ -41,8 +41,13 @@ let program, startedMs, position = {}, components = [], outage = '', notReady = 
 export function about(it) {
   $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' ');
   program = it.program;
-  startedMs = it.sinceMs;
+  // On the page's monotonic clock. This estimate remains only for older nodes, which report no uptime.
+  startedMs ??= performance.now() - (Date.now() - it.sinceMs);
   facts();
+}
+
+export function uptime(it) {
+  if (it.uptimeMs !== undefined) startedMs = performance.now() - it.uptimeMs;
 }
 
 export function chain(it) {
@@ -52,12 +57,12 @@ export function chain(it) {
 }
 
 function facts() {
-  if (!startedMs || outage) return;
+  if (startedMs === undefined || outage) return;
   const { identity, cluster, shredVersion, epoch, epochPercent } = position;
   items($('facts'), [
     ['Identity', identity], ['Cluster', cluster], ['Shred version', shredVersion],
     ['Epoch', epoch !== undefined && `${epoch} (${epochPercent} %)`],
-    ['Uptime', duration(Math.max(0, Date.now() - startedMs) / 1000)],
+    ['Uptime', duration(Math.max(0, performance.now() - startedMs) / 1000)],
   ].filter(([, value]) => value).map(([name, value]) => [name + ' ', el('b', '', value)]));
 }
 setInterval(facts, 1000);
