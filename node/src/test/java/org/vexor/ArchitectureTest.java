@@ -218,6 +218,20 @@ final class ArchitectureTest {
     assertEquals(Set.of(), violations, "outbound TCP must use org.vexor.base.net.Connector");
   }
 
+  /// The wall clock steps, so an interval that is measured with it can stall or expire at once.
+  @Test
+  void onlyListedClassesUseTheWallClock() {
+    Map<String, String> uses = WallClockRule.firstUseByClass(vexorClasses);
+    var unused = new TreeSet<>(WallClockRule.PERMITTED.keySet());
+    unused.removeAll(uses.keySet());
+    uses.keySet().removeAll(WallClockRule.PERMITTED.keySet());
+    assertEquals(
+        Map.of(),
+        uses,
+        "measure intervals with nanoTime(); for a timestamp, add the class to WallClockRule");
+    assertEquals(Set.of(), unused, "classes in WallClockRule that no longer use the wall clock");
+  }
+
   @Test
   void onlyTheLinuxModuleCallsForeignFunctions() {
     noClasses()
