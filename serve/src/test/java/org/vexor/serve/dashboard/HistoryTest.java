@@ -32,7 +32,11 @@ final class HistoryTest {
     var chain = JsonNodeFactory.instance.objectNode().put("lag", 1);
     history.sample(2_000_000_000L, 2_000, none, chain, none);
     history.sample(
-        4_000_000_000L, 4_000, none, chain, JsonNodeFactory.instance.objectNode().put("staleSeconds", 10));
+        4_000_000_000L,
+        4_000,
+        none,
+        chain,
+        JsonNodeFactory.instance.objectNode().put("staleSeconds", 10));
     assertEquals("[1,null]", history.json().get("lag").toString());
   }
 
@@ -46,7 +50,7 @@ final class HistoryTest {
           unixMs[i],
           JsonNodeFactory.instance.objectNode().put("in", 14 * i),
           JsonNodeFactory.instance.missingNode(),
-JsonNodeFactory.instance.missingNode());
+          JsonNodeFactory.instance.missingNode());
       assertEquals(
           i == 0 ? 0 : 7, history.json().get("in").valueStream().toList().getLast().asLong());
     }
