@@ -1,13 +1,10 @@
 package org.vexor.base.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -30,8 +27,6 @@ public enum UserFile {
   /// Stakes, rank maps and leader schedules. A schedule of mainnet has about 40 MiB.
   CLUSTER_DATA(64 << 20);
 
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
-
   private final int maxBytes;
 
   UserFile(int maxBytes) {
@@ -46,6 +41,12 @@ public enum UserFile {
   /// Reads and [decodes][#decode] a file.
   public String read(Path file) throws IOException {
     return decode(bytes(file));
+  }
+
+  /// Opens a file for [decoding][#decode] in parts, so that its text is never in memory at once.
+  public Reader open(Path file) throws IOException {
+    requireWithinLimit(Files.size(file)); // 0 for a pipe
+    return new TextDecoder(Files.newInputStream(file), true, this::requireWithinLimit);
   }
 
   /// Reads a file that may be binary.
@@ -85,51 +86,20 @@ public enum UserFile {
 
   /// Decodes text. The result has `\n` line endings and no byte-order marks.
   public static String decode(byte[] bytes) {
-    Charset charset = charset(bytes);
-    CharsetDecoder validator = charset.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer scratch = CharBuffer.allocate(4096);
-    CoderResult result;
-    do {
-      result = validator.decode(in, scratch.clear(), true);
-    } while (result.isOverflow());
-    String text = normalize(new String(bytes, 0, in.position(), charset));
-    int zero = text.indexOf('\0');
-    if (zero >= 0) {
-      throw invalid(text.substring(0, zero), "not a text file");
-    }
-    if (result.isError()) {
-      throw invalid(text, "not valid " + charset);
-    }
-    return text;
+    return decode(bytes, true);
   }
 
   /// Like [#decode], but replaces invalid bytes. For formats such as PEM, which ignore the text
   /// around their ASCII content.
   public static String decodeLeniently(byte[] bytes) {
-    return normalize(new String(bytes, charset(bytes)));
+    return decode(bytes, false);
   }
 
-  private static Charset charset(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
-    return switch (mark) {
-      case 0xfeff -> StandardCharsets.UTF_16BE;
-      case 0xfffe -> StandardCharsets.UTF_16LE;
-      default -> StandardCharsets.UTF_8;
-    };
-  }
-
-  /// Concatenated files have a byte-order mark at the start of a later line as well.
-  private static String normalize(String text) {
-    return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text)
-        .replace("\r\n", "\n")
-        .replace('\r', '\n')
-        .replace("\n" + BYTE_ORDER_MARK, "\n");
-  }
-
-  private static IllegalArgumentException invalid(String preceding, String problem) {
-    long line = 1 + preceding.chars().filter(each -> each == '\n').count();
-    return new IllegalArgumentException(
-        "line " + line + ": " + problem + "; save the file as UTF-8");
+  private static String decode(byte[] bytes, boolean isStrict) {
+    try (var text = new TextDecoder(new ByteArrayInputStream(bytes), isStrict, _ -> {})) {
+      return text.readAllAsString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.vexor.base.text.PathResolver;
-import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
@@ -74,7 +74,11 @@ public final class StakedNodes {
 
   private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
     if (!source.contains("://")) {
-      return StakesJson.parse(TextFile.read(PathResolver.PROCESS.resolve(source)));
+      try {
+        return StakesJson.read(PathResolver.PROCESS.resolve(source));
+      } catch (IOException e) {
+        throw new ConfigException("cannot read " + source + ": " + FileFailure.why(e), e);
+      }
     }
     try (var client = new RpcClient(List.of(RpcUrl.parse(source)), TIMEOUT)) {
       return new ClusterRpc(client).stakes();

@@ -2,9 +2,11 @@ package org.vexor.solana.certificate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
@@ -13,13 +15,18 @@ import org.vexor.solana.internal.JsonInput;
 /// Parses the response of RPC getVatActiveSetRankMap, with or without its envelopes.
 public final class RankMapJson {
 
+  private static final Set<String> MEMBERS =
+      Set.of("rank", "votePubkey", "nodePubkey", "blsPubkeyCompressed", "stake");
+
   private RankMapJson() {}
 
   /// Reads a saved response.
   ///
   /// @throws IllegalArgumentException if it is invalid
   public static RankMap read(Path file) throws IOException {
-    return parse(JsonInput.parse(UserFile.CLUSTER_DATA.read(file)));
+    try (Reader text = UserFile.CLUSTER_DATA.open(file)) {
+      return parse(JsonInput.parse(text, MEMBERS::contains, (_, _) -> false));
+    }
   }
 
   /// Parses a response.

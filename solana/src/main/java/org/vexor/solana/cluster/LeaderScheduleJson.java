@@ -1,10 +1,16 @@
 package org.vexor.solana.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.OptionalLong;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
@@ -20,37 +26,58 @@ import org.vexor.solana.internal.JsonInput;
 public final class LeaderScheduleJson {
   private static final String ENTRIES = "leaderScheduleEntries";
 
+  /// The number of leaders whose entries are held compactly; more than any cluster has.
+  private static final int MAX_LEADERS = 32_768;
+
   private LeaderScheduleJson() {}
 
   /// Reads a schedule file; see [#parse].
   public static LeaderSchedule read(Path file, long firstSlot, int slots) throws IOException {
-    return read(file, _ -> firstSlot, slots);
+    return read(file, OptionalLong.of(firstSlot), slots);
   }
 
   /// Reads a file without knowing its epoch. Absolute slots start the schedule at the lowest one,
   /// and slot indexes at slot 0.
   public static LeaderSchedule read(Path file, int slots) throws IOException {
-    return read(file, LeaderScheduleJson::lowestSlot, slots);
+    return read(file, OptionalLong.empty(), slots);
   }
 
-  private static LeaderSchedule read(Path file, ToLongFunction<JsonNode> firstSlot, int slots)
+  private static LeaderSchedule read(Path file, OptionalLong firstSlot, int slots)
       throws IOException {
-    try {
-      JsonNode json = JsonInput.parse(UserFile.CLUSTER_DATA.read(file));
-      return parse(json, firstSlot.applyAsLong(json), slots);
+    try (Reader text = UserFile.CLUSTER_DATA.open(file)) {
+      var entries = new Entries();
+      JsonNode json =
+          JsonInput.parse(
+              text, _ -> true, (array, entry) -> array.equals(ENTRIES) && entries.add(entry));
+      return parse(json, entries, firstSlot.orElseGet(entries::lowestSlot), slots);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("leader schedule " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private static long lowestSlot(JsonNode json) {
-    return JsonInput.result(json)
-        .path(ENTRIES)
-        .valueStream()
-        .mapToLong(entry -> entry.path("slot").asLong(-1))
-        .filter(slot -> slot >= 0)
-        .min()
-        .orElse(0);
+  /// The valid entries of a file, which take a fraction of the memory of their JSON trees.
+  private static final class Entries {
+    private final Map<String, Pubkey> keys = new HashMap<>();
+    private final List<Pubkey> leaders = new ArrayList<>();
+    private long[] slots = {};
+
+    /// Adds an entry, or returns false to leave it in the tree.
+    boolean add(JsonNode entry) {
+      long slot = slotOf(entry.path("slot"));
+      if (slot < 0 || keys.size() == MAX_LEADERS) {
+        return false;
+      }
+      if (leaders.size() == slots.length) {
+        slots = Arrays.copyOf(slots, 2 * slots.length + 1);
+      }
+      slots[leaders.size()] = slot;
+      leaders.add(keys.computeIfAbsent(entry.path("leader").asText(), LeaderScheduleJson::key));
+      return true;
+    }
+
+    long lowestSlot() {
+      return Arrays.stream(slots, 0, leaders.size()).min().orElse(0);
+    }
   }
 
   /// Parses the schedule of the epoch with `slots` slots that starts at `firstSlot`.
@@ -63,9 +90,17 @@ public final class LeaderScheduleJson {
 
   /// Like [#parse(byte[], long, int)], for parsed JSON.
   public static LeaderSchedule parse(JsonNode json, long firstSlot, int slots) {
+    return parse(json, new Entries(), firstSlot, slots);
+  }
+
+  private static LeaderSchedule parse(JsonNode json, Entries entries, long firstSlot, int slots) {
     JsonNode root = JsonInput.result(json);
     var builder = new LeaderSchedule.Builder(firstSlot, slots);
     if (root.has(ENTRIES)) {
+      for (int i = 0; i < entries.leaders.size(); i++) {
+        JsonNode slot = LongNode.valueOf(entries.slots[i]);
+        assign(builder, slot, firstSlot, slots, entries.leaders.get(i));
+      }
       for (JsonNode entry : root.path(ENTRIES)) {
         assign(builder, entry.path("slot"), firstSlot, slots, key(entry.path("leader").asText()));
       }
@@ -93,13 +128,19 @@ public final class LeaderScheduleJson {
     return Pubkey.fromBase58(text);
   }
 
+  /// Returns a negative number if `slot` is invalid.
+  private static long slotOf(JsonNode slot) {
+    boolean isNumber =
+        slot.isTextual() // some providers quote numbers
+            ? slot.textValue().matches("[0-9]{1,18}")
+            : slot.isIntegralNumber() && slot.canConvertToLong();
+    return isNumber ? slot.asLong() : -1;
+  }
+
   private static void assign(
       LeaderSchedule.Builder builder, JsonNode slot, long first, int slots, Pubkey leader) {
-    long index = slot.canConvertToLong() && slot.isIntegralNumber() ? slot.longValue() - first : -1;
-    if (slot.isTextual()
-        && slot.textValue().matches("[0-9]{1,18}")) { // some providers quote numbers
-      index = Long.parseLong(slot.textValue()) - first;
-    }
+    long number = slotOf(slot);
+    long index = number < 0 ? -1 : number - first;
     if (index < 0 || index >= slots) {
       throw new IllegalArgumentException(
           "slot " + slot + " of " + leader + " is not in " + first + " to " + (first + slots - 1));

@@ -1,20 +1,28 @@
 package org.vexor.solana.internal;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /// Parses saved JSON-RPC responses and the JSON output of the Solana CLI. Thread-safe.
 public final class JsonInput {
-  /// Loaded only for files: creating a mapper dominates the start-up of a short command.
+  /// Loaded only for files, to keep it out of the start-up of a short command.
   private static final class Strict {
-    private static final JsonMapper MAPPER =
-        JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+    private static final JsonFactory FACTORY =
+        JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(1 << 20).build())
+            .build();
   }
 
   private JsonInput() {}
@@ -23,11 +31,27 @@ public final class JsonInput {
   ///
   /// @throws IllegalArgumentException with the line of the error
   public static JsonNode parse(String text) {
-    if (text.isBlank()) {
-      throw new IllegalArgumentException("not JSON: the file is empty");
+    try {
+      return parse(new StringReader(text), _ -> true, (_, _) -> false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    try (JsonParser parser = Strict.MAPPER.createParser(text)) {
-      JsonNode tree = Strict.MAPPER.readTree(parser);
+  }
+
+  /// Like [#parse(String)], but holds only the parts that the caller needs in memory.
+  ///
+  /// @param keepsMember selects, by name, the members of objects that are elements of an array
+  /// @param consumesElement receives the name of each array with each of its elements, and returns
+  ///   true to leave that element out of the result
+  /// @throws IllegalArgumentException also if the result would be too large
+  public static JsonNode parse(
+      Reader text, Predicate<String> keepsMember, BiPredicate<String, JsonNode> consumesElement)
+      throws IOException {
+    try (JsonParser parser = Strict.FACTORY.createParser(text)) {
+      if (parser.nextToken() == null) {
+        throw new IllegalArgumentException("not JSON: the file is empty");
+      }
+      JsonNode tree = new PrunedJson(parser, keepsMember, consumesElement).read();
       if (parser.nextToken() != null) {
         throw new JsonParseException(parser, "more than one value; keep only one in the file");
       }
@@ -37,8 +61,6 @@ public final class JsonInput {
       // Jackson's advice on its parser features is of no use to the file's author.
       String why = e.getOriginalMessage().replaceFirst(": (enable `|maybe a ).*", "");
       throw new IllegalArgumentException(line + "not JSON: " + why, e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,7 +3,6 @@ package org.vexor.node.cli.common;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 import org.vexor.tpu.server.Stakes;
@@ -25,17 +24,7 @@ public final class StakesFile implements Stakes {
   /// @throws IOException if the file cannot be read or is not text
   /// @throws IllegalArgumentException if the file is blank or malformed
   public static StakesFile read(Path file) throws IOException {
-    return new StakesFile(parse(file));
-  }
-
-  /// Returns the stake of each identity in a `--stakes` file. A blank file is rejected, because it
-  /// usually results from a failed download.
-  public static Map<Pubkey, Long> parse(Path file) throws IOException {
-    String text = UserFile.CLUSTER_DATA.read(file);
-    if (text.isBlank()) {
-      throw new IllegalArgumentException("the file is empty; write {} if no node has stake");
-    }
-    return StakesJson.parse(text);
+    return new StakesFile(StakesJson.read(file));
   }
 
   /// Returns the stake of `identity` in lamports, or 0 if the file does not list it.

@@ -9,11 +9,11 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.RpcUrls;
-import org.vexor.node.cli.common.StakesFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.StakesJson;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,7 +93,7 @@ final class ClusterOptions {
       return Optional.empty();
     }
     try {
-      Map<Pubkey, Long> parsed = StakesFile.parse(stakesFile);
+      Map<Pubkey, Long> parsed = StakesJson.read(stakesFile);
       if (parsed.isEmpty()) {
         System.getLogger("org.vexor.stakes")
             .log(

@@ -1,0 +1,98 @@
+package org.vexor.solana.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.LeaderScheduleJson;
+import org.vexor.solana.cluster.StakesJson;
+
+/// Tests that JSON files are read with bounded memory.
+final class JsonInputTest {
+  private static final JsonMapper MAPPER = new JsonMapper();
+
+  @Property(tries = 50)
+  void readsWhatJacksonReads(@ForAll Map<String, List<Long>> numbers, @ForAll double fraction)
+      throws IOException {
+    String text = MAPPER.writeValueAsString(List.of(numbers, fraction, true, "a"));
+    assertEquals(MAPPER.readTree(text), JsonInput.parse(text));
+  }
+
+  @FuzzTest(maxDuration = "10s")
+  void rejectsOrAgreesWithJackson(byte[] bytes) throws IOException {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    try {
+      JsonNode tree = JsonInput.parse(text);
+      assertEquals(MAPPER.readTree(text), tree);
+    } catch (IllegalArgumentException e) {
+      assertTrue(String.valueOf(e.getMessage()).contains("not JSON"), e::toString);
+    }
+  }
+
+  @Test
+  void leavesOutUnwantedMembersAndConsumedElements() throws IOException {
+    List<JsonNode> consumed = new ArrayList<>();
+    JsonNode tree =
+        JsonInput.parse(
+            new StringReader("{\"a\":[{\"x\":1,\"y\":[2]}],\"b\":[{\"x\":null,\"y\":3}]}"),
+            "x"::equals,
+            (array, element) -> array.equals("b") && consumed.add(element));
+    assertEquals("{\"a\":[{\"x\":1}],\"b\":[]}", tree.toString());
+    assertEquals("[{\"x\":null}]", consumed.toString());
+  }
+
+  @Test
+  void refusesAFileOnlyIfWhatItMustKeepIsTooLarge(@TempDir Path directory) throws IOException {
+    String values = "[" + "[],".repeat(1_000) + "0]";
+    String accounts =
+        "{\"nodePubkey\":\"%s\",\"activatedStake\":1,\"epochCredits\":%s},"
+            .formatted(Pubkey.ZERO, values)
+            .repeat(800);
+    Path file = directory.resolve("stakes");
+    Files.writeString(file, "{\"current\":[" + accounts.replaceFirst(",$", "]}"));
+    assertEquals(Map.of(Pubkey.ZERO, 800L), StakesJson.read(file));
+
+    Files.writeString(file, "{\"other\":[" + (values + ",").repeat(800) + "0]}");
+    var error = assertThrows(IllegalArgumentException.class, () -> StakesJson.read(file));
+    assertTrue(String.valueOf(error.getMessage()).contains("limit of 48 MiB"), error::toString);
+
+    Files.writeString(file, "#".repeat((8 << 20) + 1));
+    error = assertThrows(IllegalArgumentException.class, () -> StakesJson.read(file));
+    assertTrue(String.valueOf(error.getMessage()).contains("8 MiB"), error::toString);
+  }
+
+  /// As a tree, this schedule would exceed the limit.
+  @Test
+  void readsScheduleEntriesOneAtATime(@TempDir Path directory) throws IOException {
+    int slots = 150_000;
+    String leader = ",\"leader\":\"" + Pubkey.ZERO + "\"}";
+    Path file =
+        Files.writeString(
+            directory.resolve("schedule"),
+            IntStream.range(0, slots)
+                .mapToObj(index -> "{\"slot\":" + (1_000_000 - index) + leader)
+                .collect(Collectors.joining(",", "{\"leaderScheduleEntries\":[", "]}")));
+    var schedule = LeaderScheduleJson.read(file, slots);
+    assertEquals(1_000_001 - slots, schedule.firstSlot());
+    assertEquals(Optional.of(Pubkey.ZERO), schedule.leader(1_000_000));
+  }
+}
