@@ -1,5 +1,6 @@
-/// Rate limiters, backoff, bounded maps and durable files for the other modules. Internal, and not
-/// thread-safe unless documented otherwise. Limiters take the time as a parameter.
+/// Rate limiters, backoff, bounded maps, memory budgets and durable files for the other modules.
+/// Internal, and not thread-safe unless documented otherwise. Limiters take the time as a
+/// parameter.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base;

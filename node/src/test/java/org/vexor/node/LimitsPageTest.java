@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.vexor.base.MemoryBudget;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.manual.CommandTree;
@@ -75,5 +77,21 @@ final class LimitsPageTest {
       String label = "`" + limit.name().toLowerCase(Locale.ROOT) + "`";
       assertTrue(rows.stream().anyMatch(row -> row.contains(label)), label);
     }
+  }
+
+  @Test
+  void theMemoryTableHasTheLimitsOfEveryBudget() {
+    List<String> expected =
+        Stream.of(MemoryBudget.values())
+            .map(budget -> budget.limit(0) + " " + budget.limit(Long.MAX_VALUE))
+            .toList();
+    List<String> actual =
+        rows.stream()
+            .dropWhile(row -> !row.startsWith("| Budget |"))
+            .skip(1)
+            .map(row -> row.replaceAll(",| MiB| ", "").split("\\|", -1))
+            .map(cells -> cells[2] + " " + cells[3])
+            .toList();
+    assertEquals(expected, actual);
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.MemoryBudget;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.EpochFollower;
@@ -177,7 +178,8 @@ public final class SendingService implements Service {
                   true),
               transport.open(node),
               rules,
-              listener);
+              listener,
+              MemoryBudget.RETRY_POOL.limit());
       driver =
           new SendDriver(
               service,

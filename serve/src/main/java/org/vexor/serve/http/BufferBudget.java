@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Bounds the bytes that a server buffers, per connection and in total. When the total limit is
+/// Bounds the bytes that HTTP servers buffer, per connection and in total. When the total limit is
 /// exceeded, the connections that buffer the most are closed, so that a client that does not read
 /// cannot cause other clients to lose messages. Thread-safe.
 final class BufferBudget {
@@ -19,20 +19,21 @@ final class BufferBudget {
   /// too.
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
+  /// The budget that all servers with the default limits share, since they share the memory.
+  static final BufferBudget PROCESS = new BufferBudget(HttpLimits.DEFAULT);
+
   private final HttpLimits limits;
-  private final Refusals refusals;
   private final Set<Account> accounts = new HashSet<>();
   private long totalBytes;
 
-  BufferBudget(HttpLimits limits, Refusals refusals) {
+  BufferBudget(HttpLimits limits) {
     this.limits = limits;
-    this.refusals = refusals;
   }
 
   /// Starts tracking the buffered bytes of a new connection. The returned account is removed when
   /// the connection closes.
-  Account open(Channel channel) {
-    var account = new Account(channel);
+  Account open(Channel channel, Refusals refusals) {
+    var account = new Account(channel, refusals);
     synchronized (this) {
       accounts.add(account);
     }
@@ -50,9 +51,11 @@ final class BufferBudget {
   /// The buffered bytes of one connection.
   final class Account {
     private final Channel channel;
+    private final Refusals refusals;
     private long bytes;
 
-    private Account(Channel channel) {
+    private Account(Channel channel, Refusals refusals) {
+      this.refusals = refusals;
       this.channel = channel;
     }
 
@@ -86,7 +89,7 @@ final class BufferBudget {
                 .formatted(limits.clientBufferBytes()));
       }
       for (Account account : evicted) {
-        refusals.disconnect(
+        account.refusals.disconnect(
             account.channel,
             Refusals.Limit.TOTAL_BUFFER,
             "it holds the largest share of the limit of %d buffered bytes for all clients"

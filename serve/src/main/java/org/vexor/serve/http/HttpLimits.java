@@ -1,6 +1,7 @@
 package org.vexor.serve.http;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -11,6 +12,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.vexor.base.MemoryBudget;
 
 /// The limits of an [HttpPort].
 ///
@@ -39,15 +41,25 @@ public record HttpLimits(
   /// maximum-size transactions.
   public static final int MAX_BODY_BYTES = 1 << 20;
 
-  /// The default limits. The total buffer limit is an eighth of the maximum heap size, clamped to
-  /// between 48 MiB and 256 MiB.
+  /// The default limits, which depend on the size of the heap.
   public static final HttpLimits DEFAULT =
       new HttpLimits(
-          4_096,
-          16 << 20,
-          Math.clamp(Runtime.getRuntime().maxMemory() / 8, 48 << 20, 256 << 20),
+          MemoryBudget.HTTP_CONNECTIONS.limit(),
+          Math.min(16 << 20, MemoryBudget.HTTP_BUFFERS.bytes() / 2),
+          MemoryBudget.HTTP_BUFFERS.bytes(),
           Duration.ofSeconds(30),
           Duration.ofSeconds(120));
+
+  /// Adds a [#codec] to a connection of a server other than an [HttpPort]. What it buffers counts
+  /// against the total buffer limit of the process.
+  public static void addCodec(Channel connection, Refusals refusals) {
+    addCodec(connection, BufferBudget.PROCESS.open(connection, refusals));
+  }
+
+  static void addCodec(Channel connection, BufferBudget.Account account) {
+    var meter = new InputMeter(account);
+    connection.pipeline().addLast(meter.beforeDecoder(), codec(), meter.afterDecoder());
+  }
 
   /// Creates an HTTP codec that enforces [#MAX_REQUEST_LINE_BYTES] and [#MAX_HEADER_BYTES].
   public static HttpServerCodec codec() {

@@ -33,7 +33,7 @@ public final class HttpPort implements AutoCloseable {
 
   private HttpPort(HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits) {
     this.limits = limits;
-    budget = new BufferBudget(limits, site.refusals());
+    budget = limits.equals(HttpLimits.DEFAULT) ? BufferBudget.PROCESS : new BufferBudget(limits);
     this.site = site;
     acceptor =
         new HttpAcceptor(
@@ -81,13 +81,16 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private void accept(Channel connection) {
-    BufferBudget.Account account = budget.open(connection);
+    BufferBudget.Account account = budget.open(connection, site.refusals());
     connection
         .pipeline()
         .addLast(
             new IdleStateHandler(
-                true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
-            HttpLimits.codec(),
+                true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS));
+    HttpLimits.addCodec(connection, account);
+    connection
+        .pipeline()
+        .addLast(
             new UndecodableRequests(site.refusals()::add),
             new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),

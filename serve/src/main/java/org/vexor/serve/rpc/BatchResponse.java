@@ -27,6 +27,7 @@ final class BatchResponse extends InputStream {
 
   private final List<Call> calls;
   private final boolean isArray;
+  private final Runnable onClose;
 
   /// The calls that were started early, by their index in the request. An element is null if its
   /// call has not been started early, or if the reader has already reached its response.
@@ -51,7 +52,9 @@ final class BatchResponse extends InputStream {
   /// Creates the response without executing any call.
   ///
   /// @param isArray true if the request was a batch, whose responses form a JSON array
-  BatchResponse(List<Call> calls, boolean isArray) {
+  /// @param onClose runs each time the stream is closed
+  BatchResponse(List<Call> calls, boolean isArray, Runnable onClose) {
+    this.onClose = onClose;
     this.calls = calls;
     this.isArray = isArray;
     startedCalls = new ArrayList<>(Collections.nCopies(calls.size(), null));
@@ -142,6 +145,7 @@ final class BatchResponse extends InputStream {
   @Override
   public void close() {
     isEnded = true;
+    onClose.run();
     discard(currentPart);
     for (int i = nextIndex; i < calls.size(); i++) {
       CompletableFuture<RpcOutcome> startedCall = startedCalls.set(i, null);

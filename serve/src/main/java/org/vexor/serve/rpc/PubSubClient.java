@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.SocketClient;
@@ -21,7 +22,10 @@ final class PubSubClient {
   /// subscriptions cannot prevent a confirmation.
   static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  static final int MAX_TOTAL_SUBSCRIPTIONS = 20_000;
+  static final int MAX_TOTAL_SUBSCRIPTIONS = MemoryBudget.RPC_SUBSCRIPTIONS.limit();
+
+  /// In the total, a subscription counts once more for each multiple of this length of its topic.
+  static final int TOPIC_CHARS = 512;
 
   /// The longest time that the close of an interrupted client waits for its signature
   /// subscriptions, if their statuses are known. A blockhash is valid for about a minute.
@@ -36,6 +40,7 @@ final class PubSubClient {
     final Refusals refusals;
     final BooleanSupplier mayOweConfirmation;
     final Counts counts = new Counts();
+    final Counts weights = new Counts();
     long lastSubscriptionId;
     long interruptedClients;
 
@@ -88,14 +93,19 @@ final class PubSubClient {
   /// Creates a subscription, which is then granted or refused; empty if a limit is reached.
   Optional<Subscription> open(Topic topic, PubSubReply.Call call) {
     if (counts.of(topic) >= MAX_SUBSCRIPTIONS
-        || shared.counts.of(topic) >= MAX_TOTAL_SUBSCRIPTIONS) {
+        || shared.weights.of(topic) + weightOf(topic) > MAX_TOTAL_SUBSCRIPTIONS) {
       return Optional.empty();
     }
     var subscription = new Subscription(topic, call);
     subscriptions.add(subscription);
     counts.add(topic, 1);
     shared.counts.add(topic, 1);
+    shared.weights.add(topic, weightOf(topic));
     return Optional.of(subscription);
+  }
+
+  private static int weightOf(Topic topic) {
+    return 1 + (topic.method().length() + topic.params().length()) / TOPIC_CHARS;
   }
 
   /// Whether the latest request for this topic was refused.
@@ -285,6 +295,7 @@ final class PubSubClient {
       if (subscriptions.remove(this)) {
         counts.add(topic, -1);
         shared.counts.add(topic, -1);
+        shared.weights.add(topic, -weightOf(topic));
         byId.remove(id);
         byKey.remove(key);
         release.run();

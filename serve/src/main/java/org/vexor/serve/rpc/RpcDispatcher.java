@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.base.MemoryBudget;
 import org.vexor.serve.http.Refusals;
 import org.vexor.solana.rpc.RpcException;
 
@@ -31,7 +32,8 @@ final class RpcDispatcher {
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
 
   /// The maximum size of a response over WebSocket, where responses cannot be streamed.
-  private static final int MAX_MESSAGE_BYTES = 8 << 20;
+  private static final int MAX_MESSAGE_BYTES =
+      (int) Math.min(8 << 20, MemoryBudget.RPC_MESSAGES.bytes() / 4);
 
   private static final int MAX_JSON_DEPTH = 32;
 
@@ -51,6 +53,7 @@ final class RpcDispatcher {
           .build();
 
   private final Refusals refusals;
+  private final MessageBudget budget;
   private final CallLimiter limiter = new CallLimiter();
   private final Semaphore largeCallPermits = new Semaphore(MAX_LARGE_CALLS, true);
 
@@ -64,33 +67,51 @@ final class RpcDispatcher {
   record Reply(byte[] start, Optional<BatchResponse> rest, OptionalLong retryAfter) {}
 
   RpcDispatcher(Refusals refusals) {
+    this(refusals, new MessageBudget((int) MemoryBudget.RPC_MESSAGES.bytes()));
+  }
+
+  RpcDispatcher(Refusals refusals, MessageBudget budget) {
     this.refusals = refusals;
+    this.budget = budget;
   }
 
   /// Executes a request and returns the whole response as one WebSocket message; empty if the
   /// request needs no response.
   Optional<String> executeToString(byte[] request, RpcMethods methods) {
     Reply reply = reply(request, methods);
+    return reply.rest().isPresent()
+        ? Optional.of(collect(reply.start(), reply.rest().get()))
+        : Optional.of(new String(reply.start(), StandardCharsets.UTF_8))
+            .filter(response -> !response.isEmpty());
+  }
+
+  /// Reads and closes a streamed response, and returns its text or an error response.
+  private String collect(byte[] start, BatchResponse rest) {
     var text = new ByteArrayOutputStream();
-    text.writeBytes(reply.start());
-    if (reply.rest().isPresent()) {
-      BatchResponse rest = reply.rest().get();
-      try (rest) {
-        text.writeBytes(
-            rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
-      } catch (IOException e) {
-        return Optional.of(incompleteResponse(rest, e));
+    try (rest;
+        MessageBudget.Reservation memory = budget.open()) {
+      for (byte[] part = start; part.length > 0; part = rest.readNBytes(MAX_BUFFERED_BYTES)) {
+        if (text.size() + part.length > MAX_MESSAGE_BYTES) {
+          refusals.add(Refusals.Limit.MESSAGE_SIZE);
+          return rest.failureResponse(
+              "the response exceeds the WebSocket limit of %d bytes; use HTTP"
+                  .formatted(MAX_MESSAGE_BYTES));
+        }
+        if (!memory.tryAddResponse(part.length)) {
+          return rest.failureResponse(refuseForMemory());
+        }
+        text.writeBytes(part);
       }
-      if (text.size() > MAX_MESSAGE_BYTES) {
-        refusals.add(Refusals.Limit.MESSAGE_SIZE);
-        return Optional.of(
-            rest.failureResponse(
-                "the response exceeds the WebSocket limit of %d bytes; use HTTP"
-                    .formatted(MAX_MESSAGE_BYTES)));
-      }
+      return text.toString(StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return incompleteResponse(rest, e);
     }
-    return Optional.of(text.toString(StandardCharsets.UTF_8))
-        .filter(response -> !response.isEmpty());
+  }
+
+  private String refuseForMemory() {
+    refusals.add(Refusals.Limit.CONCURRENT_CALLS);
+    return "the limit of %d bytes of memory for large messages is reached; retry later"
+        .formatted(budget.maxBytes());
   }
 
   private static String incompleteResponse(BatchResponse response, IOException cause) {
@@ -99,6 +120,32 @@ final class RpcDispatcher {
 
   /// Executes a request or batch and returns its response, which may be streamed.
   Reply reply(byte[] request, RpcMethods methods) {
+    int cost = MessageBudget.costOf(request);
+    if (cost > budget.maxBytes()) {
+      refusals.add(Refusals.Limit.MESSAGE_SIZE);
+      return errorReply(
+          RpcOutcome.INVALID_REQUEST,
+          "the request has too many values for the limit of %d bytes of memory; split it"
+              .formatted(budget.maxBytes()));
+    }
+    MessageBudget.Reservation memory = budget.open();
+    if (!memory.tryAddRequest(cost)) {
+      byte[] error = errorReply(RpcOutcome.TOO_MANY_REQUESTS, refuseForMemory()).start();
+      return new Reply(error, Optional.empty(), OptionalLong.of(1));
+    }
+    boolean isStreamed = false;
+    try {
+      Reply reply = execute(request, methods, memory::close);
+      isStreamed = reply.rest().isPresent();
+      return reply;
+    } finally {
+      if (!isStreamed) {
+        memory.close();
+      }
+    }
+  }
+
+  private Reply execute(byte[] request, RpcMethods methods, Runnable onClose) {
     JsonNode root;
     try {
       root = mapper.readTree(request);
@@ -123,7 +170,7 @@ final class RpcDispatcher {
     if (batch.isEmpty()) {
       return new Reply(new byte[0], Optional.empty(), OptionalLong.empty());
     }
-    var response = new BatchResponse(batch, root.isArray());
+    var response = new BatchResponse(batch, root.isArray(), onClose);
     try {
       byte[] start = response.readNBytes(MAX_BUFFERED_BYTES);
       if (start.length == MAX_BUFFERED_BYTES) {

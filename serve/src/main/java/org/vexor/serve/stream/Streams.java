@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.vexor.base.MemoryBudget;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.grpc.GrpcServer;
@@ -37,10 +38,6 @@ final class Streams implements ComponentSource, AutoCloseable {
   private static final Duration TABLE_SAVE_PERIOD = Duration.ofMinutes(2);
   private static final String SAVE_TABLES = "save the lookup tables";
   private static final String SAVE_CHECKPOINT = "save the NATS checkpoint";
-
-  /// The number of connections allowed beyond the subscriber limit, so that unary calls still work
-  /// and an excess subscriber gets an error message.
-  private static final int SPARE_CONNECTIONS = 768;
 
   final Outputs outputs;
 
@@ -127,7 +124,10 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   private void bind(StreamConfig config, Outputs streamOutputs) throws IOException {
     int maxConnections =
-        Math.clamp((long) config.limits().subscribers() + SPARE_CONNECTIONS, 0, Integer.MAX_VALUE);
+        Math.clamp(
+            (long) config.limits().subscribers() + MemoryBudget.STREAM_SPARE_CONNECTIONS.limit(),
+            0,
+            Integer.MAX_VALUE);
     if (config.grpc().isPresent()) {
       var server =
           new GrpcServer(

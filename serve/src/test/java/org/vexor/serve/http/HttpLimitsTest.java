@@ -250,4 +250,23 @@ final class HttpLimitsTest {
     assertEquals(next(connected), next(disconnected));
     assertEquals(1, site.refusals().count(Refusals.Limit.PING_TIMEOUT));
   }
+
+  @Test
+  void anIncompleteHeadCountsAgainstTheTotalBudget() throws IOException {
+    start(limits(MIB, MIB / 8, Duration.ofMinutes(1)));
+    Socket socket = connect("GET /" + "a".repeat(MIB / 32 + 1));
+    assertEquals(-1, socket.getInputStream().read());
+    assertEquals(1, site.refusals().count(Refusals.Limit.TOTAL_BUFFER));
+  }
+
+  @Test
+  void completeRequestsDoNotAccumulateInTheBudget() throws IOException {
+    start(limits(MIB / 8, MIB / 8, Duration.ofMinutes(1)));
+    Socket socket = connect("");
+    String request = "GET /?" + "a".repeat(10_000) + " HTTP/1.1\r\n\r\n";
+    for (int i = 0; i < 20; i++) {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      assertTrue(readUntil(socket, "\r\n\r\nok").startsWith("HTTP/1.1 200 "));
+    }
+  }
 }

@@ -203,4 +203,18 @@ final class PubSubTest {
     localnet.subscribers.onSlot(new SlotNotification(41, 40, 8));
     assertEquals(List.of(error(-32601, "Method not found")), local.call(ROOT, "[]"));
   }
+
+  @Test
+  void longSubscriptionsCountSeveralTimesInTheTotal() {
+    String params = "['" + "a".repeat(7 * PubSubClient.TOPIC_CHARS) + "']";
+    List<Client> clients = List.of(proxy.client(), proxy.client(), proxy.client());
+    int fitting = PubSubClient.MAX_TOTAL_SUBSCRIPTIONS / 8;
+    for (int i = 0; i <= fitting; i++) {
+      clients.get(i % 3).start(ROOT, params);
+    }
+    assertEquals(fitting, proxy.subscribers.status().subscriptions());
+    clients.getFirst().disconnect();
+    client.start(ROOT, params);
+    assertEquals(1, proxy.refusals.count(Refusals.Limit.SUBSCRIPTIONS));
+  }
 }

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,5 +119,36 @@ final class RpcDispatcherTest {
     assertEquals("sendTransaction", responses.at("/1/result").asText(), text);
     assertTrue(responses.at("/2/error/message").asText().startsWith(message), text);
     assertTrue(responses.at("/3/error/message").asText().startsWith(message), text);
+  }
+
+  @Test
+  void largeMessagesShareABudgetThatSmallOnesBypass() {
+    var dispatcher = new RpcDispatcher(new Refusals(), new MessageBudget(1 << 20));
+    RpcMethods methods =
+        (method, _) ->
+            method.equals("getBlock")
+                ? new RpcOutcome.Streamed(new ByteArrayInputStream(new byte[200_000]))
+                : RpcOutcome.of(method);
+    Function<String, String> call =
+        request ->
+            dispatcher
+                .executeToString(request.getBytes(StandardCharsets.UTF_8), methods)
+                .orElse("");
+    String request = "{\"id\":1,\"method\":\"%s\",\"params\":[\"%s\"]}";
+    String padding = "a".repeat(200_000);
+    byte[] large = request.formatted("getBlock", padding).getBytes(StandardCharsets.UTF_8);
+    String refusal = "the limit of 1048576 bytes of memory";
+
+    try (var _ = dispatcher.reply(large, methods).rest().orElseThrow()) {
+      assertEquals(OptionalLong.of(1), dispatcher.reply(large, methods).retryAfter());
+      assertTrue(call.apply(request.formatted("getBlock", "")).contains(refusal));
+      assertTrue(call.apply(request.formatted("sendTransaction", "")).contains("result"));
+    }
+    for (int i = 0; i < 3; i++) {
+      assertTrue(call.apply(request.formatted("getSlot", padding)).contains("result"));
+      assertTrue(call.apply("{" + padding).contains("Parse error"));
+      assertEquals(200_000, call.apply(request.formatted("getBlock", "")).length());
+    }
+    assertTrue(call.apply("[" + "{},".repeat(10_000) + "{}]").contains(refusal));
   }
 }

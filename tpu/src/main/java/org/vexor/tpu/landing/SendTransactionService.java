@@ -19,6 +19,7 @@ import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionOutcome;
+import org.vexor.tpu.landing.TransactionPool.Evidence;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
 import org.vexor.tpu.leader.LeaderTracker;
@@ -43,6 +44,8 @@ public final class SendTransactionService implements AutoCloseable {
   /// The maximum number of transactions in the retry pool. While the pool is full, new transactions
   /// are sent only once.
   public static final int MAX_POOL_SIZE = 65_536;
+
+  private static final int MIN_CAPACITY = 2_048;
 
   /// The interval at which timeouts are checked while no block arrives.
   private static final long REVIEW_INTERVAL_NS = 250_000_000;
@@ -99,14 +102,14 @@ public final class SendTransactionService implements AutoCloseable {
     }
   }
 
-  /// Creates a service and starts its sender. The listener receives the history events of each
-  /// transaction.
+  /// Creates a service and starts its sender. The listener receives the history events.
   public SendTransactionService(
       Cluster cluster, SenderFactory senderFactory, LandingRules rules, HistoryListener listener) {
     this(cluster, senderFactory, rules, listener, MAX_POOL_SIZE);
   }
 
-  SendTransactionService(
+  /// Creates a service whose retry pool and history hold `maxPoolSize` transactions.
+  public SendTransactionService(
       Cluster cluster,
       SenderFactory senderFactory,
       LandingRules rules,
@@ -147,9 +150,10 @@ public final class SendTransactionService implements AutoCloseable {
     this.maxPoolSize = maxPoolSize;
     commitment = rules.commitment();
     reviewDueNs = clockNs.getAsLong();
+    int capacity = rpc.isEmpty() ? MAX_POOL_SIZE : Math.max(maxPoolSize, MIN_CAPACITY);
     var history =
         new TransactionHistory(
-            TransactionHistory.DEFAULT_STORIES,
+            capacity,
             clockNs,
             () -> clock.estimate(clockNs.getAsLong()).map(SlotEstimate::slot).orElse(-1L),
             leaders,
@@ -159,7 +163,7 @@ public final class SendTransactionService implements AutoCloseable {
     sender =
         senderFactory.start(
             SenderOptions.DEFAULT
-                .withPending(2 * Math.max(maxPoolSize, MAX_POOL_SIZE))
+                .withPending(2 * capacity)
                 .withGiveUpAfter(Duration.ofNanos(Long.MAX_VALUE))
                 .withLeaderFilter(rules.leaderFilter())
                 .withAnyCertificate(_ -> !rules.strictKeys()),
@@ -167,12 +171,8 @@ public final class SendTransactionService implements AutoCloseable {
             history);
     client = new TpuClient(sender, tracker, history, clockNs);
     lifecycle = new Lifecycle(client, sender, outcomes);
-    TransactionPool.Evidence evidence =
-        rpc.isEmpty()
-            ? TransactionPool.Evidence.BLOCKS
-            : receivesBlocks
-                ? TransactionPool.Evidence.RPC_AND_BLOCKS
-                : TransactionPool.Evidence.RPC;
+    Evidence evidence =
+        rpc.isEmpty() ? Evidence.BLOCKS : receivesBlocks ? Evidence.RPC_AND_BLOCKS : Evidence.RPC;
     pool = new TransactionPool(lifecycle, recentBlocks, rules, evidence);
     statusCache =
         rpc.map(

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionOutcome;
 import org.vexor.tpu.leader.SlotEstimate;
@@ -69,6 +70,7 @@ final class TransactionPool {
   /// pool last ceased to be empty.
   private long lastResponseNs;
 
+  private long pooledBytes;
   private long confirmedHeight;
   private boolean areLeadersUnknown;
 
@@ -86,7 +88,7 @@ final class TransactionPool {
     this.evidence = evidence;
   }
 
-  /// Sends a transaction, and tracks it if the pool holds fewer than `capacity`.
+  /// Sends a transaction, and tracks it if the pool holds less than `capacity` packet-sized ones.
   synchronized Submission submit(
       SendRequest request, SlotEstimate estimate, int capacity, long nowNs) {
     Signature signature = request.signature();
@@ -103,7 +105,7 @@ final class TransactionPool {
     if (evidence == Evidence.BLOCKS && lifecycle.wasIncluded(signature)) {
       return lifecycle.sendOnce(request.withRetries(0));
     }
-    if (entries.size() >= capacity) {
+    if (Math.max(entries.size(), pooledBytes / TransactionView.MAXIMUM_BYTES) >= capacity) {
       return lifecycle.sendOnce(request);
     }
     Submission submission = lifecycle.begin(request);
@@ -118,7 +120,8 @@ final class TransactionPool {
   private PooledTransaction add(
       SendRequest request, SlotEstimate estimate, CompletableFuture<TransactionOutcome> outcome) {
     var entry = new PooledTransaction(request, estimate, blocks, rules, outcome);
-    entries.putLast(entry.signature, entry);
+    PooledTransaction replaced = entries.putLast(entry.signature, entry);
+    pooledBytes += entry.bytes.length - (replaced == null ? 0 : replaced.bytes.length);
     return entry;
   }
 
@@ -142,7 +145,8 @@ final class TransactionPool {
   }
 
   private void end(PooledTransaction entry, EndReason reason, String detail) {
-    entries.remove(entry.signature);
+    PooledTransaction removed = entries.remove(entry.signature);
+    pooledBytes -= removed == null ? 0 : removed.bytes.length;
     lifecycle.end(entry, reason, detail);
   }
 

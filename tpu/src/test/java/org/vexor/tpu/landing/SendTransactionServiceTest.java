@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -229,6 +230,22 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     assertEquals(1, service.poolOverflows());
     submit(overflowRequest);
     assertEquals(2, sendSlots(overflowRequest.signature()).size());
+  }
+
+  @Test
+  void largeTransactionsFillThePoolBySizeUntilTheyEnd() {
+    for (int round = 1; round <= 2; round++) {
+      List<Signature> submitted = new ArrayList<>();
+      for (int i = 0; i <= POOL_SIZE / 2; i++) {
+        SendRequest small = newRequest();
+        submitted.add(submit(SendRequest.of(small.signature(), new byte[2 * 1_232], slot + 150)));
+      }
+      assertEquals(POOL_SIZE / 2, service.open());
+      assertEquals(round, service.poolOverflows());
+      for (Signature signature : submitted) {
+        boolean _ = service.expire(signature);
+      }
+    }
   }
 
   @Test

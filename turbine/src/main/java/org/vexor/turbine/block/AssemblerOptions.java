@@ -1,5 +1,6 @@
 package org.vexor.turbine.block;
 
+import org.vexor.base.MemoryBudget;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
 import org.vexor.turbine.fec.FecSets.Geometry;
 
@@ -35,14 +36,15 @@ public record AssemblerOptions(
     }
   }
 
-  /// Returns the options for a live node: at most 128 open slots and 256 MiB (enough for 100 slots
-  /// of 68 FEC sets each), and one minute for Turbine and repair to complete a slot.
+  /// Returns the options for a live node: at most 128 open slots, and one minute for Turbine and
+  /// repair to complete a slot. The memory limit is 256 MiB (enough for 100 slots of 68 FEC sets
+  /// each), and falls to 40 MiB as the heap shrinks below 2 GiB.
   public static AssemblerOptions live(BlockChecks checks) {
     return new AssemblerOptions(
         Geometry.LIVE,
         CodeRebuild.WITH_MISSING_DATA,
         128,
-        256L << 20,
+        MemoryBudget.ASSEMBLER.bytes(),
         60_000_000_000L,
         false,
         checks);

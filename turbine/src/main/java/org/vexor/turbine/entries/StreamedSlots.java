@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.MemoryBudget;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.EntryBatchReader;
@@ -24,7 +25,7 @@ final class StreamedSlots {
   private static final int MAX_OPEN = 256;
 
   /// The memory limit for the shreds of incomplete batches, over all slots.
-  private static final long MAX_HELD_BYTES = 64L << 20;
+  private static final long MAX_HELD_BYTES = MemoryBudget.ENTRY_BATCHES.bytes();
 
   /// Closed slots are remembered this far behind the finalized slot, up to `MAX_CLOSED` in total.
   private static final int RETAINED_SLOTS = 1_024;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
+import org.vexor.base.MemoryBudget;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -23,7 +24,7 @@ final class StoredBlocks {
   /// cache, so looking them up is not rate limited.
   private static final int RECENT_SLOTS = 1_024;
 
-  private static final long MAX_BYTES = 64L << 20;
+  private static final long MAX_BYTES = MemoryBudget.REPAIR_CACHE.bytes();
 
   /// How long a cached slot is served before it is checked for new shreds and for finality.
   private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(100);

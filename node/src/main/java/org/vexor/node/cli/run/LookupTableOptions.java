@@ -1,7 +1,8 @@
 package org.vexor.node.cli.run;
 
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.serve.stream.table.LookupTableResolver;
 import picocli.CommandLine.Option;
 
 /// The option that sizes the cache of address lookup tables.
@@ -9,16 +10,16 @@ final class LookupTableOptions {
   @Option(
       names = "--lookup-table-cache",
       paramLabel = "MIB",
-      defaultValue = "" + LookupTableResolver.DEFAULT_MIB,
       description =
           "Size of the address lookup table cache in MiB; the least recently used tables are"
-              + " evicted (default ${DEFAULT-VALUE})")
-  private int cacheSizeMib = LookupTableResolver.DEFAULT_MIB;
+              + " evicted (default: 64; less with a heap below 2 GiB)")
+  private @Nullable Integer cacheSizeMib;
 
-  long maxBytes() throws UserException {
-    if (cacheSizeMib < 1) {
-      throw new UserException("--lookup-table-cache " + cacheSizeMib + ": must be at least 1 MiB");
+  long maxBytes(MemoryLimits memory) throws UserException {
+    int mib = memory.resolve("--lookup-table-cache", cacheSizeMib, MemoryBudget.LOOKUP_TABLES);
+    if (mib < 1) {
+      throw new UserException("--lookup-table-cache " + mib + ": must be at least 1 MiB");
     }
-    return (long) cacheSizeMib << 20;
+    return (long) mib << 20;
   }
 }

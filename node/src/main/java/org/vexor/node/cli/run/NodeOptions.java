@@ -1,5 +1,6 @@
 package org.vexor.node.cli.run;
 
+import org.vexor.base.MemoryBudget;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.NodePortOptions;
@@ -51,7 +52,8 @@ final class NodeOptions {
     cluster.configure(node);
     finality.configure(node);
     ledger.configure(node);
-    stream.configure(node);
+    var memory = new MemoryLimits(MemoryBudget.HEAP_BYTES);
+    stream.configure(node.service(memory), memory);
     repair.configure(node);
     check.configure(node);
     sender.configure(node);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.MemoryBudget;
 import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
 import org.vexor.node.cli.common.MetricsOption;
@@ -77,11 +78,10 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--grpc-max-request",
       paramLabel = "MIB",
-      defaultValue = "" + GrpcConfig.DEFAULT_MAX_REQUEST_MIB,
       description =
           "Maximum size of a gRPC request in MiB; one MiB holds about 22,000 account"
-              + " addresses (default ${DEFAULT-VALUE})")
-  private int grpcMaxRequestMib;
+              + " addresses (default: 4)")
+  private @Nullable Integer grpcMaxRequestMib;
 
   @Option(
       names = "--sse",
@@ -111,11 +111,10 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--stream-max-subscribers",
       paramLabel = "N",
-      defaultValue = "" + StreamLimits.DEFAULT_SUBSCRIBERS,
       description =
-          "Maximum number of gRPC and server-sent event subscriptions (default"
-              + " ${DEFAULT-VALUE})")
-  private int maxSubscribers;
+          "Maximum number of gRPC and server-sent event subscriptions (default: 256;"
+              + " less with a heap below 2 GiB)")
+  private @Nullable Integer maxSubscribers;
 
   @Option(
       names = "--stream-max-filters",
@@ -127,11 +126,10 @@ final class StreamOptions implements Validated {
   @Option(
       names = "--stream-max-accounts",
       paramLabel = "N",
-      defaultValue = "" + StreamLimits.DEFAULT_ACCOUNTS,
       description =
           "Maximum number of account addresses in the filters of all gRPC subscriptions;"
-              + " each takes 60 bytes of heap (default ${DEFAULT-VALUE})")
-  private int maxAccounts;
+              + " each takes 60 bytes of heap (default: 2500000; less with a heap below 2 GiB)")
+  private @Nullable Integer maxAccounts;
 
   @Mixin private LookupTableOptions lookupTables = new LookupTableOptions();
 
@@ -205,7 +203,7 @@ final class StreamOptions implements Validated {
               + " cluster (default ${DEFAULT-VALUE})")
   private int natsReplicas;
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  void configure(NodeConfig.Builder node, MemoryLimits memory) throws UserException {
     try {
       node.forwardTo(forwardAddresses);
     } catch (IllegalArgumentException e) {
@@ -227,13 +225,21 @@ final class StreamOptions implements Validated {
     if (grpcAddress == null && natsUrls == null && sseAddress == null) {
       return;
     }
+    if (maxFilters > MemoryBudget.STREAM_FILTERS.limit()) {
+      int _ = memory.resolve("--stream-max-filters", maxFilters, MemoryBudget.STREAM_FILTERS);
+    }
+    int subscribers =
+        memory.resolve("--stream-max-subscribers", maxSubscribers, MemoryBudget.STREAM_SUBSCRIBERS);
+    int accounts =
+        memory.resolve("--stream-max-accounts", maxAccounts, MemoryBudget.STREAM_ACCOUNTS);
+    int requestMib =
+        memory.resolve("--grpc-max-request", grpcMaxRequestMib, MemoryBudget.GRPC_REQUEST);
     var limits =
         new StreamLimits(
-            requireInRange("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
+            requireInRange("--stream-max-subscribers", subscribers, Integer.MAX_VALUE),
             requireInRange("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
-            requireInRange("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
-    int requestBytes =
-        requireInRange("--grpc-max-request", grpcMaxRequestMib, MAX_GRPC_REQUEST_MIB) << 20;
+            requireInRange("--stream-max-accounts", accounts, Integer.MAX_VALUE));
+    int requestBytes = requireInRange("--grpc-max-request", requestMib, MAX_GRPC_REQUEST_MIB) << 20;
     Optional<GrpcConfig.Tls> tls =
         Optional.ofNullable(grpcCertificate)
             .map(file -> new GrpcConfig.Tls(file, grpcKey == null ? file : grpcKey));
@@ -255,7 +261,7 @@ final class StreamOptions implements Validated {
                 natsUrls == null ? Optional.empty() : Optional.of(natsConfig(natsUrls)),
                 Optional.ofNullable(tokensFile),
                 limits,
-                lookupTables.maxBytes(),
+                lookupTables.maxBytes(memory),
                 natsUrls == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
   }
 

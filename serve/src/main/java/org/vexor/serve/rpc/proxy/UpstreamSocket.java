@@ -3,6 +3,7 @@ package org.vexor.serve.rpc.proxy;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import org.vexor.base.MemoryBudget;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.ReconnectingWebSocket;
 import org.vexor.runtime.status.ComponentStatus;
@@ -15,8 +16,8 @@ import org.vexor.solana.rpc.WebSockets;
 /// The proxy's WebSocket to the upstream RPC nodes, with its log lines and its status row.
 /// Thread-safe. Call [#attach] before [#doWork] and [#status].
 final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable {
-  /// A message must be able to hold an account, which has up to 10 MiB of data and grows by a third
-  /// in base64. The backoff is short, because subscriptions are refused while it lasts.
+  /// With the full budget a message can hold any account, which has up to 10 MiB of data and grows
+  /// by a third in base64. The backoff is short, because subscriptions are refused while it lasts.
   private static final ReconnectingWebSocket.Options OPTIONS =
       new ReconnectingWebSocket.Options(
           /* connectTimeout= */ Duration.ofSeconds(5),
@@ -24,8 +25,8 @@ final class UpstreamSocket implements SubscriptionSource.Upstream, AutoCloseable
           /* pongTimeout= */ Duration.ofSeconds(10),
           /* minBackoff= */ Duration.ofMillis(250),
           /* maxBackoff= */ Duration.ofSeconds(5),
-          /* maxMessageChars= */ 32 << 20,
-          /* maxQueuedChars= */ 8 << 20);
+          /* maxMessageChars= */ (int) MemoryBudget.RPC_UPSTREAM_MESSAGE.bytes(),
+          /* maxQueuedChars= */ (int) MemoryBudget.RPC_UPSTREAM_MESSAGE.bytes() / 4);
 
   private static final String FIX =
       "check that the RPC node serves WebSocket; if it has its own URL, set --ws";

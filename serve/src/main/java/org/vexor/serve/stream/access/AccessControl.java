@@ -19,6 +19,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.MemoryBudget;
 import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.io.FileFailure;
@@ -53,6 +54,8 @@ public final class AccessControl {
 
     /// The number of accounts that the filters of all these subscriptions list.
     long accountCount;
+
+    long filterCount;
 
     void report(Map<String, Number> metrics) {
       metrics.put("subscribers", permits.size());
@@ -159,10 +162,30 @@ public final class AccessControl {
     } else {
       return;
     }
-    limitRefusals.incrementAndGet();
+    countRefusal();
     throw status
         .withDescription("too many " + resource + ": " + limitDescription)
         .asRuntimeException();
+  }
+
+  /// Throws if the filters of all subscriptions exceed their own budget by more than the memory of
+  /// the accounts that are still allowed.
+  private void checkFilterMemory(long filters, long accounts) {
+    int maxFilters = Math.max(limits.filters(), MemoryBudget.STREAM_FILTERS.limit());
+    if (accounts + (filters - maxFilters) * MemoryBudget.ACCOUNTS_PER_FILTER > limits.accounts()) {
+      countRefusal();
+      throw Status.RESOURCE_EXHAUSTED
+          .withDescription(
+              ("too many filters in all subscriptions: each beyond %d counts as %d accounts, and"
+                      + " the node's limit is %d (--stream-max-accounts)")
+                  .formatted(maxFilters, MemoryBudget.ACCOUNTS_PER_FILTER, limits.accounts()))
+          .asRuntimeException();
+    }
+  }
+
+  /// Counts a request that was refused at a limit.
+  public void countRefusal() {
+    limitRefusals.incrementAndGet();
   }
 
   /// Adds the node's usage and refusal counters to `metrics`.
@@ -216,6 +239,7 @@ public final class AccessControl {
     private final @Nullable SocketAddress address;
     private final long startNs = System.nanoTime();
     private int accountCount;
+    private int heldFilters;
     private volatile long lagSlots;
     private volatile long queuedBytes;
 
@@ -260,6 +284,11 @@ public final class AccessControl {
             client,
             StreamLimits::accounts,
             Status.RESOURCE_EXHAUSTED);
+        checkFilterMemory(
+            totalUsage.filterCount + filterCount - heldFilters,
+            totalUsage.accountCount + addedAccounts);
+        totalUsage.filterCount += filterCount - heldFilters;
+        heldFilters = filterCount;
         totalUsage.accountCount += addedAccounts;
         usage.accountCount += addedAccounts;
         accountCount = newAccountCount;
@@ -291,6 +320,7 @@ public final class AccessControl {
       synchronized (AccessControl.this) {
         if (usage.permits.remove(this)) {
           totalUsage.permits.remove(this);
+          totalUsage.filterCount -= heldFilters;
           totalUsage.accountCount -= accountCount;
           usage.accountCount -= accountCount;
         }

@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Supplier;
 
-/// A request marshaller that defers a parse failure: it returns a supplier, which either returns
-/// the request or throws an `INVALID_ARGUMENT` status. The call's handler can then refuse the
-/// request. If the marshaller itself threw, grpc-java would log a stack trace and report `UNKNOWN`,
-/// which clients retry.
+/// A request marshaller that defers parsing: it returns a supplier, which either returns the
+/// request or throws an `INVALID_ARGUMENT` status. The call's handler can then refuse the request.
+/// If the marshaller itself threw, grpc-java would log a stack trace and report `UNKNOWN`, which
+/// clients retry. Call the supplier once, within `onMessage`, after which grpc-java closes the
+/// input.
 ///
 /// @param parser the marshaller that parses the request
 /// @param maxBytes the maximum size of a request
@@ -24,24 +25,20 @@ record DeferredErrorMarshaller<R>(MethodDescriptor.Marshaller<R> parser, int max
 
   @Override
   public Supplier<R> parse(InputStream in) {
-    try {
-      byte[] bytes = in.readNBytes(maxBytes + 1);
-      if (bytes.length > maxBytes) {
-        return failingSupplier(
-            Status.INVALID_ARGUMENT,
-            "the request exceeds " + maxBytes + " bytes (--grpc-max-request)");
+    return () -> {
+      try {
+        byte[] bytes = in.readNBytes(maxBytes + 1);
+        if (bytes.length <= maxBytes) {
+          return parser.parse(new ByteArrayInputStream(bytes));
+        }
+      } catch (IOException | StatusRuntimeException _) {
+        throw invalid("the request is not a valid protobuf message");
       }
-      R request = parser.parse(new ByteArrayInputStream(bytes));
-      return () -> request;
-    } catch (IOException | StatusRuntimeException _) {
-      return failingSupplier(
-          Status.INVALID_ARGUMENT, "the request is not a valid protobuf message");
-    }
+      throw invalid("the request exceeds " + maxBytes + " bytes (--grpc-max-request)");
+    };
   }
 
-  private Supplier<R> failingSupplier(Status status, String reason) {
-    return () -> {
-      throw status.withDescription(reason).asRuntimeException();
-    };
+  private static StatusRuntimeException invalid(String reason) {
+    return Status.INVALID_ARGUMENT.withDescription(reason).asRuntimeException();
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.serve.stream.grpc;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.vexor.base.MemoryBudget;
 
 /// The settings of the gRPC server.
 ///
@@ -21,7 +22,6 @@ public record GrpcConfig(
     boolean meta,
     boolean compression,
     boolean legacyStatusCodes) {
-  public static final int DEFAULT_MAX_REQUEST_MIB = 4;
 
   /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
@@ -30,6 +30,6 @@ public record GrpcConfig(
   /// enabled.
   public static GrpcConfig of(InetSocketAddress address) {
     return new GrpcConfig(
-        address, Optional.empty(), DEFAULT_MAX_REQUEST_MIB << 20, false, true, false);
+        address, Optional.empty(), (int) MemoryBudget.GRPC_REQUEST.bytes(), false, true, false);
   }
 }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.MemoryBudget;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.io.FileFailure;
@@ -77,6 +78,14 @@ public final class GrpcServer implements AutoCloseable {
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .executor(task -> handlerThreads.newThread(task).start())
             .addStreamTracerFactory(new CallSetup.ResetTracerFactory())
+            .addStreamTracerFactory(
+                new RequestBudget(
+                    Math.max(
+                        MemoryBudget.GRPC_PENDING_REQUESTS.bytes(), 2L * config.maxRequestBytes()),
+                    config.maxRequestBytes(),
+                    access::countRefusal))
+            .flowControlWindow(
+                Math.clamp(MemoryBudget.GRPC_WINDOWS.bytes() / maxConnections, 64 << 10, 1 << 20))
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))

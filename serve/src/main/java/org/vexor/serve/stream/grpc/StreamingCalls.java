@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.vexor.base.MemoryBudget;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
@@ -48,7 +49,7 @@ public final class StreamingCalls implements AutoCloseable {
   private static final int MAX_LINGERING = 256;
 
   /// The maximum size of the blocks that such calls hold together.
-  private static final int MAX_LINGERING_BYTES = 32 << 20;
+  private static final long MAX_LINGERING_BYTES = MemoryBudget.STREAM_QUEUES.bytes() / 4;
 
   private final Executor streamThread;
   private final AccessControl access;
@@ -120,10 +121,12 @@ public final class StreamingCalls implements AutoCloseable {
     call.setOnReadyThreshold(TRANSPORT_BUFFER_BYTES);
     // Clients wait for the headers before they send their first request.
     call.sendHeaders(new Metadata());
-    call.request(1);
     var outbox = new Outbox(call, CallSetup.RESPONSE_ENCODING.get(), permit, shared);
     var listener = new Call<>(call, outbox, permit, factory.apply(outbox, permit));
     calls.add(listener);
+    listener.requests.onRefused(
+        status -> streamThread.execute(() -> outbox.end(Disconnect.REFUSED, status)));
+    call.request(1);
     return listener;
   }
 
@@ -189,6 +192,7 @@ public final class StreamingCalls implements AutoCloseable {
     private final AccessControl.Permit permit;
     private final Subscription<R> subscription;
     private final Runnable resetStream = CallSetup.RESET_STREAM.get();
+    private final RequestBudget.Account requests = RequestBudget.ACCOUNT.get();
     private int ageSeconds;
     private int lingeredSeconds;
 
@@ -209,14 +213,18 @@ public final class StreamingCalls implements AutoCloseable {
         return;
       }
       try {
-        CompletableFuture.runAsync(subscription.onRequest(request.get()), streamThread)
-            .orTimeout(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .join();
-        subscription.applied();
+        requests.process(() -> apply(request.get()));
         call.request(1);
       } catch (StatusRuntimeException e) {
         streamThread.execute(() -> outbox.end(Disconnect.REFUSED, e.getStatus()));
       }
+    }
+
+    private void apply(R request) {
+      CompletableFuture.runAsync(subscription.onRequest(request), streamThread)
+          .orTimeout(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .join();
+      subscription.applied();
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.vexor.packet.Endpoint;
 import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
+import org.vexor.serve.http.Refusals;
 import org.vexor.serve.http.UndecodableRequests;
 
 /// The HTTP server for server-sent events. It has no `close` method; shutting down its event loop
@@ -25,6 +26,7 @@ import org.vexor.serve.http.UndecodableRequests;
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong refusedCount = new AtomicLong();
+  private final Refusals bufferRefusals = new Refusals();
   private final InetSocketAddress address;
 
   /// Binds the port.
@@ -44,10 +46,10 @@ public final class SseServer {
           SseConnection connection = feed.connection(channel);
           connections.add(connection);
           var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
+          HttpLimits.addCodec(channel, bufferRefusals);
           channel
               .pipeline()
               .addLast(
-                  HttpLimits.codec(),
                   new UndecodableRequests(_ -> refusedCount.incrementAndGet()),
                   new CorsHandler(cors),
                   connection);
@@ -73,9 +75,9 @@ public final class SseServer {
     return address;
   }
 
-  /// The number of connections that were refused for exceeding the connection limit, or the size
-  /// limit of the URL or the headers. Thread-safe.
+  /// The number of connections that were refused for exceeding the connection limit, the size limit
+  /// of the URL or the headers, or the buffer limit. Thread-safe.
   public long refusedConnections() {
-    return refusedCount.get();
+    return refusedCount.get() + bufferRefusals.count(Refusals.Limit.TOTAL_BUFFER);
   }
 }

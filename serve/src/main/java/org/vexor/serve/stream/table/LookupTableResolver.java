@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.MemoryBudget;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
@@ -33,10 +34,6 @@ import org.vexor.turbine.store.ChainEntry;
 /// only if the node has received the block that created it. The [EntryListener] methods must be
 /// called by one thread; everything else is thread-safe.
 public final class LookupTableResolver implements EntryListener, ComponentSource, AutoCloseable {
-  /// The default cache size in MiB. It holds about 8,000 full tables, or 30,000 of 64 addresses
-  /// each.
-  public static final int DEFAULT_MIB = 64;
-
   /// How long callers let a transaction or a block wait for its tables, before they end the
   /// subscription that needs it.
   public static final int TIMEOUT_SECONDS = 60;
@@ -90,12 +87,12 @@ public final class LookupTableResolver implements EntryListener, ComponentSource
 
   /// Creates a cache of the default size that learns tables from blocks alone.
   public LookupTableResolver() {
-    this(Optional.empty(), (long) DEFAULT_MIB << 20, System::nanoTime);
+    this(Optional.empty(), MemoryBudget.LOOKUP_TABLES.bytes(), System::nanoTime);
   }
 
   /// Creates a cache of the default size that fetches tables from `source`.
   public LookupTableResolver(Source source) {
-    this(Optional.of(source), (long) DEFAULT_MIB << 20, System::nanoTime);
+    this(Optional.of(source), MemoryBudget.LOOKUP_TABLES.bytes(), System::nanoTime);
   }
 
   /// Creates a cache.
