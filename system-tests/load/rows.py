@@ -1,0 +1,301 @@
+"""The loads of system-tests/small-host. Each drives a node to some rows of docs/limits.md, asserts the refusal, and returns a summary."""
+import asyncio
+import contextlib
+import json
+import os
+import random
+import re
+import socket
+import struct
+
+from clients import CLOSED, KIB, MIB, Subscription, WebSocket, connect, encode, field, get, http, post, request
+from wire import ALPHABET, SYSTEM, b58, b64, message, transaction, unb58
+
+GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9001, 9004, 9005, 9006, 9100, 9101, 9102, 9200
+ROWS = {}
+NOT_DRIVEN = [
+    "the timeouts of 100 s and more: a WebSocket without a pong, a forwarded call, a stream client that reads nothing",
+    "an upstream node that is silent or rate limited; the size of the queue of requests to its WebSocket",
+    "the rate limits for valid shreds, gossip values, repair requests and votes, and the numbers of gossip and Votor peers",
+    "the budgets that only a large cluster fills: open slots, entry batches, the stream log, the repair cache, lookup tables",
+    "NATS; files other than stakes and leader schedules; the leader lists",
+]
+
+
+def row(load):
+    ROWS[load.__name__.replace("_", "-")] = load
+    return load
+
+
+def expect(actual, pattern):
+    found = re.search(pattern, str(actual))
+    assert found, "expected /%s/, got %.300s" % (pattern, actual)
+    return found.group(0)
+
+
+async def each(count, action):
+    return await asyncio.gather(*(action(index) for index in range(count)))
+
+
+async def rpc(value):
+    return await http(RPC, post(encode(value)))
+
+
+def large_call(size, seconds=0, padding=""):
+    return request("getProgramAccounts", size, seconds, padding)
+
+
+def account_list(count):
+    """Distinct addresses, as account_include fields."""
+    prefix, letters = "5" + "".join(random.choices(ALPHABET, k=40)), ALPHABET
+    return b"".join(field(3, (prefix + letters[i // 3364] + letters[i // 58 % 58] + letters[i % 58]).encode()) for i in range(count))
+
+
+def named_filters(count, accounts, kind=3):
+    return b"".join(field(kind, field(1, b"%0128d" % index), field(2, accounts)) for index in range(count))
+
+
+async def subscribe(filters):
+    return await (await Subscription.open(GRPC)).send(filters)
+
+
+async def until_refused(attempts, action, accepted):
+    for count in range(attempts):
+        if not re.search(accepted, str(result := await action())):
+            return count, result
+    raise AssertionError("no refusal in %d attempts" % attempts)
+
+
+@row
+async def http_sizes(node):
+    for port in METRICS, RPC, SSE:
+        expect(await http(port, get("/" + "a" * 65 * KIB)), "414.*65536")
+        expect(await http(port, get("/", "Cookie: %s\r\n" % ("a" * 65 * KIB))), "431.*65536")
+    return expect(await http(RPC, post(b"", MIB + 1)), "413.*1048576 bytes")
+
+
+@row
+async def http_connections(node):
+    count, refusal = await until_refused(5000, lambda: http(RPC, get("/nothing"), keep=True), "40[45]")
+    return expect(refusal, "503.*limit of %d connections" % count)
+
+
+@row
+async def http_buffers(node):
+    """Incomplete heads and bodies, on all ports at once."""
+    before = await node.metric("refusals_total.*total_buffer")
+    head = get("/" + "a" * 60 * KIB, "Cookie: %s\r\n" % ("a" * 60 * KIB))[:-2]
+    body = post(bytes(MIB - 1), MIB)
+    for port, data, count in (METRICS, head, 400), (SSE, head, 100), (RPC, head, 200), (RPC, body, 200):
+        for _ in range(count):
+            with contextlib.suppress(*CLOSED):
+                await (await connect(port, data))[1].drain()
+    return "%d connections closed" % await node.increase("refusals_total.*total_buffer", before)
+
+
+@row
+async def http_timeouts(node):
+    await connect(RPC, post(b"{", 100))
+    await connect(RPC, post(encode(large_call(64 * MIB))))
+    for limit in "request_timeout", "write_timeout":
+        await node.increase("rpc_refusals_total.*" + limit, 0, seconds=45)
+    return "both connections closed"
+
+
+@row
+async def rpc_sizes(node):
+    expect(await http(RPC, post(b"[" * 33 + b"]" * 33)), "-32700.*32")
+    expect(await rpc([request("getIdentity")] * 101), "-32600.*100")
+    expect(await rpc(request("sendTransaction", b64(bytes(1233)), {"encoding": "base64"})), "-32602.*1232")
+    expect(await rpc(request("getSlot", [{}] * 340_000)), r"-32600.*limit of \d+ bytes")
+    status, text = await rpc(large_call(100 * MIB))
+    assert status == 200 and len(text) > 100 * MIB, "a response of 100 MiB has status %d and %d bytes" % (status, len(text))
+    client = await WebSocket.open(RPC)
+    expect(await client.call(request("accountSubscribe", "a" * 4 * KIB)), "-32600.*4096")
+    summary = expect(await client.call(large_call(9 * MIB)), r"WebSocket limit of \d+ bytes")
+    expect(await client.call("a" * 65 * KIB), "closed")
+    return summary
+
+
+@row
+async def rpc_large_messages(node):
+    """Requests of the maximum size to a slow upstream node, and then large responses over WebSockets."""
+    data = post(encode(large_call(1, 2, "a" * (MIB - 100))))
+
+    async def staggered(index):
+        await asyncio.sleep(index / 50)
+        return await http(RPC, data)
+
+    async def over_websocket(_):
+        return (await (await WebSocket.open(RPC)).call(large_call(MIB, 1)))[:200]
+
+    responses = await each(150, staggered)
+    expect([status for status, _ in responses], "200")
+    expect(await each(100, over_websocket), "xxx|limit of")
+    return expect(responses, r"limit of \d+ bytes of memory")
+
+
+@row
+async def rpc_calls(node):
+    """Clients that do not read their large responses."""
+    before = await node.metric("rpc_refusals_total.*concurrent_calls")
+    await each(100, lambda _: connect(RPC, post(encode(large_call(32 * MIB)))))
+    await node.increase("rpc_refusals_total.*concurrent_calls", before)
+    expect(await rpc(request("getSlot")), "result")
+    return expect(await rpc(large_call(1)), r"limit of \d+ concurrent calls")
+
+
+@row
+async def rpc_subscriptions(node):
+    for method, size, batch in ("signatureSubscribe", 0, 100), ("accountSubscribe", 3800, 10), ("accountSubscribe", 400, 100):
+        client = await WebSocket.open(RPC)
+
+        async def subscribe_batch():
+            nonlocal client
+            response = await client.call([request(method, b58(b"\1" + os.urandom(63)) + "a" * size) for _ in range(batch)])
+            client = await WebSocket.open(RPC)
+            return "granted" if "error" not in response else response
+
+        _, refusal = await until_refused(300, subscribe_batch, "^granted")
+        summary = expect(refusal, r"1000 per client and \d+ in total")
+    return summary
+
+
+@row
+async def rpc_notifications(node):
+    """Clients that do not read their notifications, and then a message beyond the limit."""
+    before = await node.metric("rpc_refusals_total.*_buffer")
+    for _ in range(20):
+        expect(await (await WebSocket.open(RPC)).call(request("accountSubscribe", "shared")), "result")
+    for _ in range(40):
+        await node.upstream.notify(MIB - KIB)
+    closed = await node.increase("rpc_refusals_total.*_buffer", before)
+    before = await node.metric("rpc_subscriptions_upstream_failures")
+    await node.upstream.notify(33 * MIB)
+    await node.increase("rpc_subscriptions_upstream_failures", before)
+    await node.poll("a new upstream connection", lambda: node.metric("rpc_subscriptions_upstream_connected"))
+    return "%d clients closed, upstream connection replaced" % closed
+
+
+@row
+async def retry_pool(node):
+    """Transactions of both maximum sizes, which never land because their signatures are invalid."""
+    before = await node.metric("retry_pool_overflows")
+    blockhash = unb58(json.loads((await rpc(request("getLatestBlockhash")))[1])["result"]["value"]["blockhash"])
+    bodies = [message(version, (1, 0, 1), [os.urandom(32), os.urandom(32), SYSTEM], blockhash, [(2, b"", bytes(size))], config={2: 200_000, 3: MIB})
+              for version, size in (("legacy", 1030), (1, 3880))]
+    for count in range(100, 10_000, 100):
+        options = {"encoding": "base64", "skipPreflight": True}
+        batch = [request("sendTransaction", b64(transaction([os.urandom(64)], bodies[i % 10 == 0])), options) for i in range(100)]
+        status, text = await rpc(batch)
+        assert status == 200 and "error" not in text, "%d %.300s" % (status, text)
+        if await node.metric("retry_pool_overflows") > before:
+            return "full after %d transactions" % count
+    raise AssertionError("the pool never overflowed")
+
+
+@row
+async def stream_subscribers(node):
+    count, refusal = await until_refused(300, lambda: subscribe(b""), "accepted")
+    expect(await http(SSE, get("/entries")), "429.*limit is %d" % count)
+    before = await node.metric("streams_refused_connections")
+    for port in GRPC, SSE:
+        for _ in range(count + 800):
+            await connect(port)
+    await node.increase("streams_refused_connections", before)
+    return expect(refusal, "subscribers: the node's limit is %d" % count)
+
+
+@row
+async def stream_accounts(node):
+    _, refusal = await until_refused(60, lambda: subscribe(named_filters(1, account_list(45_000))), "accepted")
+    return expect(refusal, r"accounts: the node's limit is \d+")
+
+
+@row
+async def stream_filters(node):
+    by_signature = field(5, b58(b"\1" + os.urandom(63)).encode())
+    expect(await subscribe(named_filters(10_001, by_signature)), "filters: the node's limit is 10000")
+    _, refusal = await until_refused(60, lambda: subscribe(named_filters(10_000, by_signature)), "accepted")
+    return expect(refusal, r"filters in all subscriptions: each beyond \d+")
+
+
+@row
+async def stream_requests(node):
+    """Requests of the maximum size from many clients at once, complete and incomplete."""
+    expect(await subscribe(named_filters(1, account_list(92_000))), "exceeds 4194304 bytes")
+    expect(await subscribe(bytes(9 * MIB)), "reset|exceeds maximum size")
+    filters = named_filters(1, account_list(91_000))
+
+    async def incomplete(_):
+        return await (await Subscription.open(GRPC)).send(filters, withheld=1)
+
+    expect(await each(40, lambda _: subscribe(filters)), "accepted|too many accounts")
+    return expect(await each(40, incomplete), r"large requests at once: the node's limit is \d+ bytes")
+
+
+@row
+async def stream_queues(node):
+    """Subscribers that read nothing, each with many filters that match every transaction."""
+    everything = field(3, b58(SYSTEM).encode())
+    for index in range(30):
+        filters = named_filters(200, everything) if index % 2 else named_filters(32, b"", kind=4)
+        await subscribe(filters)
+    await node.increase("streams_queue_memory_bytes", 5 * MIB, seconds=30)
+    await asyncio.sleep(5)
+    return "%d MiB queued, %d disconnected" % (await node.metric("streams_queue_memory_bytes") // MIB, await node.metric("streams_disconnects_memory"))
+
+
+@row
+async def datagrams(node):
+    """Invalid datagrams on every UDP port. Those for the TVU are shreds of a current slot with invalid signatures."""
+    before = await node.metric("tvu_shed_signature_budget")
+    slot = json.loads((await rpc(request("getSlot", {"commitment": "processed"})))[1])["result"] + 8
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
+        sender.bind(("127.0.0.2", 0))
+        for index in range(30_000):
+            header = struct.pack("<BQIHIHBH", 0x96, slot, index % 32, node.shred_version, 0, 1, 0, 1000)
+            sender.sendto(os.urandom(64) + header + os.urandom(1115), ("127.0.0.1", TVU))
+            sender.sendto(os.urandom(1 + index % 1232), ("127.0.0.1", (GOSSIP, REPAIR, VOTOR)[index % 3]))
+            if index % 100 == 0:
+                await asyncio.sleep(0.005)
+    return "%d shreds shed" % await node.increase("tvu_shed_signature_budget", before)
+
+
+@row
+async def status_socket(node):
+    with contextlib.ExitStack() as stack:
+        for _ in range(3):
+            stack.enter_context(socket.socket(socket.AF_UNIX)).connect(str(node.status_socket))
+        reader, writer = await asyncio.open_unix_connection(node.status_socket)
+        with contextlib.closing(writer):
+            return "%d bytes after three clients that do not read" % len(expect((await reader.read()).decode(), r"(?s)\{.*\}"))
+
+
+@row
+async def files(node):
+    """Stakes and a leader schedule of almost 64 MiB, read by a second process with the node's heap."""
+    keys = [b58(os.urandom(32)) for _ in range(4000)]
+    credits = [[epoch, 123_456_789, 123_450_000] for epoch in range(630)]
+    contents = {
+        "stakes": dict(current=[dict(nodePubkey=key, activatedStake=10**12, epochCredits=credits) for key in keys], delinquent=[]),
+        "leader-schedule": dict(leaderScheduleEntries=[dict(slot=slot, leader=keys[slot // 4 % 4000], padding="x" * 65) for slot in range(432_000)]),
+    }
+    for name, content in contents.items():
+        path = node.directory / (name + ".json")
+        path.write_bytes(encode(content))
+        expect(await node.check_config(name, path), "^0")
+        os.truncate(path, 64 * MIB + 1)
+        expect(await node.check_config(name, path), "(?s)^2.*64 MiB")
+        path.unlink()
+    return "read within 64 MiB, refused beyond"
+
+
+@row
+async def combined(node):
+    """The loads that hold memory, all at once. They compete for limits, so any refusal is acceptable."""
+    for load in stream_accounts, stream_filters, stream_queues, rpc_subscriptions, retry_pool, rpc_calls, stream_requests, http_buffers:
+        with contextlib.suppress(AssertionError):
+            await load(node)
+    await asyncio.sleep(5)
+    return "heap %d MiB, including garbage" % (await node.metric('jvm_memory_used_bytes.*"heap"') // MIB)
