@@ -1,13 +1,13 @@
 package org.vexor.quic;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
+import org.vexor.netty.internal.PacketLoops;
 import org.vexor.packet.PacketEngine;
 
 /// A group of event loops that run on Vexor's packet engines, with a [DatagramTransport] for them.
@@ -50,7 +50,7 @@ public final class PortLoops implements AutoCloseable {
     return new PortLoops(
         name,
         count,
-        new MultiThreadIoEventLoopGroup(
+        PacketLoops.create(
             count,
             new DefaultThreadFactory(name, true),
             PacketIoHandler.newFactory(engines, idle)));

@@ -3,7 +3,6 @@ package org.vexor.masque.proxy.outbound;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
+import org.vexor.netty.internal.PacketLoops;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.Selection;
@@ -43,7 +43,7 @@ public final class TargetSockets {
           socketsByLoop.put(executor, new LoopSockets(engine));
           return PacketIoHandler.newFactory(engine::engine, IdleMode.MODERATE).newHandler(executor);
         };
-    loops = new MultiThreadIoEventLoopGroup(loopCount, threadFactory, factory);
+    loops = PacketLoops.create(loopCount, threadFactory, factory);
     loops.forEach(
         loop -> {
           LoopSockets sockets = socketsByLoop.get(loop);
