@@ -59,6 +59,7 @@ public final class Landing implements AutoCloseable {
   private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
+  private final boolean strictKeys;
   private final SendTransactionService service;
   private final SendDriver driver;
   private final long createdNs = System.nanoTime();
@@ -87,6 +88,7 @@ public final class Landing implements AutoCloseable {
       Consumer<String> problemListener)
       throws IOException {
     feed = clusterFeed.map(source -> source);
+    strictKeys = rules.strictKeys();
     Epochs epochs = clusterRpc.epochs();
     // Later requests fail instead of waiting when the RPC node rate limits them, so that the
     // polling thread is not blocked.
@@ -283,7 +285,7 @@ public final class Landing implements AutoCloseable {
   ///
   /// @param resultListener receives a message with the delivery result of each vote
   public VoteQuic votes(Consumer<String> resultListener) {
-    return new VoteQuic(paths, resultListener);
+    return new VoteQuic(paths, strictKeys, resultListener);
   }
 
   /// The estimated slot duration in nanoseconds.

@@ -26,12 +26,15 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
   ///
   /// @param paths the network paths to the leaders. They must have been opened with a staked
   ///   identity. The caller closes them after this object.
+  /// @param strictKeys whether a leader's TLS key must be its identity key
   /// @param resultListener receives a message with the delivery result of each vote; must not block
-  VoteQuic(LeaderPaths paths, Consumer<String> resultListener) {
+  VoteQuic(LeaderPaths paths, boolean strictKeys, Consumer<String> resultListener) {
     sender =
         QuicSender.start(
             paths,
-            SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
+            SenderOptions.DEFAULT
+                .withResendEvery(Duration.ZERO)
+                .withAnyCertificate(_ -> !strictKeys),
             List::of,
             new DeliveryLog(resultListener),
             paths.timer(),
