@@ -177,6 +177,32 @@ public record ProxyConfig(
             table.integer("ip_addresses_per_client").orElse(0)));
   }
 
+  /// Describes the settings that have no effect, by the names of their options.
+  public List<String> warnings() {
+    var warnings = new ArrayList<String>();
+    if (cert.isPresent() && selfSigned.isPresent()) {
+      warnings.add("--self-signed has no effect with --cert");
+    }
+    if (cert.isEmpty() && key.isPresent()) {
+      warnings.add("--key has no effect without --cert");
+    }
+    if (cert.isPresent() && !names.isEmpty()) {
+      warnings.add("--cert-name has no effect with --cert");
+    }
+    if (logTargets && accessLog.isEmpty()) {
+      warnings.add("--log-targets has no effect without --access-log");
+    }
+    boolean mayUseXdp = cores == 1 && (backend == Wanted.AF_XDP || backend == Wanted.AUTO);
+    if (networkInterface.isPresent() && !mayUseXdp) {
+      warnings.add("--interface has no effect without AF_XDP");
+    }
+    if (ip.pool().isEmpty() && !ip.equals(IpConfig.NONE)) {
+      warnings.add(
+          "--ip-route, --ip-egress and --ip-addresses-per-client have no effect without --ip-pool");
+    }
+    return warnings;
+  }
+
   /// The keys that differ from `other` and take effect only after a restart.
   List<String> changesNeedingRestart(ProxyConfig other) {
     var changes = new ArrayList<String>();

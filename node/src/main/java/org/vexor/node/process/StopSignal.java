@@ -83,8 +83,12 @@ public final class StopSignal {
     requested = true;
   }
 
-  /// Whether a stop was requested.
+  /// Whether a stop was requested. An interrupt of the calling thread counts as a request, and its
+  /// status is cleared so that the command can still clean up.
   public boolean isRequested() {
+    if (Thread.interrupted()) {
+      requestStop();
+    }
     return requested;
   }
 

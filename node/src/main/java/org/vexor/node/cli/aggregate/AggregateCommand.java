@@ -11,11 +11,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.OpenFileLimit;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -106,6 +108,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException, ConfigException {
+    OptionEffects.report(spec);
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
     Optional<TlsIdentity> identity = loadTlsIdentity();
@@ -136,12 +139,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
             supervisor.failure().thenAccept(failure -> termination.complete(Optional.of(failure)));
         supervisor.start();
         printUrls(httpPort.address(), identity);
-        termination
-            .join()
-            .ifPresent(
-                failure -> {
-                  throw failure;
-                });
+        awaitStop(termination);
       }
     } catch (IOException e) {
       throw new UserException("--listen " + listenAddress + ": " + e.getMessage(), e);
@@ -149,6 +147,20 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
       stopSignal.markFinished();
     }
     return 0;
+  }
+
+  /// Waits for a signal or an interrupt, and throws the failure of a thread.
+  private static void awaitStop(CompletableFuture<Optional<NodeFailure>> termination) {
+    try {
+      Optional<NodeFailure> failure = termination.get();
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
+    } catch (InterruptedException _) {
+      // An interrupt is a stop request, as in StopSignal.
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private void printUrls(InetSocketAddress bound, Optional<TlsIdentity> identity)

@@ -16,6 +16,7 @@ import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.StopSignal;
 import org.vexor.packet.Endpoint;
@@ -79,6 +80,7 @@ final class GossipServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.solana.Pubkey;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor keygen --show identity.json"
     },
     mixinStandardHelpOptions = true)
-public final class KeygenCommand implements Callable<Integer> {
+public final class KeygenCommand implements Callable<Integer>, OptionEffects.Conditional {
 
   @Spec private CommandSpec spec;
 
@@ -52,7 +53,13 @@ public final class KeygenCommand implements Callable<Integer> {
   private @Nullable String importSource;
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(!show, "with --show", "--from");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     if (show && force) {
       throw new ParameterException(spec.commandLine(), "--show cannot be combined with --force");
     }

@@ -14,6 +14,7 @@ import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.EntrypointPorts;
 import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.packet.PortException;
@@ -101,6 +102,12 @@ public final class LocalnetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
+    return run(options());
+  }
+
+  /// Validates the options, and returns the configuration of the cluster.
+  LocalnetOptions options() throws UserException {
     requireRange("--nodes", nodeCount, 2, LocalnetOptions.MAX_NODES);
     requireRange("--tps", transfersPerSecond, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
     boolean runsUntilStopped = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
@@ -118,16 +125,15 @@ public final class LocalnetCommand implements Callable<Integer> {
         runsUntilStopped
             ? LocalnetOptions.MAX_SLOTS
             : Math.ceilDiv(durationSeconds * NS_PER_SECOND, slotNs);
-    return run(
-        LocalnetOptions.DEFAULT
-            .withNodes(nodeCount)
-            .withSlots(slotCount)
-            .withSlotNs(slotNs)
-            .withTransactionsPerSecond(transfersPerSecond)
-            .withLoss(lossFraction)
-            .withSeed(seed)
-            .withQuic()
-            .withRules(rulesOptions.rules(nodeCount)));
+    return LocalnetOptions.DEFAULT
+        .withNodes(nodeCount)
+        .withSlots(slotCount)
+        .withSlotNs(slotNs)
+        .withTransactionsPerSecond(transfersPerSecond)
+        .withLoss(lossFraction)
+        .withSeed(seed)
+        .withQuic()
+        .withRules(rulesOptions.rules(nodeCount));
   }
 
   private int run(LocalnetOptions options) throws UserException {

@@ -30,6 +30,7 @@ import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.OpenFileLimit;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.OutputPaths;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.StatusOptions;
@@ -39,6 +40,7 @@ import org.vexor.node.cli.common.Validated;
 import org.vexor.node.process.HangupSignal;
 import org.vexor.node.process.StopSignal;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.Settings;
 import org.vexor.node.settings.StartupKeys;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.Endpoint;
@@ -64,7 +66,7 @@ import picocli.CommandLine.Spec;
       "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
     },
     mixinStandardHelpOptions = true)
-public final class ProxyCommand implements Callable<Integer>, Validated {
+public final class ProxyCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
 
   /// The time allowed at shutdown for restoring the host's network settings, if IP tunnels are
   /// enabled. It is added to the drain timeout (`config.drain()`), during which open tunnels may
@@ -82,7 +84,21 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
   ProxyCommand() {}
 
   @Override
+  public void checkEffects(OptionEffects effects) throws UserException {
+    ProxyConfig config;
+    try {
+      config = Settings.of(spec).proxy();
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    // The proxy reads these settings from its file itself, so the parsed options may lack them.
+    config.warnings().forEach(effects::warn);
+    effects.warnUnless(effects.isSet("--stakes"), "without --stakes", "--min-stake");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     PrintWriter out = spec.commandLine().getOut();
     // Renegotiation lets a client waste the proxy's CPU, and HTTP/2 forbids it (RFC 9113 §9.2.1).
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");

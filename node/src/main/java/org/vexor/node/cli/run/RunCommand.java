@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.vexor.node.cli.common.AddressWait;
+import org.vexor.node.cli.common.Confirmation;
 import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MasqueClientStarter;
@@ -20,10 +21,7 @@ import org.vexor.node.cli.common.TcpListeners;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.log.ProcessLog;
-import org.vexor.packet.Backend;
-import org.vexor.packet.select.PacketEngines;
 import org.vexor.runtime.NodeConfig;
-import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.dashboard.MonitoringService;
@@ -116,7 +114,8 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
       addresses.await(startup::setWaitReason);
       proxy.awaitUsable(startup::setWaitReason, ProcessLog.of(messages));
       try (VexorNode node = VexorNode.start(nodeConfig)) {
-        promptForXdpConfirmation(node.context(), messages);
+        Confirmation.prompt(
+            nodeOptions.backend.confirmSeconds(), node.context().receiver().engine(), messages);
         signals.await(node);
       }
     }
@@ -153,19 +152,6 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
   /// Returns how this node would use the network.
   public NodeNetwork network() throws UserException {
     return new NodeNetwork(nodeOptions, masqueOptions);
-  }
-
-  /// If `--xdp-confirm` is set and AF_XDP is in use, asks the operator to confirm that the host is
-  /// still reachable. Without a confirmation, the XDP program is detached after the timeout.
-  private void promptForXdpConfirmation(NodeContext node, PrintWriter messages) {
-    int timeoutSeconds = nodeOptions.backend.confirmSeconds();
-    if (timeoutSeconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
-      Confirmation.prompt(
-          timeoutSeconds,
-          System.in,
-          messages,
-          () -> PacketEngines.confirm(node.receiver().engine()));
-    }
   }
 
   /// Restarts the process as the user set by `--user`. Does nothing if that option is not set, or

@@ -14,6 +14,7 @@ import org.vexor.node.cli.common.IdentityOption;
 import org.vexor.node.cli.common.LeaderListOptions;
 import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.landing.Broadcast;
 import org.vexor.solana.Signature;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:A transaction failed or was not confirmed"},
     mixinStandardHelpOptions = true)
-public final class SendCommand implements Callable<Integer> {
+public final class SendCommand implements Callable<Integer>, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 5_000_000;
 
   /// The maximum number of signatures in one `getSignatureStatuses` request.
@@ -74,6 +75,12 @@ public final class SendCommand implements Callable<Integer> {
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(
+        landingOptions.hasRpc(), "without an RPC node", "--commitment", "--skip-preflight", "--ws");
+  }
+
+  @Override
   public Integer call() throws UserException {
     List<TransactionView> parsedTransactions = new ArrayList<>();
     for (String source : transactionSources) {
@@ -82,6 +89,7 @@ public final class SendCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
     landingOptions.applyDefaults(SolanaConfig.ofCurrentUser(spec), masqueOptions, messages);
+    OptionEffects.report(spec);
     // Print the delivery steps only if there is exactly one transaction and --json is not set.
     HistoryListener stepListener =
         json || parsedTransactions.size() > 1

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
       "Example: vexor shreds replay shreds.pcap --to 127.0.0.1:9004 --loss 0.1"
     },
     mixinStandardHelpOptions = true)
-final class ReplayCommand implements Callable<Integer> {
+final class ReplayCommand implements Callable<Integer>, OptionEffects.Conditional {
   /// The default rate in datagrams per second. It is low enough for a receiver whose socket buffer
   /// has the default size.
   private static final String DEFAULT_RATE = "10000";
@@ -71,7 +72,13 @@ final class ReplayCommand implements Callable<Integer> {
   private long seed;
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(shuffle || lossFraction != 0, "without --loss or --shuffle", "--seed");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     if (datagramsPerSecond < 0) {
       throw usageError("--rate " + datagramsPerSecond + ": must not be negative");
     }

@@ -9,14 +9,17 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.Confirmation;
 import org.vexor.node.cli.common.IdentityOption;
 import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
-import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.cache.CacheEvent;
@@ -47,7 +50,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:A transaction was not acknowledged"},
     mixinStandardHelpOptions = true)
-final class TpuSendCommand implements Callable<Integer> {
+final class TpuSendCommand implements Callable<Integer>, OptionEffects.Conditional {
   @Spec private CommandSpec spec;
 
   @Option(
@@ -115,7 +118,13 @@ final class TpuSendCommand implements Callable<Integer> {
   TpuSendCommand() {}
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(backendOptions.mayUseXdp(), "without AF_XDP", "--interface");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     if (transactionCount < 1 || transactionsPerSecond < 0 || waitSeconds < 0) {
       throw new ParameterException(
           spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
@@ -125,8 +134,7 @@ final class TpuSendCommand implements Callable<Integer> {
     PacedLoad load = createLoad(keypair, targets);
     InetSocketAddress localAddress =
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
-    Selection backendSelection =
-        backendOptions.selection(Endpoint.of(localAddress), EngineOptions.DEFAULT);
+    Selection backendSelection = selectBackend(Endpoint.of(localAddress));
     var meter = new SendMeter();
     SendResult result = send(load, targets, keypair, localAddress, backendSelection, meter);
     var report =
@@ -143,6 +151,10 @@ final class TpuSendCommand implements Callable<Integer> {
         (address, reason) -> messages.println("no connection to " + address + ": " + reason));
     messages.flush();
     return result.counters().acknowledged() >= (long) transactionCount * targets.size() ? 0 : 1;
+  }
+
+  Selection selectBackend(Endpoint localAddress) throws UserException {
+    return backendOptions.selection(localAddress, EngineOptions.DEFAULT);
   }
 
   /// Records the error when connecting to a target fails, and removes it when the target connects.
@@ -173,13 +185,14 @@ final class TpuSendCommand implements Callable<Integer> {
       Selection backendSelection,
       SendMeter meter)
       throws UserException {
+    Supplier<PacketEngine> engines =
+        () -> Confirmation.open(backendSelection, spec.commandLine().getErr());
     // The sender uses 1 event loop and 1 local UDP port.
     try (MasqueOptions.Outbound outbound = masqueOptions.open(spec.commandLine().getErr());
         PortLoops loops =
             busyPoll
-                ? PortLoops.startBusyPolling(
-                    "tpu-send", 1, () -> PacketEngines.open(backendSelection))
-                : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(backendSelection));
+                ? PortLoops.startBusyPolling("tpu-send", 1, engines)
+                : PortLoops.start("tpu-send", 1, engines);
         LeaderRoutes routes = outbound.egress().leaders(loops, localAddress, 1, keypair);
         QuicSender sender =
             QuicSender.start(

@@ -10,7 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.Confirmation;
 import org.vexor.node.cli.common.IdentityOption;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.StakesFile;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -18,7 +20,6 @@ import org.vexor.node.process.StopSignal;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
-import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.select.Wanted;
 import org.vexor.quic.PortLoops;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Spec;
       "Counts and discards transactions, and prints a line for each second with traffic, or with --json for every second. Runs until Ctrl-C or SIGTERM, or for --seconds."
     },
     mixinStandardHelpOptions = true)
-final class TpuServeCommand implements Callable<Integer>, Validated {
+final class TpuServeCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
   /// The size limit of transactions in the version 1 format, which is the largest (Agave,
@@ -113,14 +114,31 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   TpuServeCommand() {}
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnUnless(false, "any more: version 1 transactions are always accepted", "--v1");
+    effects.warnUnless(backendOptions.mayUseXdp(), "without AF_XDP", "--interface");
+    effects.warnUnless(
+        cores == 1,
+        "with several --cores, which rule out AF_XDP",
+        "--interface",
+        "--xdp-mode",
+        "--queues",
+        "--xdp-confirm");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     Endpoint listenAddress = parseListenAddress();
     Keypair keypair = identityOption.keypair();
     Stakes stakes = readStakes();
     Selection selection = selectBackend(listenAddress);
     AddressWait.of(spec).await();
     try (PortLoops loops =
-            PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
+            PortLoops.start(
+                "tpu-serve",
+                cores,
+                () -> Confirmation.open(selection, spec.commandLine().getErr()));
         TpuServer server =
             TpuServer.start(
                 loops,
@@ -141,7 +159,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   /// Validates `--cores` and selects the packet I/O backend. AF_XDP can serve QUIC on only one
   /// core, so with several cores it is rejected, and `--backend auto` selects UDP sockets.
-  private Selection selectBackend(Endpoint listenAddress) throws UserException {
+  Selection selectBackend(Endpoint listenAddress) throws UserException {
     if (cores < 1 || cores > MAX_CORES) {
       throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
     }

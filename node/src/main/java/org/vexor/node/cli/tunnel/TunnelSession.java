@@ -20,6 +20,7 @@ import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.LogOptions;
 import org.vexor.node.cli.common.MetricsOption;
 import org.vexor.node.cli.common.OpenFileLimit;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ProxyAccessOptions;
 import org.vexor.node.cli.common.StatusOptions;
 import org.vexor.node.cli.common.UserException;
@@ -90,6 +91,7 @@ final class TunnelSession {
   private int run(
       TunnelMode.Factory modeFactory, Function<ClientOptions, ProxyClient> clientFactory)
       throws UserException {
+    OptionEffects.report(command);
     AddressWait.of(command).await();
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.

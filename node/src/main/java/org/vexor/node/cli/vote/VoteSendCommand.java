@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
 import org.vexor.node.cli.send.LandingOptions;
@@ -57,7 +58,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:The vote was refused as unsafe, could not be delivered, or did not land"},
     mixinStandardHelpOptions = true)
-final class VoteSendCommand implements Callable<Integer>, Validated {
+final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 200_000_000;
   private static final long LANDING_TIMEOUT_NS = 60_000_000_000L;
 
@@ -123,7 +124,29 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   @Mixin private final MasqueOptions masqueOptions = new MasqueOptions();
 
   @Override
+  public void checkEffects(OptionEffects effects) throws UserException {
+    boolean isTower = voteOptions.alpenglowVote().isEmpty();
+    effects.warnUnless(false, "on votes", "--commitment", "--skip-preflight");
+    effects.warnUnless(!isTower, "on Tower votes", "--timeout");
+    effects.warnUnless(
+        isTower,
+        "on Alpenglow votes",
+        "--leaders",
+        "--ws",
+        "--tvu-bind",
+        "--strict-leader-keys",
+        "--no-vote-udp",
+        "--vote-quic",
+        "--vote-gossip");
+    effects.warnUnless(
+        quicEnabled,
+        "without --vote-quic, since only QUIC authenticates a leader",
+        "--strict-leader-keys");
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     Keypair identityKeypair = TransactionFiles.keypair("--identity", identityFile);
     Keypair voter =
         authorizedVoterFile == null
