@@ -28,6 +28,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.ProxyFiles;
+import org.vexor.testkit.net.UdpEcho;
 
 final class MasqueNodeTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;

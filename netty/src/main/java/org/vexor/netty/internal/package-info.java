@@ -1,4 +1,5 @@
-/// Netty code that Vexor's TCP servers share. Not a public API. Entry type: [AcceptErrorHandler].
+/// Netty code that Vexor's modules share. Not a public API. Entry types: [AcceptErrorHandler] and
+/// [PacketLoops].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.netty.internal;

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A fake corporate HTTP/1.1 proxy that requires Basic authentication as `me:p@ss`, and resolves
 /// every host name to loopback.
-final class OfficeProxy implements AutoCloseable {
+public final class OfficeProxy implements AutoCloseable {
   private static final String AUTHORIZATION =
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
 
@@ -26,6 +26,7 @@ final class OfficeProxy implements AutoCloseable {
   private final List<String> requestLines = new CopyOnWriteArrayList<>();
 
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+  private volatile boolean requiresAuthentication = true;
 
   /// Runs the proxy for five minutes. The arguments are the listen address and port.
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -35,7 +36,7 @@ final class OfficeProxy implements AutoCloseable {
     }
   }
 
-  OfficeProxy() throws IOException {
+  public OfficeProxy() throws IOException {
     this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
@@ -52,8 +53,14 @@ final class OfficeProxy implements AutoCloseable {
   }
 
   /// Returns the request line of each authenticated request so far.
-  List<String> requestLines() {
+  public List<String> requestLines() {
     return requestLines;
+  }
+
+  /// Stops requiring credentials, and returns the proxy's URL.
+  public String allowAnonymous() {
+    requiresAuthentication = false;
+    return "http://127.0.0.1:" + listener.getLocalPort();
   }
 
   private void acceptLoop() {
@@ -71,7 +78,7 @@ final class OfficeProxy implements AutoCloseable {
   private void serve(Socket client) {
     try (client) {
       List<String> head = readHead(client.getInputStream());
-      if (!head.contains("proxy-authorization: " + AUTHORIZATION)) {
+      if (requiresAuthentication && !head.contains("proxy-authorization: " + AUTHORIZATION)) {
         respond(
             client, "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"a\"");
         return;

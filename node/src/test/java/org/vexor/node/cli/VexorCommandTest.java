@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.manual.CommandTree;
+import org.vexor.testkit.EffectOf;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -103,6 +104,7 @@ final class VexorCommandTest {
   }
 
   @Test
+  @EffectOf("version --json")
   void versionComesFromTheBuild() {
     CliRun version = CliRun.of("version");
     assertEquals(0, version.exitCode());

@@ -9,10 +9,13 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,7 @@ public final class StubRpc implements AutoCloseable {
   private volatile long oldestSlot;
   private volatile int assignedSlots = SLOTS;
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
+  private final Map<String, Function<JsonNode, String>> stubs = new ConcurrentHashMap<>();
 
   public StubRpc(String leader) throws IOException {
     this.leader = leader;
@@ -79,7 +83,10 @@ public final class StubRpc implements AutoCloseable {
 
   /// Returns the `result` or `error` member of the response.
   private String respond(String method, JsonNode params) {
-    Optional<String> result = Optional.ofNullable(result(method, params));
+    Optional<String> result =
+        Optional.ofNullable(stubs.get(method))
+            .map(stub -> stub.apply(params))
+            .or(() -> Optional.ofNullable(result(method, params)));
     if (result.isEmpty()) {
       return "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
     }
@@ -188,6 +195,13 @@ public final class StubRpc implements AutoCloseable {
   /// Sets whether every request fails with HTTP 503.
   public void silent(boolean newSilent) {
     isUnavailable = newSilent;
+  }
+
+  /// Replaces or adds a method.
+  ///
+  /// @param result maps the parameters of a request to the JSON text of its result
+  public void stub(String method, Function<JsonNode, String> result) {
+    stubs.put(method, result);
   }
 
   @Override

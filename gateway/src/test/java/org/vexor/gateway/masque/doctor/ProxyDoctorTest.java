@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.masque.ProxyAccess;
-import org.vexor.gateway.masque.UdpEcho;
 import org.vexor.gateway.proxy.LoopbackTestProxy;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientTimes;
@@ -30,6 +29,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
 import org.vexor.testkit.ProxyFiles;
+import org.vexor.testkit.net.UdpEcho;
 
 final class ProxyDoctorTest {
   private static final List<String> HTTP3_STEPS =

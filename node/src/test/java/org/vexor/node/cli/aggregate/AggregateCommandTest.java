@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.testkit.EffectOf;
 
 /// Runs a node and an aggregator as separate processes, and tests TLS with a private CA, log
 /// rotation and `status --check`.
@@ -35,6 +36,7 @@ final class AggregateCommandTest {
   }
 
   @Test
+  @EffectOf({"aggregate --cert", "aggregate --key"})
   void aNodeReportsOverTlsAndSurvivesLogRotation() throws Exception {
     LocalAuthority.create(
             List.of(), List.of(InetAddress.getLoopbackAddress()), Instant.now(), new SecureRandom())

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.Consensus;
@@ -19,6 +20,7 @@ import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.rpc.StubRpc;
 
 /// Tests `vexor doctor` against clusters on loopback.
@@ -85,6 +87,8 @@ final class DoctorClusterTest {
   }
 
   @Test
+  @Timeout(55) // Below the default of --cluster-timeout.
+  @EffectOf("doctor --cluster-timeout")
   void anEntrypointWithoutGossipFailsTheChecksThatNeedPeers() throws IOException {
     // The entrypoint only answers IP echo requests, with the arbitrary shred version 7.
     try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());

@@ -14,6 +14,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.EffectOf;
 
 final class DoctorCommandTest {
   /// The identifiers (topics) of the checks that the JSON output must contain. Scripts rely on
@@ -71,6 +72,7 @@ final class DoctorCommandTest {
   }
 
   @Test
+  @EffectOf("doctor --fix-script")
   void fixScriptIsValidShell(@TempDir Path directory) throws Exception {
     CliRun run = CliRun.of("doctor", "--fix-script");
     assertTrue(run.out().startsWith("#!/bin/sh\n"), run.out());

@@ -25,6 +25,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.EffectOf;
 
 /// Tests `vexor spy` against an entrypoint on loopback, which consists of a gossip service on UDP
 /// and an IP echo server on TCP.
@@ -63,6 +64,7 @@ final class SpyCommandTest {
   }
 
   @Test
+  @EffectOf({"spy --entrypoint", "spy --until", "spy --json"})
   void jsonHasEachNodeWithItsSockets() throws IOException {
     CliRun run =
         CliRun.of(
@@ -70,7 +72,7 @@ final class SpyCommandTest {
             "--entrypoint",
             entrypoint.toString(),
             "--seconds",
-            "60",
+            "3600",
             "--until",
             "1",
             "--json");
@@ -86,14 +88,16 @@ final class SpyCommandTest {
   }
 
   @Test
+  @EffectOf("spy --seconds")
   void reportsAMissingGossipResponse() {
     service.close();
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--seconds", "1");
     assertEquals(1, run.exitCode(), run.err());
-    assertTrue(run.err().contains("no gossip response"), run.err());
+    assertTrue(run.err().contains("no gossip response in 1 s"), run.err());
   }
 
   @Test
+  @EffectOf("spy --shred-version")
   void aShredVersionMismatchGivesOneErrorLine() {
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--shred-version", "7");
     assertEquals(2, run.exitCode());

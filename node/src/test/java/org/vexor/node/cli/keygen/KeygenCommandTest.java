@@ -14,11 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.testkit.EffectOf;
 
 final class KeygenCommandTest {
   @TempDir private Path directory;
 
   @Test
+  @EffectOf("keygen --show")
   void createsAKeypairFileThatOnlyItsOwnerCanRead() throws Exception {
     Path file = directory.resolve("id.json");
     CliRun created = CliRun.of("keygen", file.toString());
@@ -33,6 +35,7 @@ final class KeygenCommandTest {
   }
 
   @Test
+  @EffectOf("keygen --force")
   void replacesAKeyOnlyWhenForced() throws Exception {
     Path file = directory.resolve("id.json");
     CliRun.of("keygen", file.toString());

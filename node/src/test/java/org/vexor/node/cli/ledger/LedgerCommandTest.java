@@ -1,6 +1,7 @@
 package org.vexor.node.cli.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryChain;
+import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.turbine.capture.CaptureReader;
@@ -216,6 +218,18 @@ final class LedgerCommandTest {
     recorder.finalized(new ChainEntry.Block(finalized, 99));
     recorder.onClose();
     return ledger;
+  }
+
+  @Test
+  @EffectOf("ledger verify --repair")
+  void requestsTheRepairOfAnIncompleteFinalizedBlock() throws IOException {
+    Path ledger = record(partOfBlock(0), addBlock(0, new ArrayList<>()));
+    Path request = ledger.resolve("index/repair");
+
+    assertEquals(2, CliRun.of("ledger", "verify", ledger.toString()).exitCode());
+    assertFalse(Files.exists(request));
+    CliRun run = CliRun.of("ledger", "verify", "--repair", ledger.toString());
+    assertTrue(Files.exists(request), run::toString);
   }
 
   @Test

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.EffectOf;
 
 /// Tests the output and the option checks of `vexor localnet`.
 final class LocalnetCommandTest {
   @Test
+  @EffectOf({"localnet --json", "localnet --loss", "localnet --seconds"})
   void jsonHasALinePerSlotAndCountersThatReconcile() throws Exception {
     CliRun run =
         CliRun.of("localnet", "--seconds=4", "--slot-ms=800", "--tps=50", "--loss=0.1", "--json");
@@ -43,6 +45,7 @@ final class LocalnetCommandTest {
   }
 
   @Test
+  @EffectOf("localnet --nodes")
   void textReportsDiscoveryAndASummary() {
     CliRun run = CliRun.of("localnet", "--seconds=2", "--slot-ms=500", "--nodes=2", "--tps=10");
     assertEquals(0, run.exitCode(), run.out() + run.err());

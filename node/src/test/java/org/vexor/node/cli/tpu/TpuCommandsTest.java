@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.CliRun;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.testkit.EffectOf;
 
 /// Tests `vexor tpu send` against `vexor tpu serve`.
 final class TpuCommandsTest {
@@ -26,6 +27,17 @@ final class TpuCommandsTest {
   }
 
   @Test
+  @EffectOf({
+    "tpu serve --listen",
+    "tpu serve --identity",
+    "tpu serve --stakes",
+    "tpu serve --seconds",
+    "tpu serve --json",
+    "tpu send --to",
+    "tpu send --identity",
+    "tpu send --count",
+    "tpu send --json"
+  })
   void senderAndServerReportTheSameCount() throws Exception {
     Path clientKeyFile = directory.resolve("client.json");
     Pubkey clientKey = KeypairFile.generate(clientKeyFile, false).publicKey();

@@ -1,0 +1,280 @@
+package org.vexor.node.cli.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.RunningCommand;
+import org.vexor.node.cli.localnet.RunningLocalnet;
+import org.vexor.node.cli.proxy.RunningProxy;
+import org.vexor.node.cli.send.StubCluster.Arrival;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.EffectOf;
+
+/// The options of `transfer` and `send`.
+final class SendOptionsTest {
+  private static final int LEADERS = 8;
+
+  private final Keypair identity = Keypair.generate();
+  private final Pubkey recipient = Keypair.generate().publicKey();
+
+  /// The leaders with an odd index have a separate TLS key, as Firedancer validators do.
+  @AutoClose private final StubCluster cluster = new StubCluster(LEADERS, index -> index % 2 == 1);
+
+  @TempDir private Path directory;
+  private Path identityFile;
+
+  @BeforeEach
+  void writeIdentity() throws IOException {
+    identityFile = directory.resolve("identity.json");
+    KeypairFile.write(identityFile, identity, false);
+  }
+
+  private String signedTransfer(Hash blockhash) {
+    Transaction transaction =
+        Transaction.sign(
+            new MessageBuilder(identity.publicKey())
+                .add(SystemProgram.transfer(identity.publicKey(), recipient, 77))
+                .buildLegacy(blockhash),
+            List.of(TransactionSigner.of(identity)));
+    return Base64.getEncoder().encodeToString(transaction.toByteArray());
+  }
+
+  /// The arguments with which `command` sends 77 lamports to the recipient.
+  private List<String> arguments(String command) {
+    return List.of(
+        RunningCommand.flatten(
+            command,
+            cluster.rpcOptions(),
+            "--identity=" + identityFile,
+            "--json",
+            command.equals("send")
+                ? signedTransfer(Hash.ZERO)
+                : List.of("--to=" + recipient, "--lamports=77")));
+  }
+
+  /// Runs the command, and returns the leaders to which it tried to send.
+  private Set<String> attemptedLeaders(String command, Object... options) throws IOException {
+    CliRun run =
+        RunningCommand.runSuccessfully(
+            arguments(command), List.of(RunningCommand.flatten(options)));
+    return Set.copyOf(new ObjectMapper().readTree(run.out()).findValuesAsText("leader"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"transfer", "send"})
+  @EffectOf({
+    "transfer --rpc",
+    "transfer --ws",
+    "transfer --identity",
+    "transfer --json",
+    "transfer --leaders",
+    "transfer --commitment",
+    "transfer --to",
+    "transfer --lamports",
+    "send --rpc",
+    "send --ws",
+    "send --identity",
+    "send --json",
+    "send --leaders",
+    "send --commitment"
+  })
+  void sendsToTheLeadersAndWaitsForTheCommitment(String command) throws Exception {
+    cluster.commitment("processed");
+    cluster.landOnlyIf(cluster::hasWebSocketClient);
+
+    Set<String> leaders = attemptedLeaders(command, "--leaders=8", "--commitment=processed");
+
+    assertEquals(LEADERS, leaders.size());
+    Arrival arrival = cluster.arrivals().getFirst();
+    assertEquals(Optional.of(identity.publicKey()), arrival.client());
+    Message message = arrival.transaction().message();
+    assertEquals(List.of(identity.publicKey(), recipient), message.accounts().subList(0, 2));
+    // The instruction data is the index 2 (transfer) and the amount, both little-endian.
+    assertEquals(
+        "020000004d00000000000000",
+        HexFormat.of().formatHex(message.instructions().getFirst().data().bytes()));
+  }
+
+  @Test
+  @EffectOf({"transfer --count", "transfer --rate"})
+  void pacesItsTransfers() {
+    var scheduleRequestNs = new AtomicLong();
+    cluster
+        .rpc()
+        .stub(
+            "getEpochSchedule",
+            _ -> {
+              scheduleRequestNs.compareAndSet(0, System.nanoTime());
+              return "{\"slotsPerEpoch\":64,\"warmup\":false}";
+            });
+
+    RunningCommand.runSuccessfully(arguments("transfer"), "--count=4", "--rate=1");
+
+    assertEquals(4, cluster.arrivals().stream().map(Arrival::transaction).distinct().count());
+    long elapsedNs = cluster.arrivals().getLast().atNs() - scheduleRequestNs.get();
+    assertTrue(elapsedNs >= TimeUnit.SECONDS.toNanos(3), elapsedNs + " ns");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"transfer", "send"})
+  @EffectOf({"transfer --skip-preflight", "send --skip-preflight"})
+  void sendsATransactionThatFailsPreflightOnlyOnRequest(String command) {
+    cluster
+        .rpc()
+        .stub("simulateTransaction", _ -> StubCluster.withContext("{\"err\":\"AccountNotFound\"}"));
+
+    assertEquals(2, RunningCommand.run(arguments(command)).exitCode());
+    RunningCommand.runSuccessfully(arguments(command), "--skip-preflight");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"transfer", "send"})
+  @EffectOf({"transfer --strict-leader-keys", "send --strict-leader-keys"})
+  void sendsNothingToALeaderWithASeparateTlsKey(String command) {
+    cluster.landOnlyIf(
+        () -> cluster.arrivals().stream().map(Arrival::leader).distinct().count() >= LEADERS / 2);
+
+    RunningCommand.runSuccessfully(arguments(command), "--strict-leader-keys", "--leaders=8");
+
+    assertEquals(
+        Set.of(0, 2, 4, 6),
+        cluster.arrivals().stream().map(Arrival::leader).collect(Collectors.toSet()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"transfer", "send"})
+  @EffectOf({
+    "transfer --leader-allowlist", "transfer --leader-denylist",
+    "send --leader-allowlist", "send --leader-denylist"
+  })
+  void followsALeaderList(String command) throws Exception {
+    String listed = cluster.identity(3).toString();
+    Path list = Files.writeString(directory.resolve("leaders"), listed);
+
+    assertEquals(
+        Set.of(listed), attemptedLeaders(command, "--leaders=8", "--leader-allowlist=" + list));
+    cluster.arrivals().clear();
+    Set<String> others = attemptedLeaders(command, "--leaders=8", "--leader-denylist=" + list);
+    assertFalse(others.isEmpty() || others.contains(listed), others::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"transfer", "send"})
+  @EffectOf({"transfer --enable-masque", "send --enable-masque"})
+  void sendsThroughTheProxy(String command) throws Exception {
+    try (var proxy = RunningProxy.selfSigned(directory, "")) {
+      RunningCommand.runSuccessfully(arguments(command), proxy.masqueOptions());
+
+      assertTrue(proxy.metric("datagrams_to_targets") > 0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "transfer, --gossip-bind",
+    "transfer, --tvu-bind",
+    "send, --gossip-bind",
+    "send, --tvu-bind"
+  })
+  @EffectOf({
+    "transfer --entrypoint", "transfer --gossip-bind", "transfer --tvu-bind",
+    "send --entrypoint", "send --gossip-bind", "send --tvu-bind"
+  })
+  void joinsGossipOnlyIfItCanBindTheChosenPort(String command, String option) throws Exception {
+    try (var occupied = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      String address = "127.0.0.1:" + occupied.getLocalPort();
+
+      CliRun run =
+          RunningCommand.run(
+              arguments(command),
+              "--entrypoint=" + cluster.startGossip(Map.of()),
+              option + "=" + address);
+
+      assertEquals(2, run.exitCode(), run::toString);
+      assertTrue(run.err().contains(address), run.err());
+    }
+  }
+
+  /// Without an RPC node or a known leader, `send` sends to all three validators.
+  @Test
+  @EffectOf({"send --leader", "send --leader-schedule", "send --epoch-start"})
+  void withoutRpcItSendsToTheScheduledLeader() throws Exception {
+    try (var running = new RunningLocalnet();
+        var _ =
+            IpEchoServer.start(
+                running.localnet().entrypoint(), running.localnet().cluster().shredVersion())) {
+      running.awaitBlock();
+      List<String> validators =
+          running.localnet().cluster().members().stream()
+              .map(member -> member.identity().publicKey().toString())
+              .toList();
+      List<String> send =
+          List.of(
+              "send", "--entrypoint=" + running.localnet().entrypoint(), signedTransfer(Hash.ZERO));
+      Path schedule =
+          Files.writeString(
+              directory.resolve("schedule.json"),
+              "{\"%s\":%s}"
+                  .formatted(validators.get(2), IntStream.range(0, 10_000).boxed().toList()));
+
+      assertSendsTo(validators.subList(1, 2), send, "--leader=" + validators.get(1));
+      assertSendsTo(validators.subList(2, 3), send, "--leader-schedule=" + schedule);
+      // In an epoch that has not begun, the schedule names no leader for the current slot.
+      assertSendsTo(validators, send, "--leader-schedule=" + schedule, "--epoch-start=432000");
+    }
+  }
+
+  /// Checks to which validators a command sends, and kills it while it waits for a block.
+  private static void assertSendsTo(List<String> expected, List<String> send, String... options)
+      throws IOException {
+    try (var process = VexorProcess.start(RunningCommand.flatten(send, List.of(options)))) {
+      process.await(() -> leaders(process, "acknowledged").containsAll(expected));
+      assertEquals(Set.copyOf(expected), leaders(process, "sent"));
+    }
+  }
+
+  /// The leaders in the output lines of a delivery step.
+  private static Set<String> leaders(VexorProcess process, String step) {
+    return Pattern.compile("(?m)^" + step + " .*?(\\w{32,44})")
+        .matcher(String.join("\n", process.out()))
+        .results()
+        .map(match -> match.group(1))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,122 @@
+package org.vexor.node.cli.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.RunningCommand;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.EffectOf;
+
+/// The options of `vexor stream`, against a server that sends one slot update and ends the call.
+final class StreamOptionsTest implements GeyserGrpc.AsyncService, ServerInterceptor {
+  private final CompletableFuture<SubscribeDeshredRequest> request = new CompletableFuture<>();
+  private volatile String token = "";
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    token =
+        String.valueOf(headers.get(Metadata.Key.of("x-token", Metadata.ASCII_STRING_MARSHALLER)));
+    return next.startCall(call, headers);
+  }
+
+  @Override
+  public StreamObserver<SubscribeDeshredRequest> subscribeDeshred(
+      StreamObserver<SubscribeUpdateDeshred> updates) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(SubscribeDeshredRequest received) {
+        request.complete(received);
+        updates.onNext(
+            SubscribeUpdateDeshred.newBuilder()
+                .setSlot(
+                    SubscribeUpdateSlot.newBuilder()
+                        .setSlot(7)
+                        .setStatus(SlotStatus.SLOT_COMPLETED))
+                .build());
+        updates.onCompleted();
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        request.completeExceptionally(failure);
+      }
+
+      @Override
+      public void onCompleted() {}
+    };
+  }
+
+  @Test
+  @EffectOf({
+    "stream --ca",
+    "stream --token-file",
+    "stream --account",
+    "stream --votes",
+    "stream --json"
+  })
+  void subscribesOverTlsWithItsTokenAndFilter(@TempDir Path directory) throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    LocalAuthority.create(List.of(), List.of(loopback), Instant.now(), new SecureRandom())
+        .save(directory);
+    String account = Keypair.generate().publicKey().toString();
+    Server server =
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(loopback, 0),
+                TlsServerCredentials.create(
+                    directory.resolve("cert.pem").toFile(), directory.resolve("key.pem").toFile()))
+            .addService(GeyserGrpc.bindService(this))
+            .intercept(this)
+            .build()
+            .start();
+    try {
+      CliRun run =
+          RunningCommand.run(
+              "stream",
+              "https://127.0.0.1:" + server.getPort(),
+              "--ca=" + directory.resolve("ca.pem"),
+              "--token-file=" + Files.writeString(directory.resolve("token"), "secret7"),
+              "--account=" + account,
+              "--votes",
+              "--json");
+
+      assertEquals(
+          "{\"event\":\"slot\",\"slot\":7,\"status\":\"complete\"}\n", run.out(), run.err());
+      assertEquals("secret7", token);
+      // A filter without the field `vote` selects both votes and other transactions.
+      assertEquals(
+          List.of(
+              SubscribeRequestFilterDeshredTransactions.newBuilder()
+                  .addAccountInclude(account)
+                  .build()),
+          List.copyOf(request.join().getDeshredTransactionsMap().values()));
+    } finally {
+      server.shutdownNow();
+    }
+  }
+}
