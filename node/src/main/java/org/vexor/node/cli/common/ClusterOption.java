@@ -24,7 +24,10 @@ public final class ClusterOption {
   public static final int LOCALNET_RPC_PORT = 8899;
 
   private static final Pattern LOCALNET = Pattern.compile("localnet(?::([1-9][0-9]{0,4}))?");
-  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A localnet that has just started can be slow to respond on a busy host. Without a localnet,
+  /// the connection is refused at once.
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(60);
 
   /// A placeholder for a localnet's entrypoint, so that options can be validated without a running
   /// localnet.
