@@ -101,9 +101,11 @@ final class RepairService extends ReportingService {
         hasResponsivePeers && stall.isEmpty()
             ? ComponentStatus.State.READY
             : ComponentStatus.State.DEGRADED,
-        "%,d peers serve repair, %d active peers respond"
-                .formatted(client.peers(), client.responsivePeers())
-            + stall.map(reason -> "; " + reason).orElse(""),
+        // During a stall, the number of responsive peers may be out of date.
+        "%,d peers serve repair".formatted(client.peers())
+            + stall
+                .map(reason -> "; " + reason)
+                .orElse(", %d active peers respond".formatted(client.responsivePeers())),
         "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
         action,
         metrics);

@@ -22,7 +22,7 @@ function render() {
   headline('Slots in gaps', number(gaps.slots));
   const others = OTHER_LOSSES.map(([name, counter, label]) => [label, components.find(part => part.name === name)?.figures?.[counter]]);
   items(panel.querySelector('ul'), [
-    total('in the finalized chain', gaps.gaps), total('with slots', gaps.slots), total('in streams', gaps.streamGaps),
+    total('in the finalized chain', gaps.gaps), total('slots in them', gaps.slots), total('in streams', gaps.streamGaps),
     ...others.filter(([, count]) => count).map(each => total(...each)), ...gaps.error ? [el('span', 'lost', gaps.error)] : [],
   ]);
   // A gap without an age is from an earlier run.

@@ -144,6 +144,9 @@ export function parts(list) {
   }
 }
 
+const counterLabel = name => name.replace(/http_?(\d)(_1)?/, (_, major, minor) => 'HTTP/' + major + (minor ? '.1' : ''))
+  .replaceAll('_', ' ').replace(/\b(udp|tcp|ip)\b/, word => word.toUpperCase()).replace(/ now$/, ' (current)');
+
 export function traffic(now) {
   show('traffic');
   rows(body('by'), Object.entries(now.by || {}).map(([name, value]) => [th(name), value]));
@@ -156,7 +159,7 @@ export function traffic(now) {
     headline('Clients', number(now.clients));
     headline('Open tunnels', number(now.tunnels));
     show('requests');
-    rows(body('requests'), requests.length ? requests.map(([name, value]) => [th(name.replaceAll('_', ' ')), n(number(value))]) : [[th('none'), n('0')]]);
+    rows(body('requests'), requests.length ? requests.map(([name, value]) => [th(counterLabel(name)), n(number(value))]) : [[th('none'), n('0')]]);
   }
   rows(body('drops'), counts(now.drops).length ? counts(now.drops) : [[th('none'), n('0')]]);
 }

@@ -74,7 +74,7 @@ function draw() {
     context.fillStyle = colours[3];
     for (let strip = 0; strip < 4; strip++) context.fillRect(x, (strip + 1) * row - 3, step - gap, 1);
     drawOutcome(context, outcome(number), x, 3 * row + 3, step - gap, maxHeight);
-    if (number === selected) {
+    if (selected >= 0 && number === selected) {
       context.strokeStyle = colours[4];
       context.strokeRect(x - .5, .5, step - gap + 1, height - 1);
     }
