@@ -2,9 +2,11 @@ package org.vexor.base.net;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -23,6 +25,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.vexor.base.host.Ipv6Support;
 
 /// Opens outbound TCP connections over the route that a [Router] selects. Thread-safe. Selecting a
 /// route may block, so only [#webSocket] may be called on an event loop.
@@ -139,7 +142,9 @@ public final class Connector {
       } catch (IOException e) {
         socket.close();
         if (i == addresses.size() - 1) {
-          throw e;
+          throw addresses.get(i) instanceof Inet6Address && !Ipv6Support.isAvailable()
+              ? new SocketException(Ipv6Support.explanation())
+              : e;
         }
       }
     }

@@ -2,6 +2,7 @@ package org.vexor.masque.link;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.Target;
@@ -188,7 +190,12 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                                 proxy, target(), timeout, tlsInitializer, result))
                     .orElse(tlsInitializer))
             .connect(address);
-    boolean _ = channels.add(connectFuture.channel());
+    if (connectFuture.cause() instanceof ChannelException failure) {
+      // There is no socket, and closing the placeholder channel would throw.
+      FileDescriptors.PROCESS.recordFailure("connect to the MASQUE proxy", failure);
+    } else {
+      boolean _ = channels.add(connectFuture.channel());
+    }
     connectFuture.addListener(
         (ChannelFuture future) -> {
           if (!future.isSuccess()) {

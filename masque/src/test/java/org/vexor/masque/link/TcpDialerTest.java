@@ -1,18 +1,26 @@
 package org.vexor.masque.link;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.ChannelException;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UriTemplate;
 
 /// Tests how [TcpDialer] behaves when the client that uses it is closed.
@@ -37,6 +45,29 @@ final class TcpDialerTest {
         accepted.setSoTimeout(5_000);
         while (accepted.getInputStream().read() >= 0) {}
       }
+    }
+  }
+
+  @Test
+  void closesAfterASocketCouldNotBeOpened() throws Exception {
+    try (var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory())) {
+      var transport =
+          new TcpTransport(
+              loops,
+              () -> {
+                throw new ChannelException(new SocketException("Too many open files"));
+              });
+      long failures = FileDescriptors.PROCESS.failures();
+      try (var dialer =
+          new TcpDialer(
+              new Destination("127.0.0.1", 9),
+              transport,
+              MasqueLab.clientTls(),
+              List.of(HttpVersion.HTTP_2),
+              Duration.ofSeconds(5))) {
+        assertThrows(ExecutionException.class, () -> dialer.dial().toCompletableFuture().get());
+      }
+      assertTrue(FileDescriptors.PROCESS.failures() > failures);
     }
   }
 }

@@ -34,6 +34,10 @@ final class IndexFile {
   }
 
   Optional<long[]> read() throws IOException {
+    // Unlike opening it, this works while no file descriptor is free. Some files are polled.
+    if (Files.notExists(path)) {
+      return Optional.empty();
+    }
     byte[] bytes;
     try {
       bytes = Files.readAllBytes(path);
