@@ -2,6 +2,7 @@ package org.vexor.node.cli.common;
 
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.MemoryBudget;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.runtime.status.ComponentStatus;
@@ -29,8 +30,11 @@ public final class OpenFileLimit {
   /// Like [#check], for the stream and RPC clients of `vexor run`.
   public static void checkNode(CommandSpec run) {
     boolean hasStreams = isSet(run, "--grpc") || isSet(run, "--sse");
-    long subscribers =
-        hasStreams ? run.findOption("--stream-max-subscribers").<Integer>getValue() : 0;
+    int maxSubscribers =
+        run.findOption("--stream-max-subscribers").getValue() instanceof Integer value
+            ? value
+            : MemoryBudget.STREAM_SUBSCRIBERS.limit();
+    long subscribers = hasStreams ? maxSubscribers : 0;
     long rpcClients = isSet(run, "--rpc-bind") ? HttpLimits.DEFAULT.connections() : 0;
     check(
         run,
