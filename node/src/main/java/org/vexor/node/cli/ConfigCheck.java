@@ -72,6 +72,9 @@ final class ConfigCheck {
   /// share.
   private void validateMasque() throws ConfigException {
     MasqueConfig masque = MasqueConfig.of(VexorToml.masque(rootTable));
+    if (masque.equals(MasqueConfig.DEFAULT)) {
+      return;
+    }
     // The options of `run` supply the keys for the messages.
     CommandSpec run = commandLine.resolve(rootTable, Map.of(), List.of("run")).commandSpec();
     try {
