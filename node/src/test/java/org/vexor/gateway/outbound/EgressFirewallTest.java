@@ -71,7 +71,7 @@ final class EgressFirewallTest {
               Main.class,
               "aggregate --listen 127.0.0.1:9100 --cert DIR/pki/cert.pem --key DIR/pki/key.pem --token DIR/token");
       String entrypoint =
-          "cluster.example:" + awaitMatch(localnet, "--entrypoint 127.0.0.1:(\\d+)");
+          "cluster.example:" + awaitMatch(localnet, "gossip entrypoint 127.0.0.1:(\\d+)");
       String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER_ADDRESS + ":3128";
       VexorProcess proxyDoctor =
           start(
