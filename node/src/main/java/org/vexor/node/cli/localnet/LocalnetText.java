@@ -59,14 +59,16 @@ final class LocalnetText {
   }
 
   /// Returns the lines that show the RPC addresses and example commands.
-  static List<String> rpcLines(InetSocketAddress address) {
+  static List<String> rpcLines(InetSocketAddress address, String entrypoint) {
     String url = httpUrl(address);
     return List.of(
         "  JSON-RPC " + url + ", WebSocket " + webSocketUrl(address),
         "  dashboard " + url + "/",
         "try in another shell:",
         "  solana airdrop 5 ADDRESS --url " + url,
-        "  ./vexor run --cluster " + ClusterOption.localnetName(address.getPort()));
+        "  ./vexor run --cluster " + ClusterOption.localnetName(address.getPort()),
+        // Scripts read the entrypoint from this line.
+        "  or: ./vexor run --entrypoint " + entrypoint + " --rpc " + url);
   }
 
   static String httpUrl(InetSocketAddress address) {

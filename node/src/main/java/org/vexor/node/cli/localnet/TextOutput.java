@@ -14,6 +14,7 @@ abstract class TextOutput implements LocalnetOutput {
   // The following fields are set by start(); their initial values are placeholders.
   private int nodeCount;
   private long plannedSlotCount;
+  private String gossipEntrypoint = "";
   private Consensus consensus = Consensus.TOWER;
 
   TextOutput(PrintWriter out) {
@@ -35,6 +36,7 @@ abstract class TextOutput implements LocalnetOutput {
     nodeCount = options.nodes();
     plannedSlotCount = options.slots();
     consensus = options.rules().consensus();
+    gossipEntrypoint = localnet.entrypoint().toString();
     LocalnetText.startLines(options, localnet).forEach(out::println);
     out.flush();
   }
@@ -48,7 +50,7 @@ abstract class TextOutput implements LocalnetOutput {
 
   @Override
   public void rpc(InetSocketAddress address) {
-    LocalnetText.rpcLines(address).forEach(out::println);
+    LocalnetText.rpcLines(address, gossipEntrypoint).forEach(out::println);
     out.flush();
   }
 
