@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.GossipListener;
+import org.vexor.node.cli.gossip.GossipEntrypoint;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfigProbe;
 import org.vexor.runtime.cluster.Membership;
@@ -78,7 +80,7 @@ final class RunClusterOptionsTest {
     Path keypair = directory.resolve("identity.json");
     Pubkey identity = KeypairFile.generate(keypair, false).publicKey();
     Path contacts = directory.resolve("contacts.bin");
-    try (var peer = new GossipPeer(Keypair.generate(), Map.of());
+    try (var peer = new GossipEntrypoint(Keypair.generate(), Map.of(), GossipListener.NONE);
         var node =
             RunningNode.start(
                 "--entrypoint=" + peer.address(),
@@ -90,9 +92,8 @@ final class RunClusterOptionsTest {
                 "--gossip-port=21541",
                 "--serve-repair-port=21542",
                 "--votor-bind=127.0.53.1:21543")) {
-      node.await(() -> !peer.contacts().isEmpty());
-      ContactInfo seen = peer.contacts().getFirst();
-      assertEquals(identity, seen.owner());
+      node.await(() -> peer.contact(identity).isPresent());
+      ContactInfo seen = peer.contact(identity).orElseThrow();
       assertEquals(
           List.of("127.0.53.1:21530", "127.0.53.1:21541", "127.0.53.1:21542", "127.0.53.1:21543"),
           Stream.of(SocketKey.TVU, SocketKey.GOSSIP, SocketKey.SERVE_REPAIR, SocketKey.ALPENGLOW)
@@ -176,7 +177,9 @@ final class RunClusterOptionsTest {
             directory.resolve("stakes.txt"),
             KeypairFile.generate(keypair, false).publicKey() + " 1000000000000\n");
     try (var child = udpSocket();
-        var peer = new GossipPeer(Keypair.generate(), Map.of(SocketKey.TVU, addressOf(child)));
+        var peer =
+            new GossipEntrypoint(
+                Keypair.generate(), Map.of(SocketKey.TVU, addressOf(child)), GossipListener.NONE);
         var node =
             RunningNode.start(
                 "--entrypoint=" + peer.address(),
@@ -221,7 +224,10 @@ final class RunClusterOptionsTest {
     Path list = Files.writeString(directory.resolve("leaders.txt"), listed + "\n");
     try (var tpu = udpSocket();
         var leader =
-            new GossipPeer(TowerBlocks.LEADER, Map.of(SocketKey.TPU_QUIC, addressOf(tpu)));
+            new GossipEntrypoint(
+                TowerBlocks.LEADER,
+                Map.of(SocketKey.TPU_QUIC, addressOf(tpu)),
+                GossipListener.NONE);
         var rpc = new StubRpc(LEADER.toString());
         var webSocket = new HttpListener();
         var node =

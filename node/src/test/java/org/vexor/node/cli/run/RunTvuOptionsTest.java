@@ -129,6 +129,7 @@ final class RunTvuOptionsTest {
     try (var target = new DatagramSocket(Endpoint.loopback(0).toSocketAddress());
         var node =
             RunningNode.start(
+                "--shred-version=" + GeneratedCapture.VERSION,
                 "--source=file:" + capture,
                 "--forward=127.0.0.1:" + target.getLocalPort(),
                 "--ledger=" + ledger,

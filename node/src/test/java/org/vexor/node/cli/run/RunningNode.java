@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.vexor.node.cli.VexorCommand;
+import org.vexor.node.cli.gossip.GossipEntrypoint;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -37,7 +38,7 @@ import picocli.CommandLine;
 /// node.
 final class RunningNode implements AutoCloseable {
   /// The shred version of the test cluster.
-  static final int SHRED_VERSION = 7;
+  static final int SHRED_VERSION = GossipEntrypoint.SHRED_VERSION;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
