@@ -92,7 +92,8 @@ public record ProxyConfig(
           "ip_addresses_per_client",
           "limits");
 
-  private static final Set<String> LIMITS =
+  /// The keys of `[proxy.limits]`.
+  public static final Set<String> LIMITS =
       Set.of(
           "tunnels",
           "tunnels_per_client",
