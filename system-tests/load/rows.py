@@ -77,7 +77,10 @@ async def http_sizes(node):
 @row
 async def http_connections(node):
     count, refusal = await until_refused(5000, lambda: http(RPC, get("/nothing"), keep=True), "40[45]")
-    return expect(refusal, "503.*limit of %d connections" % count)
+    summary = expect(refusal, r"503.*limit of \d+ connections")
+    # On a slow machine the first connections reach their idle timeout, so more can be accepted.
+    assert count >= int(summary.split()[-2]), "%s, after only %d" % (summary, count)
+    return summary
 
 
 @row
