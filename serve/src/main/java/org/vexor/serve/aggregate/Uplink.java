@@ -150,6 +150,11 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     next.feed().addComponent(this);
   }
 
+  /// Whether the connection is down after a failed attempt, so that the next one may be delayed.
+  public boolean isRetrying() {
+    return socket.failures() > 0 && socket.status().failure().isPresent();
+  }
+
   private synchronized void tick() {
     try {
       int _ = socket.doWork(System.nanoTime());

@@ -89,10 +89,14 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
   /// Releases the addresses, and switches the connection to the aggregator to the running node's
   /// sources. The connection stays open, so that the aggregator does not see the node go down.
   ///
-  /// @return the connection, which the caller now owns; empty if none was opened
+  /// @return the connection, which the caller now owns; empty if the caller must open one
   Optional<Uplink> handOver(MonitoringSources sources) {
-    Optional<Uplink> connection = uplink;
-    uplink = Optional.empty();
+    // The aggregator may be behind the proxy that the node has waited for. A new connection then
+    // succeeds at once, while this one would wait for its backoff.
+    Optional<Uplink> connection = uplink.filter(open -> !open.isRetrying());
+    if (connection.isPresent()) {
+      uplink = Optional.empty();
+    }
     connection.ifPresent(open -> open.setSources(sources));
     close();
     return connection;

@@ -63,12 +63,30 @@ final class StartupMonitorTest {
     }
   }
 
+  private static int freePort() throws Exception {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  @Test
+  void aConnectionInBackoffIsNotHandedOver() throws Exception {
+    int port = freePort();
+    open("--metrics=" + port, "--report-to=http://127.0.0.1:" + freePort(), "--report-as=one");
+    try (Stream<String> events = get("http://127.0.0.1:" + port + "/events", "*/*").body();
+        var feed = new PageFeed("run", "1", new Components())) {
+      assertTrue(
+          events.anyMatch(
+              line -> line.contains("cannot report") && !line.contains("not connected yet")));
+      assertEquals(
+          Optional.empty(),
+          startup.handOver(new MonitoringSources(feed, () -> "", Optional::empty)));
+    }
+  }
+
   @Test
   void aBrowserGetsThePageAndAScriptGetsTheReason() throws Exception {
-    int port;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = freePort();
     open("--metrics=" + port);
     String url = "http://127.0.0.1:" + port;
     assertEquals(200, get(url + "/", "text/html,*/*;q=0.8").statusCode());
