@@ -44,7 +44,7 @@ final class WallClockRule {
           entry("localnet.LeaderWindow", "the time in a block's footer"),
           entry("localnet.Validators", "the initial contact infos"),
           entry("localnet.VoterAgent", "a vote's timestamp"),
-          entry("node.cli.gossip.GossipServeCommand", "the contact info's outset"),
+          entry("node.cli.gossip.GossipServeCommand", "gossip timestamps"),
           entry("node.cli.gossip.SpyCommand", "the outset, and the age of a peer's timestamp"),
           entry("runtime.cluster.Membership", "the contact info's outset"),
           entry("serve.source.ShredstreamSession", "compares a token's expiry, set by the server"),

@@ -64,6 +64,11 @@ public final class GossipService implements AutoCloseable {
   private final LongSupplier clockNs;
   private volatile boolean stopped;
   private volatile @Nullable Thread parkedVerifier;
+
+  /// Whether [#doWork] has run. Until then the table lacks the saved contacts, so saving it would
+  /// erase them.
+  private boolean hasRun;
+
   private long savedNs;
   private long savePeriodMs = FIRST_SAVE_MS;
 
@@ -217,6 +222,7 @@ public final class GossipService implements AutoCloseable {
 
   /// Runs one duty cycle of the protocol and returns the work count. Not thread-safe.
   public int doWork() {
+    hasRun = true;
     int work = node.doWork();
     if (queue.waiting() > 0) {
       LockSupport.unpark(parkedVerifier);
@@ -270,7 +276,7 @@ public final class GossipService implements AutoCloseable {
   }
 
   private void saveContacts() {
-    if (contactFile.isEmpty()) {
+    if (contactFile.isEmpty() || !hasRun) {
       return;
     }
     try {

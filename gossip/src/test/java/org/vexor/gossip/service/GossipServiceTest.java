@@ -3,6 +3,7 @@ package org.vexor.gossip.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,6 +101,24 @@ final class GossipServiceTest {
       assertTrue(service.node().counters().get(GossipCount.SENT_PULL_REQUESTS) > 0);
       assertTrue(Files.exists(file));
     }
+  }
+
+  @Test
+  void aServiceThatNeverRanLeavesTheContactFileAlone() throws IOException {
+    Path file = Files.writeString(directory.resolve("contact-info.bin"), "saved");
+    Endpoint bind = Endpoint.loopback(8001);
+    GossipService.open(
+            new MemoryNetwork(1, () -> 0).engine(ENGINE_OPTIONS),
+            PortOptions.bind(bind),
+            Keypair.generate(),
+            GossipOptions.of(4242, Map.of(SocketKey.GOSSIP, bind), 1, List.of()),
+            GossipListener.NONE,
+            Optional.of(file),
+            () -> 0,
+            () -> 1_800_000_000_000L,
+            new SplittableRandom(1))
+        .close();
+    assertEquals("saved", Files.readString(file));
   }
 
   private GossipService start(

@@ -2,6 +2,7 @@ package org.vexor.node.cli.gossip;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -104,13 +105,16 @@ final class GossipServeCommand implements Callable<Integer> {
     var ports =
         new EntrypointPorts<>(
             () ->
-                GossipService.start(
+                GossipService.open(
                     PacketEngines.local(EngineOptions.DEFAULT),
                     PortOptions.bind(localAddress),
                     nodeOptions.keypair(),
                     options,
                     GossipListener.NONE,
-                    nodeOptions.contactFile()),
+                    nodeOptions.contactFile(),
+                    System::nanoTime,
+                    System::currentTimeMillis,
+                    new SecureRandom()),
             service -> service.node().port().localEndpoint(),
             _ -> shredVersion,
             GossipService::close);
@@ -118,6 +122,8 @@ final class GossipServeCommand implements Callable<Integer> {
       var opened = ports.open(localAddress.port() == 0 ? EntrypointPorts.EPHEMERAL_ATTEMPTS : 1);
       try (GossipService service = opened.gossip();
           IpEchoServer ipEcho = opened.ipEcho()) {
+        // Started last, so that a discarded service sends nothing and saves no contacts.
+        service.startThreads();
         serve(service.node().port().localEndpoint(), ipEcho, service);
       }
     } catch (PortException | IOException e) {
