@@ -140,6 +140,18 @@ public final class Settings {
     return settings;
   }
 
+  /// Returns a warning for each `VEXOR_MASQUE_` variable that sets no option of `command`.
+  public static List<String> unknownMasqueVariables(CommandSpec command) {
+    Set<String> known = OptionTable.of(command).optionsByVariable().keySet();
+    return environment(command).entrySet().stream()
+        .filter(each -> each.getKey().startsWith("VEXOR_MASQUE_") && !isServiceLink(each))
+        .map(Map.Entry::getKey)
+        .filter(name -> !known.contains(name))
+        .sorted()
+        .map(name -> name + " is not a known variable" + SpellingHint.of(name, known))
+        .toList();
+  }
+
   /// Whether `variable` is a Kubernetes service link. Kubernetes sets these variables in every pod
   /// for each Service. For a Service with a name such as `vexor-proxy`, they have the same prefix
   /// as Vexor's own variables.

@@ -222,6 +222,7 @@ public final class MasqueOptions implements Validated {
   public List<String> warnings() throws UserException {
     try {
       var warnings = new ArrayList<>(config().warnings());
+      warnings.addAll(Settings.unknownMasqueVariables(command));
       if (proxyUrl != null && (proxyHost != null || proxyPort != null)) {
         warnings.add("--masque-proxy-host and --masque-proxy-port have no effect with --proxy");
       }
