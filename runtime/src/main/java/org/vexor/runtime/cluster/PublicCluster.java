@@ -34,7 +34,8 @@ public enum PublicCluster {
     return new Entrypoints(Stream.concat(numbered, fallback).toList());
   }
 
-  Hash genesis() {
+  /// The genesis hash that the cluster's RPC nodes report.
+  public Hash genesis() {
     return Hash.fromBase58(genesis);
   }
 }

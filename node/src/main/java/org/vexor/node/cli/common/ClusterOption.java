@@ -11,6 +11,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.PublicCluster;
+import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
@@ -97,6 +98,31 @@ public final class ClusterOption {
         : config.entrypoints().names();
   }
 
+  /// Checks that the RPC node of a localnet does not serve a public cluster. A validator or an RPC
+  /// proxy has the same default port, and `--rpc` may come from the configuration file. Does
+  /// nothing unless the option names a localnet.
+  ///
+  /// @throws UserException if it does, or if it does not report its genesis hash
+  public void requirePrivateIfLocalnet(ClusterRpc rpc) throws UserException {
+    try {
+      if (localnetUrl().isPresent()) {
+        requirePrivate(rpc.genesisHash());
+      }
+    } catch (RpcException e) {
+      throw new UserException("--cluster " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void requirePrivate(Hash genesis) throws UserException {
+    for (PublicCluster cluster : PublicCluster.values()) {
+      if (cluster.genesis().equals(genesis)) {
+        throw new UserException(
+            "--cluster %s: the RPC node serves %s, not a localnet; use the --cluster value that 'vexor localnet' prints, without --rpc"
+                .formatted(name(), cluster.moniker()));
+      }
+    }
+  }
+
   /// Returns the gossip address of the RPC node itself, which has a localnet's only IP echo server.
   private String discoverEntrypoint(RpcUrl url) throws UserException {
     String prefix = "--cluster " + name + ": ";
@@ -106,17 +132,18 @@ public final class ClusterOption {
           prefix + "--rpc " + url + " is not on loopback; use --entrypoint instead of --cluster");
     }
     try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
+      var rpc = new ClusterRpc(client);
+      requirePrivate(rpc.genesisHash());
       String identity = client.call("getIdentity").path("identity").asText();
-      return new ClusterRpc(client)
-          .clusterNodes().stream()
-              .filter(node -> node.identity().toString().equals(identity))
-              .flatMap(node -> node.gossip().stream())
-              .map(address -> Endpoint.of(address).toString())
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new UserException(
-                          prefix + url + " reports no gossip address; set --entrypoint HOST:PORT"));
+      return rpc.clusterNodes().stream()
+          .filter(node -> node.identity().toString().equals(identity))
+          .flatMap(node -> node.gossip().stream())
+          .map(address -> Endpoint.of(address).toString())
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new UserException(
+                      prefix + url + " reports no gossip address; set --entrypoint HOST:PORT"));
     } catch (RpcException e) {
       throw new UserException(
           prefix
@@ -143,6 +170,10 @@ public final class ClusterOption {
       if (cluster.moniker().equals(moniker)) {
         return cluster;
       }
+    }
+    if (name().matches(".*[/@?].*")) {
+      // Not printed, because a URL may contain an API key.
+      throw new UserException("--cluster takes a name such as mainnet; use --rpc for a URL");
     }
     throw new UserException(
         "--cluster '"

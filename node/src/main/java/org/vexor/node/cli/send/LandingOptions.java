@@ -279,6 +279,7 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
+    rpcOptions.requirePrivateIfLocalnet(clusterRpc);
     Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
     sender.subscribeSlots();
     try {

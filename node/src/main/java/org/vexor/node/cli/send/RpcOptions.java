@@ -13,6 +13,7 @@ import org.vexor.node.cli.common.RpcUrls;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcUrl;
@@ -92,6 +93,11 @@ final class RpcOptions {
     ClusterConfig config = config();
     List<RpcUrl> urls = RpcUrls.withWebSockets(config.rpc(), webSocketUrls);
     return new RpcClients(urls, RPC_TIMEOUT, config.genesis(), InstantSource.system()).open();
+  }
+
+  /// See [ClusterOption#requirePrivateIfLocalnet].
+  void requirePrivateIfLocalnet(ClusterRpc rpc) throws UserException {
+    cluster.requirePrivateIfLocalnet(rpc);
   }
 
   /// Returns the local address to send from: loopback if the first RPC node is on loopback,

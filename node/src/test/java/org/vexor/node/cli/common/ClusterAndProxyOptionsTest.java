@@ -21,6 +21,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.cluster.PublicCluster;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
@@ -128,6 +129,47 @@ final class ClusterAndProxyOptionsTest {
       assertRefused(transfer + options, "genesis hash");
       assertRefused(send + options, "genesis hash");
       assertEquals(0, rpc.calls("simulateTransaction"));
+    }
+  }
+
+  @Test
+  void aPublicClusterOnTheLocalnetsPortIsRefused() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString());
+        var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1)) {
+      rpc.stub("getGenesisHash", _ -> "\"" + PublicCluster.MAINNET_BETA.genesis() + "\"");
+      String cluster = " --cluster=localnet:" + rpc.url().getPort();
+      String reason = "serves mainnet-beta, not a localnet";
+      assertRefused(vote + cluster, reason);
+      cluster += " --ws=ws://" + rpc.url().getAuthority();
+      for (String command : List.of(transfer, send)) {
+        assertRefused(command + cluster, reason);
+        assertRefused(command + cluster + " --entrypoint=" + entrypoint.localEndpoint(), reason);
+      }
+      assertEquals(0, rpc.calls("simulateTransaction"));
+    }
+  }
+
+  @Test
+  void aUrlInPlaceOfTheClusterNameIsNotPrinted() {
+    CliRun run = run("spy --cluster=http://127.0.0.1:1/?api-key=SECRET");
+    assertTrue(run.err().contains("use --rpc") && !run.err().contains("SECRET"), run.err());
+  }
+
+  @Test
+  void warnsOfAnUnknownMasqueVariable() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
+      String options =
+          " --cluster=devnet --rpc=%s --ws=ws://%s".formatted(rpc.url(), rpc.url().getAuthority());
+      var environment =
+          Map.of(
+              "HOME", directory.toString(),
+              "VEXOR_MASQUE_POLCY", "require",
+              "VEXOR_MASQUE_ENABLED", "false",
+              "VEXOR_MASQUE_SERVICE_HOST", "127.0.0.1");
+      String err = CliRun.of(environment, (transfer + options).split(" ", -1)).err();
+      List<String> warnings = err.lines().filter(line -> line.contains("known variable")).toList();
+      assertEquals(1, warnings.size(), err);
+      assertTrue(warnings.getFirst().contains("VEXOR_MASQUE_POLICY"), err);
     }
   }
 
