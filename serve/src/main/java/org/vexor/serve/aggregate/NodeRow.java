@@ -19,6 +19,7 @@ final class NodeRow {
   private String backend = "";
   private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
   private String notReadyReason = "";
+  private boolean hasStatus;
   private long staleSeconds;
 
   /// The number of slots in gaps of the finalized chain; negative if the node does not report it.
@@ -38,8 +39,14 @@ final class NodeRow {
         program = truncate(topicValue.path("program").asText());
         version = truncate(topicValue.path("version").asText());
       }
-      case "parts" -> alerts = alerts(topicValue);
-      case "ready" -> notReadyReason = truncate(topicValue.path("reason").asText());
+      case "parts" -> {
+        alerts = alerts(topicValue);
+        hasStatus = true;
+      }
+      case "ready" -> {
+        notReadyReason = truncate(topicValue.path("reason").asText());
+        hasStatus = true;
+      }
       case "gaps" -> gapSlots = topicValue.path("slots").asLong(-1);
       case "slots" -> {
         staleSeconds = topicValue.path("staleSeconds").asLong();
@@ -106,7 +113,7 @@ final class NodeRow {
         .put("final", finalizedSlot)
         .put("staleSeconds", staleSeconds)
         .put("gapSlots", gapSlots)
-        .put("notReady", notReadyReason)
+        .put("notReady", hasStatus ? notReadyReason : "no status reported yet")
         .put("inPerSecond", Math.round(receivedPerSecond))
         .put("dropped", droppedPackets)
         .put("needs", truncate(alertSummary))

@@ -60,6 +60,12 @@ final class NodeView {
     lastReportNs = clockNs.getAsLong();
     currentConnection.ifPresent(SocketClient::close);
     currentConnection = Optional.of(connection);
+    if (!runId.equals(currentRunId)) {
+      // The previous process may have been ready, which says nothing about this one.
+      metrics = "";
+      about = Optional.empty();
+      discardTopics();
+    }
     currentRunId = runId;
     onConnectionChange();
     requestTopics();

@@ -7,9 +7,18 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.vexor.serve.http.SocketClient;
 
 final class NodeViewTest {
   private final NodeView node = new NodeView("one", () -> 0);
+
+  private static final class IdleClient implements SocketClient {
+    @Override
+    public void send(String text) {}
+
+    @Override
+    public void close() {}
+  }
 
   private void report(String topic, String json) throws IOException {
     boolean _ = node.update(topic, new JsonMapper().readTree(json.replace('\'', '"')));
@@ -32,6 +41,29 @@ final class NodeViewTest {
     report("traffic", "{'atMs':2000,'in':50}");
     assertEquals(50, node.row().get("inPerSecond").asLong());
     assertEquals(-1, node.row().get("gapSlots").asLong());
+  }
+
+  @Test
+  void aNodeIsNotReadyBeforeItsFirstStatus() throws IOException {
+    node.onConnect(new IdleClient(), "first");
+    report("about", "{'sinceMs':1}");
+    assertEquals("no status reported yet", node.row().get("notReady").asText());
+    // Earlier releases do not send the topic `ready`.
+    report("parts", "[]");
+    assertEquals("", node.row().get("notReady").asText());
+  }
+
+  @Test
+  void aNewProcessDoesNotInheritReadiness() throws IOException {
+    node.onConnect(new IdleClient(), "first");
+    report("parts", "[]");
+    report("metrics", "'vexor_ready 1'");
+    node.onConnect(new IdleClient(), "first");
+    assertEquals("vexor_ready 1", node.metrics());
+    assertEquals("", node.row().get("notReady").asText());
+    node.onConnect(new IdleClient(), "second");
+    assertEquals("", node.metrics());
+    assertEquals("no status reported yet", node.row().get("notReady").asText());
   }
 
   @Test
