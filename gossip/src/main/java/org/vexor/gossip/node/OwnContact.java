@@ -20,6 +20,7 @@ final class OwnContact {
   private final GossipOptions options;
   private final CrdsTable table;
   private final GossipClock clock;
+  private final GossipCounters counters;
   private final Supplier<Map<SocketKey, Endpoint>> sockets;
   private long outsetUs;
   private long lastSignedMs;
@@ -29,6 +30,7 @@ final class OwnContact {
     this.options = shared.options();
     this.table = shared.table();
     this.clock = shared.clock();
+    this.counters = shared.counters();
     this.sockets = sockets;
     outsetUs = options.outsetUs();
   }
@@ -65,11 +67,17 @@ final class OwnContact {
   /// Supersedes a contact info of this identity that was signed before this node started, yet has a
   /// greater outset: one of the two processes started with a wrong clock.
   ///
+  /// The raised outset makes the other process exit if it is still running. Another client is
+  /// therefore never superseded, since it may be a validator. Nor is anything superseded once this
+  /// node has reported a duplicate instance, since both processes would then exit.
+  ///
   /// @param other must come from a pull response, since peers respond only while this node's wall
   ///   clock agrees with theirs
   void supersedeIfOlder(ContactInfo other) {
     if (Long.compareUnsigned(other.outsetUs(), outsetUs) > 0
-        && other.wallclockMs() < clock.startMs()) {
+        && other.wallclockMs() < clock.startMs()
+        && other.version().client() == options.version().client()
+        && counters.get(GossipCount.DUPLICATE_INSTANCES) == 0) {
       outsetUs = other.outsetUs() + 1;
       refresh();
     }

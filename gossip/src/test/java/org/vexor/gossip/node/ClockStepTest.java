@@ -2,9 +2,11 @@ package org.vexor.gossip.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gossip.TestIdentities.SHRED_VERSION;
 import static org.vexor.gossip.TestIdentities.START_MS;
 import static org.vexor.gossip.TestIdentities.address;
 import static org.vexor.gossip.TestIdentities.key;
+import static org.vexor.gossip.TestIdentities.signed;
 
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gossip.crds.ClientVersion;
+import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.SimulatedCluster.Member;
@@ -141,6 +145,40 @@ final class ClockStepTest {
     cluster.run(15_000);
     assertTrue(member.node.counters().get(InsertOutcome.DUPLICATE_INSTANCE) > 0);
     assertEquals(List.of(), newer.events);
+  }
+
+  @Test
+  void neverSupersedesAnotherClient() {
+    pullOwnIdentity(START_MS - 1_000, new ClientVersion(4, 5, 0, 0, 0, 3));
+    assertYielded();
+  }
+
+  /// Peers hold contact infos of different ages for one running instance.
+  @Test
+  void doesNotSupersedeAnInstanceAfterYieldingToIt() {
+    pullOwnIdentity(cluster.nowMs(), ClientVersion.VEXOR);
+    pullOwnIdentity(START_MS - 1_000, ClientVersion.VEXOR);
+    assertYielded();
+  }
+
+  /// Delivers a pull response with the contact info of a second instance that has a greater outset.
+  private void pullOwnIdentity(long wallclockMs, ClientVersion version) {
+    ContactInfo other =
+        ContactInfo.of(
+            key(STEPPED),
+            wallclockMs,
+            (START_MS + HOUR_MS) * 1000,
+            SHRED_VERSION,
+            version,
+            Map.of(SocketKey.GOSSIP, NEW_ADDRESS));
+    cluster.member(STEPPED).node.offer(List.of(signed(STEPPED, other)));
+    cluster.run(1_000);
+  }
+
+  private void assertYielded() {
+    assertEquals(
+        START_MS * 1000, cluster.member(0).node.contact(key(STEPPED)).orElseThrow().outsetUs());
+    assertTrue(cluster.member(STEPPED).count(GossipCount.DUPLICATE_INSTANCES) > 0);
   }
 
   /// Restarts the node with a wall clock that is off by `offsetMs` for its first 2 s.
