@@ -102,7 +102,9 @@ public final class VexorProcess implements AutoCloseable {
   }
 
   private static Thread startLineReader(InputStream from, List<String> into) {
-    return Thread.ofVirtual()
+    // A virtual thread would occupy its carrier while it reads from a pipe.
+    return Thread.ofPlatform()
+        .daemon()
         .start(
             () -> {
               try (var lines =

@@ -2,6 +2,7 @@ package org.vexor.node.cli.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -32,6 +33,7 @@ import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.RunningCommand;
+import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.node.cli.proxy.RunningProxy;
 import org.vexor.node.cli.send.StubCluster.Arrival;
@@ -45,6 +47,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.testkit.EffectOf;
+import org.vexor.turbine.verify.SlotLeaders;
 
 /// The options of `transfer` and `send`.
 final class SendOptionsTest {
@@ -233,7 +236,7 @@ final class SendOptionsTest {
 
   /// Without an RPC node or a known leader, `send` sends to all three validators.
   @Test
-  @EffectOf({"send --leader", "send --leader-schedule", "send --epoch-start"})
+  @EffectOf({"send --leader", "send --leader-schedule"})
   void withoutRpcItSendsToTheScheduledLeader() throws Exception {
     try (var running = new RunningLocalnet();
         var _ =
@@ -255,17 +258,37 @@ final class SendOptionsTest {
 
       assertSendsTo(validators.subList(1, 2), send, "--leader=" + validators.get(1));
       assertSendsTo(validators.subList(2, 3), send, "--leader-schedule=" + schedule);
-      // In an epoch that has not begun, the schedule names no leader for the current slot.
-      assertSendsTo(validators, send, "--leader-schedule=" + schedule, "--epoch-start=432000");
     }
+  }
+
+  /// A localnet would take too long to reach a later epoch, so this checks the schedule itself.
+  @Test
+  @EffectOf("send --epoch-start")
+  void shiftsTheScheduleToTheStartOfItsEpoch() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("schedule.json"), "{\"%s\":[0,1,2,3]}".formatted(recipient));
+    Object options =
+        RunningCommand.parse("send", "--leader-schedule=" + file, "--epoch-start=432000", "-")
+            .getMixins()
+            .get("leaderOptions");
+
+    SlotLeaders leaders =
+        assertInstanceOf(LeaderOptions.class, options).slotLeaders().orElseThrow();
+
+    assertTrue(leaders.leader(432_000, new byte[Pubkey.LENGTH]));
+    assertFalse(leaders.leader(0, new byte[Pubkey.LENGTH]));
   }
 
   /// Checks to which validators a command sends, and kills it while it waits for a block.
   private static void assertSendsTo(List<String> expected, List<String> send, String... options)
       throws IOException {
     try (var process = VexorProcess.start(RunningCommand.flatten(send, List.of(options)))) {
-      process.await(() -> leaders(process, "acknowledged").containsAll(expected));
-      assertEquals(Set.copyOf(expected), leaders(process, "sent"));
+      process.await(
+          () ->
+              leaders(process, "acknowledged").containsAll(expected)
+                  || ProcessHandle.of(process.pid()).isEmpty());
+      assertEquals(Set.copyOf(expected), leaders(process, "sent"), process.err()::toString);
     }
   }
 
