@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,14 +47,19 @@ public final class LeaderScheduleJson {
   private static LeaderSchedule read(Path file, OptionalLong firstSlot, int slots)
       throws IOException {
     try (Reader text = UserFile.CLUSTER_DATA.open(file)) {
-      var entries = new Entries();
-      JsonNode json =
-          JsonInput.parse(
-              text, _ -> true, (array, entry) -> array.equals(ENTRIES) && entries.add(entry));
-      return parse(json, entries, firstSlot.orElseGet(entries::lowestSlot), slots);
+      return read(text, firstSlot, slots);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("leader schedule " + file + ": " + e.getMessage(), e);
     }
+  }
+
+  private static LeaderSchedule read(Reader text, OptionalLong firstSlot, int slots)
+      throws IOException {
+    var entries = new Entries();
+    JsonNode json =
+        JsonInput.parse(
+            text, _ -> true, (array, entry) -> array.equals(ENTRIES) && entries.add(entry));
+    return parse(json, entries, firstSlot.orElseGet(entries::lowestSlot), slots);
   }
 
   /// The valid entries of a file, which take a fraction of the memory of their JSON trees.
@@ -85,7 +92,11 @@ public final class LeaderScheduleJson {
   /// @throws IllegalArgumentException for invalid JSON, another format, an invalid key, a slot
   ///   outside the epoch or two leaders for one slot
   public static LeaderSchedule parse(byte[] json, long firstSlot, int slots) {
-    return parse(JsonInput.parse(UserFile.decode(json)), firstSlot, slots);
+    try {
+      return read(new StringReader(UserFile.decode(json)), OptionalLong.of(firstSlot), slots);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Like [#parse(byte[], long, int)], for parsed JSON.

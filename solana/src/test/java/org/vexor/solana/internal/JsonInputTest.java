@@ -94,5 +94,8 @@ final class JsonInputTest {
     var schedule = LeaderScheduleJson.read(file, slots);
     assertEquals(1_000_001 - slots, schedule.firstSlot());
     assertEquals(Optional.of(Pubkey.ZERO), schedule.leader(1_000_000));
+
+    var fromBytes = LeaderScheduleJson.parse(Files.readAllBytes(file), schedule.firstSlot(), slots);
+    assertEquals(Optional.of(Pubkey.ZERO), fromBytes.leader(1_000_000));
   }
 }
