@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,13 @@ public final class AddressWait {
   /// The maximum number of the host's addresses in a message.
   private static final int MAX_LISTED = 8;
 
+  /// A command that does not need every listen address of its options before it starts.
+  public interface Selective {
+    /// Whether the host must already have `address`. False if the command does not bind it locally,
+    /// or assigns it itself.
+    boolean needsAddress(String option, InetAddress address) throws UserException;
+  }
+
   /// The process and its host, as far as the wait uses them.
   interface Host {
     boolean isMissing(InetAddress address);
@@ -68,9 +76,14 @@ public final class AddressWait {
   ///
   /// @throws UserException if an address needs IPv6, and this process has none
   public static AddressWait of(CommandSpec command) throws UserException {
-    List<ListenAddress> addresses = ListenAddress.allOf(command);
-    for (ListenAddress each : addresses) {
-      if (each.address() instanceof Inet6Address && !Ipv6Support.isAvailable()) {
+    List<ListenAddress> addresses = new ArrayList<>();
+    for (ListenAddress each : ListenAddress.allOf(command)) {
+      if (command.userObject() instanceof Selective selective
+          && !selective.needsAddress(each.option(), each.address())) {
+        continue;
+      }
+      addresses.add(each);
+      if (each.needsIpv6() && !Ipv6Support.isAvailable()) {
         throw new UserException(
             "cannot bind %s: %s; enable it, or use an IPv4 address"
                 .formatted(each, Ipv6Support.explanation()));

@@ -3,6 +3,7 @@ package org.vexor.node.cli.common;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -39,6 +40,16 @@ record ListenAddress(String option, InetAddress address) {
 
   /// Options whose value is `ADDR[=PUBLIC]`.
   private static final Set<String> WITHOUT_PORT = Set.of("--bind-address", "--bound-udp");
+
+  /// Options that set only UDP ports of a node, which are native sockets on Linux.
+  private static final Set<String> NATIVE_UDP =
+      Set.of(
+          "--tvu-bind",
+          "--bind-address",
+          "--gossip-bind",
+          "--votor-bind",
+          "--shredstream-bind",
+          "--source");
 
   /// Returns the addresses in the options and settings of a parsed command. Malformed values are
   /// skipped, because the command itself reports them.
@@ -101,6 +112,13 @@ record ListenAddress(String option, InetAddress address) {
     } catch (IOException | UnsupportedAddressTypeException _) {
       return false; // Waiting would not help; the listener reports the error.
     }
+  }
+
+  /// Whether binding fails where IPv6 is disabled. A native socket can still bind `::` there, and
+  /// then receives IPv4.
+  boolean needsIpv6() {
+    return address instanceof Inet6Address
+        && !(address.isAnyLocalAddress() && NATIVE_UDP.contains(option));
   }
 
   @Override

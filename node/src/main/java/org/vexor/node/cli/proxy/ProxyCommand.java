@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,8 @@ import picocli.CommandLine.Spec;
       "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
     },
     mixinStandardHelpOptions = true)
-public final class ProxyCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
+public final class ProxyCommand
+    implements Callable<Integer>, Validated, OptionEffects.Conditional, AddressWait.Selective {
 
   /// The time allowed at shutdown for restoring the host's network settings, if IP tunnels are
   /// enabled. It is added to the drain timeout (`config.drain()`), during which open tunnels may
@@ -85,15 +87,25 @@ public final class ProxyCommand implements Callable<Integer>, Validated, OptionE
 
   @Override
   public void checkEffects(OptionEffects effects) throws UserException {
-    ProxyConfig config;
+    // The proxy reads these settings from its file itself, so the parsed options may lack them.
+    loadedConfig().warnings().forEach(effects::warn);
+    effects.warnUnless(effects.isSet("--stakes"), "without --stakes", "--min-stake");
+  }
+
+  /// The proxy assigns an address of `--ip-pool` to its own interface, after the wait.
+  @Override
+  public boolean needsAddress(String option, InetAddress address) throws UserException {
+    Endpoint local = Endpoint.of(address, 0);
+    return loadedConfig().ip().pool().stream()
+        .noneMatch(network -> network.contains(local.high(), local.low()));
+  }
+
+  private ProxyConfig loadedConfig() throws UserException {
     try {
-      config = Settings.of(spec).proxy();
+      return Settings.of(spec).proxy();
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    // The proxy reads these settings from its file itself, so the parsed options may lack them.
-    config.warnings().forEach(effects::warn);
-    effects.warnUnless(effects.isSet("--stakes"), "without --stakes", "--min-stake");
   }
 
   @Override

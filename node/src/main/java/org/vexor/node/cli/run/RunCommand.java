@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,8 @@ import picocli.CommandLine.Spec;
       "Runs until Ctrl-C or SIGTERM, then prints its packet counters."
     },
     mixinStandardHelpOptions = true)
-public final class RunCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
+public final class RunCommand
+    implements Callable<Integer>, Validated, OptionEffects.Conditional, AddressWait.Selective {
   /// The time that is added to the default shutdown timeout, so that the ledger and the streams can
   /// write their pending data.
   private static final Duration EXTRA_SHUTDOWN_TIME = Duration.ofSeconds(8);
@@ -130,6 +132,11 @@ public final class RunCommand implements Callable<Integer>, Validated, OptionEff
   @Override
   public void checkEffects(OptionEffects effects) throws UserException {
     new RunEffects(spec, nodeOptions, masqueOptions).check(effects);
+  }
+
+  @Override
+  public boolean needsAddress(String option, InetAddress address) throws UserException {
+    return new RunEffects(spec, nodeOptions, masqueOptions).bindsLocally(option);
   }
 
   /// Validates the options, and returns the configuration that they describe. Writes no file and

@@ -20,8 +20,22 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
     effects.warnUnless(effects.isSet("--retransmit"), "without --retransmit", "--retransmit-limit");
   }
 
+  /// Whether the node binds the address of a listener's option on this host.
+  boolean bindsLocally(String option) throws UserException {
+    return switch (option) {
+      case "--tvu-bind", "--bind-address", "--votor-bind" -> hasLocalPorts();
+      case "--gossip-bind" -> hasLocalPorts() && node.cluster.hasEntrypoints();
+      case "--shredstream-bind" -> hasShredstream();
+      default -> true;
+    };
+  }
+
+  private boolean hasLocalPorts() throws UserException {
+    return masque.enabledConfig().filter(MasqueConfig::hasBoundPorts).isEmpty();
+  }
+
   private void checkReception(OptionEffects effects) throws UserException {
-    boolean isLocal = masque.enabledConfig().filter(MasqueConfig::hasBoundPorts).isEmpty();
+    boolean isLocal = hasLocalPorts();
     String onProxy = "on the ports of a MASQUE proxy";
     effects.refuseUnless(
         isLocal,

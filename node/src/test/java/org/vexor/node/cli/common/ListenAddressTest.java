@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.manual.CommandTree;
@@ -63,6 +64,31 @@ final class ListenAddressTest {
     CliRun run = CliRun.of(Map.of(), "config", "check", file.toString());
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.err().contains("would wait for the local address 192.0.2.9"), run.err());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[run];shred_version = 1;gossip_bind = '192.0.2.9:9';shredstream_bind = '192.0.2.9:10'",
+        "[run];shred_version = 1;tvu_bind = '192.0.2.9:9';votor_bind = '192.0.2.9:10'"
+            + ";entrypoint = ['127.0.0.1:9'];gossip_bind = '192.0.2.9:11'"
+            + ";[masque];enabled = true;proxy_host = '127.0.0.1';proxy_port = 9;bind = true",
+        "[proxy];listen = '127.0.0.1:0';self_signed = 'pki';ip_pool = ['192.0.2.8/29']"
+            + ";metrics = '192.0.2.9:9'"
+      })
+  void anAddressThatIsNotBoundLocallyOrIsAssignedByTheCommandIsNotAwaited(String lines)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("vexor.toml"), lines.replace(';', '\n'));
+    CliRun run = CliRun.of(Map.of(), "config", "check", file.toString());
+    assertEquals(0, run.exitCode(), run.err());
+    assertFalse(run.err().contains("would wait"), run.err());
+  }
+
+  @Test
+  void theIpv6WildcardOfANativeUdpPortDoesNotNeedIpv6() {
+    assertFalse(new ListenAddress("--tvu-bind", InetAddress.ofLiteral("::")).needsIpv6());
+    assertTrue(new ListenAddress("--tvu-bind", InetAddress.ofLiteral("::1")).needsIpv6());
+    assertTrue(new ListenAddress("--grpc", InetAddress.ofLiteral("::")).needsIpv6());
   }
 
   @ParameterizedTest
