@@ -63,7 +63,7 @@ final class DeviceHealthCheck {
       return new DeviceProblem(
           DeviceProblem.Kind.ENDED,
           "connectivity to this host was not confirmed within " + confirmSeconds + " s",
-          "call confirm() once the host is reachable, or set no confirmation timeout");
+          "if the host stayed reachable, press Enter to reattach the XDP program, or restart without --xdp-confirm");
     }
     if (!disableReason.isEmpty()) {
       return new DeviceProblem(
