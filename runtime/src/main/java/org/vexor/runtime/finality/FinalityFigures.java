@@ -24,6 +24,10 @@ public final class FinalityFigures implements ChainListener {
   private volatile Optional<FinalBlock> lastVerified = Optional.empty();
   private volatile long newestSlot = -1;
 
+  /// Whether a block that cannot be finalized, such as one of Tower, has arrived. Unlike the other
+  /// fields, it is written by the TVU's thread.
+  volatile boolean hasUntrackedBlock;
+
   private final LongAdder dropped = new LongAdder();
   private final LongAdder gaps = new LongAdder();
   private final LongAdder gapSlots = new LongAdder();

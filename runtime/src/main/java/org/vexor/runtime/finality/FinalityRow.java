@@ -40,11 +40,12 @@ public final class FinalityRow implements ComponentSource {
     this.head = head;
   }
 
-  /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if no
-  /// block of Alpenglow has arrived.
+  /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if only
+  /// blocks of Tower have arrived.
   public Optional<String> obstacle() {
     if (figures.newestSlot() < 0) {
-      return Optional.empty();
+      // The TVU counts a block before the finality thread has seen it.
+      return figures.hasUntrackedBlock ? Optional.empty() : Optional.of("no block is complete yet");
     }
     return problem()
         .map(Problem::why)

@@ -147,6 +147,7 @@ public final class FinalityTracker implements Agent, BlockListener {
         || block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.parentSlot().isEmpty()) {
+      figures.hasUntrackedBlock = true;
       return;
     }
     long slot = block.slot();

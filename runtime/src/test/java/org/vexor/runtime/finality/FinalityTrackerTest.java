@@ -183,8 +183,11 @@ final class FinalityTrackerTest {
 
   @Test
   void towerBlocksHaveNoFinality() {
+    var row = new FinalityRow(tracker.figures(), source, () -> head);
+    assertEquals(Optional.of("no block is complete yet"), row.obstacle());
     receive(block(7, new BlockComponent.Entries(1, 0)));
-    assertEquals(List.of(), new FinalityRow(tracker.figures(), source, () -> head).status());
+    assertEquals(List.of(), row.status());
+    assertEquals(Optional.empty(), row.obstacle());
   }
 
   @Test
