@@ -98,18 +98,22 @@ public final class ClusterOption {
         : config.entrypoints().names();
   }
 
-  /// Checks that the RPC node of a localnet does not serve a public cluster. A validator or an RPC
-  /// proxy has the same default port, and `--rpc` may come from the configuration file. Does
-  /// nothing unless the option names a localnet.
+  /// Checks that no RPC node of a localnet serves a public cluster. A validator or an RPC proxy has
+  /// the same default port, and `--rpc` may come from the configuration file. Does nothing unless
+  /// the option names a localnet.
   ///
-  /// @throws UserException if it does, or if it does not report its genesis hash
-  public void requirePrivateIfLocalnet(ClusterRpc rpc) throws UserException {
-    try {
-      if (localnetUrl().isPresent()) {
-        requirePrivate(rpc.genesisHash());
+  /// @param rpcUrls the values of `--rpc`; each is checked, because a client fails over to it
+  /// @throws UserException if one does, or if it does not report its genesis hash
+  public void requirePrivateIfLocalnet(List<String> rpcUrls) throws UserException {
+    if (localnetUrl().isEmpty()) {
+      return;
+    }
+    for (RpcUrl url : withRpc(rpcUrls).rpc()) {
+      try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
+        requirePrivate(new ClusterRpc(client).genesisHash());
+      } catch (RpcException e) {
+        throw new UserException("--cluster " + name + ": " + e.getMessage(), e);
       }
-    } catch (RpcException e) {
-      throw new UserException("--cluster " + name + ": " + e.getMessage(), e);
     }
   }
 

@@ -133,6 +133,11 @@ public final class LandingOptions {
     return rpcOptions.createClient();
   }
 
+  /// With `--cluster localnet`, refuses the RPC nodes of public clusters. [#startSender] calls it.
+  public void requirePrivateIfLocalnet() throws UserException {
+    rpcOptions.requirePrivateIfLocalnet();
+  }
+
   /// Returns the leader fanout, key check and commitment level that the options select.
   LandingRules rules() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
@@ -279,7 +284,7 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    rpcOptions.requirePrivateIfLocalnet(clusterRpc);
+    requirePrivateIfLocalnet();
     Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
     sender.subscribeSlots();
     try {

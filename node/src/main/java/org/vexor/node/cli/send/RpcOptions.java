@@ -13,7 +13,6 @@ import org.vexor.node.cli.common.RpcUrls;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.ClusterConfig;
-import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcUrl;
@@ -96,8 +95,8 @@ final class RpcOptions {
   }
 
   /// See [ClusterOption#requirePrivateIfLocalnet].
-  void requirePrivateIfLocalnet(ClusterRpc rpc) throws UserException {
-    cluster.requirePrivateIfLocalnet(rpc);
+  void requirePrivateIfLocalnet() throws UserException {
+    cluster.requirePrivateIfLocalnet(rpcUrls);
   }
 
   /// Returns the local address to send from: loopback if the first RPC node is on loopback,

@@ -140,10 +140,18 @@ final class ClusterAndProxyOptionsTest {
       String cluster = " --cluster=localnet:" + rpc.url().getPort();
       String reason = "serves mainnet-beta, not a localnet";
       assertRefused(vote + cluster, reason);
+      assertRefused(vote + cluster + " --entrypoint=" + entrypoint.localEndpoint(), reason);
       cluster += " --ws=ws://" + rpc.url().getAuthority();
       for (String command : List.of(transfer, send)) {
         assertRefused(command + cluster, reason);
         assertRefused(command + cluster + " --entrypoint=" + entrypoint.localEndpoint(), reason);
+      }
+      try (var localnet = new StubRpc(Pubkey.ZERO.toString())) {
+        assertRefused(
+            "%s%s --entrypoint=%s --rpc=%s --rpc=%s"
+                .formatted(
+                    transfer, cluster, entrypoint.localEndpoint(), localnet.url(), rpc.url()),
+            reason);
       }
       assertEquals(0, rpc.calls("simulateTransaction"));
     }
