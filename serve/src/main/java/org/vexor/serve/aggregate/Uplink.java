@@ -124,7 +124,12 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     var servers =
         List.of(
             new WebSocketServer(
-                address, server, destination.token().map(token -> "Bearer " + token)));
+                address,
+                server,
+                destination.token().map(token -> "Bearer " + token),
+                // The JDK quotes a URL that it refuses, including its credentials.
+                text -> text.replace(address.toString(), server),
+                () -> {}));
     socket = new ReconnectingWebSocket(connector, () -> servers, OPTIONS, new Listener());
   }
 

@@ -61,6 +61,10 @@ final class AggregatorTest {
   }
 
   private Uplink startUplink(String name, String token, Optional<HttpProxy> proxy) {
+    return startUplink(address, name, token, proxy);
+  }
+
+  private Uplink startUplink(URI url, String name, String token, Optional<HttpProxy> proxy) {
     var feed =
         new PageFeed("test", "1.2.3", new Components())
             .add("greeting", 1, () -> TextNode.valueOf("by " + name));
@@ -68,7 +72,7 @@ final class AggregatorTest {
         new MonitoringSources(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
     return Uplink.start(
-        new Uplink.Destination(address, name, Optional.of(token), proxy),
+        new Uplink.Destination(url, name, Optional.of(token), proxy),
         sources,
         (_, line) -> logLines.add(line));
   }
@@ -129,6 +133,15 @@ final class AggregatorTest {
     String disconnectedEvent =
         awaitEvent("/events?node=one", line -> line.contains("\"live\":false"));
     assertTrue(disconnectedEvent.contains("\"name\":\"one\""), disconnectedEvent);
+  }
+
+  @Test
+  void doesNotLogTheCredentialsOfARefusedUrl() throws Exception {
+    URI url = URI.create("http://me:SECRET@" + address.getAuthority() + "/#fragment");
+    try (var _ = startUplink(url, "one", REPORT_TOKEN, Optional.empty())) {
+      String line = awaitLogLine("cannot report");
+      assertTrue(line.contains("fragment") && !line.contains("SECRET"), line);
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.common;
 
 import java.io.PrintWriter;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.settings.Settings;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
@@ -165,6 +167,29 @@ public final class MasqueOptions implements Validated {
     }
     isAwaitingRequiredProxy.set(false);
     return new Outbound(proxy.egress(), Optional.of(proxy));
+  }
+
+  /// Parses a destination `HOST:PORT`. A required proxy resolves the name, so that no DNS query
+  /// bypasses it.
+  ///
+  /// @param outbound the result of [#open]
+  /// @throws IllegalArgumentException if the text is malformed or the name does not resolve
+  public Endpoint resolve(String hostPort, Outbound outbound) throws UserException {
+    if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()
+        || Target.isLoopbackAuthority(hostPort)) {
+      return Endpoint.parse(hostPort);
+    }
+    if (!hostPort.matches(".+:[0-9]{1,5}")) {
+      throw new IllegalArgumentException("'" + hostPort + "' is not HOST:PORT");
+    }
+    int colon = hostPort.lastIndexOf(':');
+    int port = Integer.parseInt(hostPort.substring(colon + 1));
+    var target = new Target(hostPort.substring(0, colon), port, Target.Kind.STREAM);
+    try {
+      return Endpoint.of(outbound.proxy().orElseThrow().resolve(target), port);
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   /// Checks that no option of the command would send traffic around a proxy that is required by

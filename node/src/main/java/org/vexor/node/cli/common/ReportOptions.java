@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -55,6 +56,9 @@ public final class ReportOptions implements OptionEffects.Conditional {
         "--report-as",
         "--report-token",
         "--report-proxy");
+    if (aggregatorUrl != null) {
+      effects.warnIfRequiredProxyIsBypassed();
+    }
   }
 
   /// Starts reporting if `--report-to` is set. The caller closes the returned [Uplink], the
@@ -71,23 +75,29 @@ public final class ReportOptions implements OptionEffects.Conditional {
     if (aggregatorUrl == null) {
       return Optional.empty();
     }
-    if (!aggregatorUrl.matches("https?://[^/\\s]+/?.*")) {
-      throw new UserException(
-          "--report-to " + aggregatorUrl + ": expected http://HOST:PORT or https://HOST:PORT");
+    return Optional.of(
+        new Uplink.Destination(
+            parseUrl(aggregatorUrl),
+            validatedName(),
+            readToken("--report-token", tokenFile),
+            httpProxyAddress == null
+                ? Optional.empty()
+                : Optional.of(parseHttpProxy(httpProxyAddress))));
+  }
+
+  /// The errors do not quote `text`, because it may contain credentials.
+  private static URI parseUrl(String text) throws UserException {
+    if (!text.matches("https?://[^/\\s]+/?.*")) {
+      throw new UserException("--report-to: expected http://HOST:PORT or https://HOST:PORT");
     }
     try {
-      URI url = URI.create(aggregatorUrl);
+      var url = new URI(text);
       if (url.getHost() == null) {
-        throw new UserException("--report-to " + url + " " + Target.describeInvalidHost(url));
+        throw new UserException("--report-to " + Target.describeInvalidHost(url));
       }
-      return Optional.of(
-          new Uplink.Destination(
-              url,
-              validatedName(),
-              readToken("--report-token", tokenFile),
-              Optional.ofNullable(httpProxyAddress).map(ReportOptions::parseHttpProxy)));
-    } catch (IllegalArgumentException e) {
-      throw new UserException("--report-to " + aggregatorUrl + ": " + e.getMessage(), e);
+      return url;
+    } catch (URISyntaxException e) {
+      throw new UserException("--report-to is not a valid URL: " + e.getReason());
     }
   }
 
@@ -114,12 +124,12 @@ public final class ReportOptions implements OptionEffects.Conditional {
     }
   }
 
-  private static HttpProxy parseHttpProxy(String text) {
+  private static HttpProxy parseHttpProxy(String text) throws UserException {
     try {
       // Earlier releases ignored this scheme. That is harmless unless a password would be exposed.
       return HttpProxy.parse(text.contains("@") ? text : text.replaceFirst("^https://", ""));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("--report-proxy " + e.getMessage(), e);
+      throw new UserException("--report-proxy " + e.getMessage(), e);
     }
   }
 

@@ -15,6 +15,7 @@ import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:No node was discovered"},
     mixinStandardHelpOptions = true)
-public final class SpyCommand implements Callable<Integer> {
+public final class SpyCommand implements Callable<Integer>, OptionEffects.Conditional {
   /// The timeout of the IP echo request, a TCP query to which an entrypoint responds with the
   /// cluster's shred version and this host's public address.
   private static final int IP_ECHO_TIMEOUT_MS = 3_000;
@@ -122,7 +123,13 @@ public final class SpyCommand implements Callable<Integer> {
   SpyCommand() {}
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnIfRequiredProxyIsBypassed();
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     if (entrypoints.isEmpty() && !cluster.isSet()) {
       throw new ParameterException(
           spec.commandLine(),

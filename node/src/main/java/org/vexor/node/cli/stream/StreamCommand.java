@@ -23,6 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Target;
 import org.vexor.node.cli.common.InputFile;
+import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.ReportOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -38,6 +39,7 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.rpc.RpcUrl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -54,7 +56,8 @@ import picocli.CommandLine.Spec;
       "Works with 'vexor run --grpc' and any other server that implements the Yellowstone gRPC method SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
     mixinStandardHelpOptions = true)
-public final class StreamCommand implements Callable<Integer>, Validated {
+public final class StreamCommand
+    implements Callable<Integer>, OptionEffects.Conditional, Validated {
   private static final int HTTPS_PORT = 443;
 
   @Parameters(
@@ -95,7 +98,13 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   StreamCommand() {}
 
   @Override
+  public void checkEffects(OptionEffects effects) {
+    effects.warnIfRequiredProxyIsBypassed();
+  }
+
+  @Override
   public Integer call() throws UserException {
+    OptionEffects.report(spec);
     SubscribeDeshredRequest request = buildRequest();
     try (GrpcClient client = connect()) {
       Status finalStatus =
@@ -105,7 +114,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
       if (spec.commandLine().getOut().checkError()) {
         return 0;
       }
-      throw new UserException(url + ": " + GrpcClient.describe(finalStatus));
+      throw new UserException(
+          RpcUrl.shown(URI.create(url)) + ": " + GrpcClient.describe(finalStatus));
     }
   }
 
@@ -150,8 +160,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   private InetSocketAddress serverAddress() throws UserException {
-    String invalidUrlMessage =
-        "'" + url + "' is not a valid URL: use http://HOST:PORT or https://HOST[:PORT]";
+    // The URL is not quoted, because it may contain credentials.
+    String invalidUrlMessage = "invalid gRPC URL: use http://HOST:PORT or https://HOST[:PORT]";
     try {
       URI uri = URI.create(url);
       boolean isTls = "https".equals(uri.getScheme());
@@ -159,7 +169,7 @@ public final class StreamCommand implements Callable<Integer>, Validated {
         throw new UserException(invalidUrlMessage);
       }
       if (uri.getHost() == null) {
-        throw new UserException("'" + url + "' " + Target.describeInvalidHost(uri));
+        throw new UserException("the gRPC URL " + Target.describeInvalidHost(uri));
       }
       return InetSocketAddress.createUnresolved(
           uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());

@@ -129,14 +129,22 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
       throw new ParameterException(
           spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
     }
-    List<TpuTarget> targets = parseTargets();
     Keypair keypair = identityOption.keypair();
+    try (MasqueOptions.Outbound outbound = masqueOptions.open(spec.commandLine().getErr())) {
+      return sendAndReport(keypair, outbound);
+    }
+  }
+
+  /// Returns the exit status.
+  private int sendAndReport(Keypair keypair, MasqueOptions.Outbound outbound) throws UserException {
+    List<TpuTarget> targets = parseTargets(outbound);
     PacedLoad load = createLoad(keypair, targets);
     InetSocketAddress localAddress =
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
     Selection backendSelection = selectBackend(Endpoint.of(localAddress));
     var meter = new SendMeter();
-    SendResult result = send(load, targets, keypair, localAddress, backendSelection, meter);
+    SendResult result =
+        send(outbound, load, targets, keypair, localAddress, backendSelection, meter);
     var report =
         new LoadReport(
             result.counters(), meter, load.transactionBytes(), targets.size(), result.seconds());
@@ -178,6 +186,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
   /// Sends the load. The result refers to the sender's live counters, which no longer change when
   /// this method returns, because it closes the sender.
   private SendResult send(
+      MasqueOptions.Outbound outbound,
       PacedLoad load,
       List<TpuTarget> targets,
       Keypair keypair,
@@ -188,8 +197,7 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
     Supplier<PacketEngine> engines =
         () -> Confirmation.open(backendSelection, spec.commandLine().getErr());
     // The sender uses 1 event loop and 1 local UDP port.
-    try (MasqueOptions.Outbound outbound = masqueOptions.open(spec.commandLine().getErr());
-        PortLoops loops =
+    try (PortLoops loops =
             busyPoll
                 ? PortLoops.startBusyPolling("tpu-send", 1, engines)
                 : PortLoops.start("tpu-send", 1, engines);
@@ -233,14 +241,14 @@ final class TpuSendCommand implements Callable<Integer>, OptionEffects.Condition
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }
 
-  private List<TpuTarget> parseTargets() throws UserException {
+  private List<TpuTarget> parseTargets(MasqueOptions.Outbound outbound) throws UserException {
     var targets = new ArrayList<TpuTarget>();
     for (String text : targetArguments) {
       int atSignIndex = text.indexOf('@');
       try {
         Pubkey key =
             atSignIndex < 0 ? Pubkey.ZERO : Pubkey.fromBase58(text.substring(0, atSignIndex));
-        Endpoint endpoint = Endpoint.parse(text.substring(atSignIndex + 1));
+        Endpoint endpoint = masqueOptions.resolve(text.substring(atSignIndex + 1), outbound);
         targets.add(new TpuTarget(key, endpoint.toSocketAddress()));
       } catch (IllegalArgumentException e) {
         throw new UserException("--to " + text + ": " + e.getMessage(), e);
