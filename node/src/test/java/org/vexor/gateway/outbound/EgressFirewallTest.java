@@ -60,7 +60,7 @@ final class EgressFirewallTest {
       office.ip("route", "add", "default", "via", SERVER_ADDRESS);
       VexorProcess proxy = startProxy(server);
       VexorProcess localnet =
-          start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 240");
+          start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 300");
       var _ = start(server, "", OfficeProxy.class, SERVER_ADDRESS + " 3128");
       // Wait for the start-up line in which the proxy lists its allowed destinations.
       var _ = awaitMatch(proxy, "(allowed)");
