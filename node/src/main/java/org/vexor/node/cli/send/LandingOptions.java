@@ -348,7 +348,7 @@ public final class LandingOptions {
   }
 
   /// Polls `condition` until it is true, and returns false if the timeout expires first.
-  private static boolean await(BooleanSupplier condition, long timeoutNs) {
+  public static boolean await(BooleanSupplier condition, long timeoutNs) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - startNs > timeoutNs) {

@@ -60,6 +60,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffects.Conditional {
   private static final long POLL_INTERVAL_NS = 200_000_000;
+  private static final long VOTE_PORT_TIMEOUT_NS = 2_000_000_000L;
   private static final long LANDING_TIMEOUT_NS = 60_000_000_000L;
 
   @Spec private CommandSpec spec;
@@ -209,6 +210,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
                   messages::println);
           @Nullable VoteQuic quicSender = quicEnabled ? landing.votes(messages::println) : null;
           VotePorts ports = new VotePorts(outbound.egress(), landingOptions.localAddress())) {
+        if (quicEnabled) {
+          awaitQuicVotePort(landing, messages);
+        }
         VoteSender sender =
             new VoteSender(
                 new VoteSender.Voter(
@@ -227,6 +231,19 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
       }
     } catch (IOException | PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Waits until the leader plan has a QUIC vote port. Only gossip lists those ports, and the plan
+  /// is refreshed periodically, so it may still hold the addresses from the RPC node.
+  private static void awaitQuicVotePort(Landing landing, PrintWriter messages) {
+    if (!LandingOptions.await(
+        () ->
+            landing.plan().targets().stream()
+                .anyMatch(leader -> leader.contact().voteQuic().isPresent()),
+        VOTE_PORT_TIMEOUT_NS)) {
+      messages.println(
+          "warning: --vote-quic: gossip lists no QUIC vote port for the next leaders; check --entrypoint");
     }
   }
 
