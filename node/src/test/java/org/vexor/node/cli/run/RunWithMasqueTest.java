@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,12 +59,21 @@ final class RunWithMasqueTest {
     return names;
   }
 
-  private static long socketCount(VexorProcess process) throws IOException {
+  /// Counts a process's sockets, except Unix sockets: the JDK keeps one open for closing channels.
+  private static long networkSocketCount(VexorProcess process) throws IOException {
+    List<String> unixSockets =
+        Files.readAllLines(
+                Path.of("/proc", Long.toString(process.pid()), "net", "unix"),
+                StandardCharsets.ISO_8859_1)
+            .stream()
+            .map(line -> "socket:[" + line.split(" +", -1)[6] + "]")
+            .toList();
     long count = 0;
     Path fdDirectory = Path.of("/proc", Long.toString(process.pid()), "fd");
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(fdDirectory)) {
       for (Path each : entries) {
-        count += Files.readSymbolicLink(each).toString().startsWith("socket:") ? 1 : 0;
+        String target = Files.readSymbolicLink(each).toString();
+        count += target.startsWith("socket:") && !unixSockets.contains(target) ? 1 : 0;
       }
     }
     return count;
@@ -89,7 +99,8 @@ final class RunWithMasqueTest {
       assertTrue(
           threadsWithoutProxy.stream().noneMatch(name -> name.startsWith("masque")),
           threadsWithoutProxy::toString);
-      assertEquals(1, socketCount(nodeWithoutProxy), "the only open socket must be the TVU port");
+      assertEquals(
+          1, networkSocketCount(nodeWithoutProxy), "the only network socket must be the TVU port");
       assertTrue(threadNames(nodeWithProxy).stream().anyMatch(name -> name.startsWith("masque")));
       assertEquals(0, nodeWithoutProxy.terminate());
       assertEquals(0, nodeWithProxy.terminate());
