@@ -2,6 +2,7 @@ package org.vexor.base.text;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Map;
 
 /// Converts the paths that users write. A leading `~` is expanded, which a shell does not do in a
 /// configuration file or after `--option=`.
@@ -10,10 +11,11 @@ import java.nio.file.Path;
 /// @param home the value of `~`
 public record PathResolver(Path workingDirectory, String home) {
   /// The working directory and the home directory of this process.
-  public static final PathResolver PROCESS = new PathResolver(Path.of(""), processHome());
+  public static final PathResolver PROCESS = new PathResolver(Path.of(""), homeOf(System.getenv()));
 
-  private static String processHome() {
-    String home = System.getenv().getOrDefault("HOME", "");
+  /// Returns `HOME` of `environment` if it is not empty, and the user's home directory otherwise.
+  public static String homeOf(Map<String, String> environment) {
+    String home = environment.getOrDefault("HOME", "");
     return home.isEmpty() ? System.getProperty("user.home", "") : home;
   }
 

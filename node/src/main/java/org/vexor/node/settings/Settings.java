@@ -59,12 +59,14 @@ public final class Settings {
         : Optional.empty();
   }
 
+  /// Returns the settings with which `command` is executed, if any were looked up.
+  public static Optional<Settings> current(CommandSpec command) {
+    return holder(command).flatMap(Holder::settings);
+  }
+
   /// Returns `message` with keys in place of options, if it is about the configuration file.
   public static String explain(CommandSpec command, String message) {
-    return holder(command)
-        .flatMap(Holder::settings)
-        .map(settings -> settings.explain(message))
-        .orElse(message);
+    return current(command).map(settings -> settings.explain(message)).orElse(message);
   }
 
   /// Returns the environment variables with which `command` is executed.

@@ -56,8 +56,7 @@ record ListenAddress(String option, InetAddress address) {
   static List<ListenAddress> allOf(CommandSpec command) {
     // Keys that a proxy can reload are not passed as options.
     Map<String, List<String>> configured = new HashMap<>();
-    Settings.holder(command)
-        .flatMap(Settings.Holder::settings)
+    Settings.current(command)
         .ifPresent(
             settings ->
                 settings

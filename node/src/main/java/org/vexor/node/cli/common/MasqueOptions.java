@@ -175,8 +175,7 @@ public final class MasqueOptions implements Validated {
   /// @param outbound the result of [#open]
   /// @throws IllegalArgumentException if the text is malformed or the name does not resolve
   public Endpoint resolve(String hostPort, Outbound outbound) throws UserException {
-    if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()
-        || Target.isLoopbackAuthority(hostPort)) {
+    if (!isProxyRequired() || Target.isLoopbackAuthority(hostPort)) {
       return Endpoint.parse(hostPort);
     }
     if (!hostPort.matches(".+:[0-9]{1,5}")) {
@@ -197,7 +196,7 @@ public final class MasqueOptions implements Validated {
   ///
   /// @throws UserException if such an option is set
   public void requireNoBypass() throws UserException {
-    if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
+    if (!isProxyRequired()) {
       return;
     }
     // Only `vexor run` can send its gossip traffic through the proxy.
@@ -222,9 +221,13 @@ public final class MasqueOptions implements Validated {
   /// @param cause what makes the command join gossip, for the error message
   /// @throws UserException if the proxy is required
   public void requireDirectGossipAllowed(String cause) throws UserException {
-    if (enabledConfig().filter(MasqueConfig::isRequired).isPresent()) {
+    if (isProxyRequired()) {
       throw bypassError(cause, "use --rpc, or send through the --rpc-bind port of 'vexor run'");
     }
+  }
+
+  private boolean isProxyRequired() throws UserException {
+    return enabledConfig().filter(MasqueConfig::isRequired).isPresent();
   }
 
   private List<String> optionValues(String option) {

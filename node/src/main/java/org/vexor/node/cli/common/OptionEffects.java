@@ -84,11 +84,7 @@ public final class OptionEffects {
     }
     try {
       String variable = Settings.environment(command).get("VEXOR_MASQUE_POLICY");
-      TomlTable file =
-          Settings.holder(command)
-              .flatMap(Settings.Holder::settings)
-              .map(Settings::file)
-              .orElse(TomlTable.EMPTY);
+      TomlTable file = Settings.current(command).map(Settings::file).orElse(TomlTable.EMPTY);
       String policy =
           variable != null ? variable : file.table(VexorToml.MASQUE).text("policy").orElse("");
       if (policy.equalsIgnoreCase(MasqueConfig.Policy.REQUIRE.word())) {

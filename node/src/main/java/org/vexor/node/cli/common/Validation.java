@@ -22,10 +22,7 @@ public record Validation(List<Object> values, List<String> warnings) {
   public static Validation of(ParseResult parsed, boolean isComplete)
       throws ConfigException, InterruptedException {
     CommandSpec command = parsed.commandSpec();
-    Settings.holder(command)
-        .flatMap(Settings.Holder::settings)
-        .orElseThrow()
-        .throwIfCausedBySetting(parsed.errors());
+    Settings.current(command).orElseThrow().throwIfCausedBySetting(parsed.errors());
     try {
       if (isComplete && !parsed.errors().isEmpty()) {
         throw new UserException(

@@ -103,7 +103,9 @@ public final class LocalnetCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     OptionEffects.report(spec);
-    return run(options());
+    LocalnetOptions options = options();
+    AddressWait.of(spec).await();
+    return run(options);
   }
 
   /// Validates the options, and returns the configuration of the cluster.
@@ -120,7 +122,6 @@ public final class LocalnetCommand implements Callable<Integer> {
       throw new UserException(
           "--loss " + lossFraction + " is out of range: must be 0 to 1, such as 0.2");
     }
-    AddressWait.of(spec).await();
     long slotCount =
         runsUntilStopped
             ? LocalnetOptions.MAX_SLOTS

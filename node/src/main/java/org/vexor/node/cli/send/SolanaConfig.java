@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.vexor.base.text.PathResolver;
 import org.vexor.base.text.TextLine;
 import org.vexor.base.text.UserFile;
 import org.vexor.node.cli.common.UserException;
@@ -31,9 +32,8 @@ record SolanaConfig(Path directory) {
   /// The configuration in the home directory. As for the Solana CLI, that is `HOME`, or the user's
   /// entry in `/etc/passwd` if the variable is unset or empty.
   static SolanaConfig ofCurrentUser(CommandSpec command) {
-    String home = Settings.environment(command).getOrDefault("HOME", "");
     return new SolanaConfig(
-        Path.of(home.isEmpty() ? System.getProperty("user.home", "") : home, ".config/solana"));
+        Path.of(PathResolver.homeOf(Settings.environment(command)), ".config/solana"));
   }
 
   Path file() {
