@@ -10,7 +10,7 @@ import org.vexor.base.text.PathResolver;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.cluster.internal.StakesReader;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
@@ -75,7 +75,7 @@ public final class StakedNodes {
   private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
     if (!source.contains("://")) {
       try {
-        return StakesJson.read(PathResolver.PROCESS.resolve(source));
+        return StakesReader.read(PathResolver.PROCESS.resolve(source));
       } catch (IOException e) {
         throw new ConfigException("cannot read " + source + ": " + FileFailure.why(e), e);
       }

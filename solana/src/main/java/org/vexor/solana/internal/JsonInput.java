@@ -13,6 +13,7 @@ import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.vexor.base.MemoryBudget;
 
 /// Parses saved JSON-RPC responses and the JSON output of the Solana CLI. Thread-safe.
 public final class JsonInput {
@@ -21,8 +22,15 @@ public final class JsonInput {
     private static final JsonFactory FACTORY =
         JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(1 << 20).build())
+            .streamReadConstraints(
+                StreamReadConstraints.builder().maxStringLength(maxStringLength()).build())
             .build();
+
+    /// Jackson buffers a string several times over before the size of the tree is checked.
+    private static int maxStringLength() {
+      return (int)
+          Math.min(StreamReadConstraints.DEFAULT_MAX_STRING_LEN, MemoryBudget.HEAP_BYTES / 32);
+    }
   }
 
   private JsonInput() {}
@@ -31,8 +39,17 @@ public final class JsonInput {
   ///
   /// @throws IllegalArgumentException with the line of the error
   public static JsonNode parse(String text) {
+    return parse(text, MemoryBudget.HEAP_BYTES);
+  }
+
+  /// Like [#parse(String)], without a limit for the size of the result.
+  public static JsonNode parseUnbounded(String text) {
+    return parse(text, Long.MAX_VALUE);
+  }
+
+  private static JsonNode parse(String text, long heapBytes) {
     try {
-      return parse(new StringReader(text), _ -> true, (_, _) -> false);
+      return parse(new StringReader(text), heapBytes, _ -> true, (_, _) -> false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -47,11 +64,21 @@ public final class JsonInput {
   public static JsonNode parse(
       Reader text, Predicate<String> keepsMember, BiPredicate<String, JsonNode> consumesElement)
       throws IOException {
+    return parse(text, MemoryBudget.HEAP_BYTES, keepsMember, consumesElement);
+  }
+
+  /// Like [#parse(Reader, Predicate, BiPredicate)], with the size limit for a heap of `heapBytes`.
+  public static JsonNode parse(
+      Reader text,
+      long heapBytes,
+      Predicate<String> keepsMember,
+      BiPredicate<String, JsonNode> consumesElement)
+      throws IOException {
     try (JsonParser parser = Strict.FACTORY.createParser(text)) {
       if (parser.nextToken() == null) {
         throw new IllegalArgumentException("not JSON: the file is empty");
       }
-      JsonNode tree = new PrunedJson(parser, keepsMember, consumesElement).read();
+      JsonNode tree = new PrunedJson(parser, heapBytes, keepsMember, consumesElement).read();
       if (parser.nextToken() != null) {
         throw new JsonParseException(parser, "more than one value; keep only one in the file");
       }

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 /// Reads the parts of a JSON value that the caller needs into a tree of bounded size. Not
 /// thread-safe.
 final class PrunedJson {
-  /// The limit for the estimated size of the tree. It is several times that of any cluster's data.
-  private static final long MAX_BYTES = 48L << 20;
+  /// The tree may take a quarter of the heap, and at least this: several times any cluster's data.
+  private static final long MIN_LIMIT_BYTES = 48L << 20;
 
   private static final int NUMBER_BYTES = 24;
 
@@ -24,16 +24,19 @@ final class PrunedJson {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final JsonParser parser;
+  private final long maxBytes;
   private final Predicate<String> keepsMember;
   private final BiPredicate<String, JsonNode> consumesElement;
   private long bytes;
 
-  /// See [JsonInput#parse(java.io.Reader, Predicate, BiPredicate)] for the parameters.
+  /// See [JsonInput#parse(java.io.Reader, long, Predicate, BiPredicate)] for the parameters.
   PrunedJson(
       JsonParser parser,
+      long heapBytes,
       Predicate<String> keepsMember,
       BiPredicate<String, JsonNode> consumesElement) {
     this.parser = parser;
+    maxBytes = Math.max(MIN_LIMIT_BYTES, heapBytes / 4);
     this.keepsMember = keepsMember;
     this.consumesElement = consumesElement;
   }
@@ -98,10 +101,10 @@ final class PrunedJson {
 
   private void charge(long size) {
     bytes += size;
-    if (bytes > MAX_BYTES) {
+    if (bytes > maxBytes) {
       throw new IllegalArgumentException(
-          "line %d: too many values: they exceed the limit of %d MiB of memory; check the path"
-              .formatted(parser.currentLocation().getLineNr(), MAX_BYTES >> 20));
+          "line %d: too many values: they exceed the limit of %d MiB of memory; check the path, or raise -Xmx"
+              .formatted(parser.currentLocation().getLineNr(), maxBytes >> 20));
     }
   }
 }

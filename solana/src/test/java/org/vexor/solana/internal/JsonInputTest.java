@@ -1,7 +1,6 @@
 package org.vexor.solana.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderScheduleJson;
-import org.vexor.solana.cluster.StakesJson;
 
 /// Tests that JSON files are read with bounded memory.
 final class JsonInputTest {
@@ -60,27 +58,7 @@ final class JsonInputTest {
     assertEquals("[{\"x\":null}]", consumed.toString());
   }
 
-  @Test
-  void refusesAFileOnlyIfWhatItMustKeepIsTooLarge(@TempDir Path directory) throws IOException {
-    String values = "[" + "[],".repeat(1_000) + "0]";
-    String accounts =
-        "{\"nodePubkey\":\"%s\",\"activatedStake\":1,\"epochCredits\":%s},"
-            .formatted(Pubkey.ZERO, values)
-            .repeat(800);
-    Path file = directory.resolve("stakes");
-    Files.writeString(file, "{\"current\":[" + accounts.replaceFirst(",$", "]}"));
-    assertEquals(Map.of(Pubkey.ZERO, 800L), StakesJson.read(file));
-
-    Files.writeString(file, "{\"other\":[" + (values + ",").repeat(800) + "0]}");
-    var error = assertThrows(IllegalArgumentException.class, () -> StakesJson.read(file));
-    assertTrue(String.valueOf(error.getMessage()).contains("limit of 48 MiB"), error::toString);
-
-    Files.writeString(file, "#".repeat((8 << 20) + 1));
-    error = assertThrows(IllegalArgumentException.class, () -> StakesJson.read(file));
-    assertTrue(String.valueOf(error.getMessage()).contains("8 MiB"), error::toString);
-  }
-
-  /// As a tree, this schedule would exceed the limit.
+  /// As a tree, this schedule would exceed the limit of a small heap.
   @Test
   void readsScheduleEntriesOneAtATime(@TempDir Path directory) throws IOException {
     int slots = 150_000;

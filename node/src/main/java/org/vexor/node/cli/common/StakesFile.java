@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.cluster.internal.StakesReader;
 import org.vexor.tpu.server.Stakes;
 
 /// The stake of each validator identity in lamports, read from a file. The formats are those of
@@ -24,7 +25,7 @@ public final class StakesFile implements Stakes {
   /// @throws IOException if the file cannot be read or is not text
   /// @throws IllegalArgumentException if the file is blank or malformed
   public static StakesFile read(Path file) throws IOException {
-    return new StakesFile(StakesJson.read(file));
+    return new StakesFile(StakesReader.read(file));
   }
 
   /// Returns the stake of `identity` in lamports, or 0 if the file does not list it.

@@ -13,7 +13,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.cluster.internal.StakesReader;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,7 +93,7 @@ final class ClusterOptions {
       return Optional.empty();
     }
     try {
-      Map<Pubkey, Long> parsed = StakesJson.read(stakesFile);
+      Map<Pubkey, Long> parsed = StakesReader.read(stakesFile);
       if (parsed.isEmpty()) {
         System.getLogger("org.vexor.stakes")
             .log(

@@ -28,6 +28,12 @@ final class StakesFileTest {
   }
 
   @Test
+  void rejectsABlankFile(@TempDir Path directory) throws Exception {
+    Path file = Files.createFile(directory.resolve("stakes"));
+    assertThrows(IllegalArgumentException.class, () -> StakesFile.read(file));
+  }
+
+  @Test
   void skipsAHeaderAndRejectsConflictingDuplicates() {
     String line = Pubkey.ZERO + ",5\n";
     // An identity may be repeated with the same stake, but not with a different one.
