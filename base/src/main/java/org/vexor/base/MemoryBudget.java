@@ -4,9 +4,10 @@ import java.util.Map;
 
 /// Divides a node's heap and direct memory among its buffers, caches and connections. Thread-safe.
 ///
-/// Each limit grows linearly with the heap between [#MIN_HEAP_MIB] and [#FULL_HEAP_MIB], and is
-/// constant outside that range. The estimated costs of all limits together fit every heap in that
-/// range. They also fit the direct memory, whose default limit is the size of the heap.
+/// From [#MIN_HEAP_MIB], each limit grows linearly with the heap, so that the estimated costs of
+/// all limits together fit the heap. They also fit the direct memory, whose default limit is the
+/// size of the heap. From [#FULL_HEAP_MIB] each limit has its full value, although the costs fit
+/// only from [#FULL_COST_MIB].
 public enum MemoryBudget {
   /// MiB for everything that has no limit of its own: the gossip table, leader schedules, fixed
   /// tables and garbage. The packet rings are its direct memory.
@@ -57,8 +58,12 @@ public enum MemoryBudget {
   /// The smallest heap that all limits fit.
   public static final int MIN_HEAP_MIB = 224;
 
-  /// The smallest heap at which all limits have their full values.
-  public static final int FULL_HEAP_MIB = 2_048;
+  /// The smallest heap at which all limits have their full values. A node on a host with 4 GiB of
+  /// RAM has more, even if the kernel reserves half a GiB.
+  public static final int FULL_HEAP_MIB = 1_536;
+
+  /// A heap that the full values of all limits fit together.
+  static final int FULL_COST_MIB = 2_048;
 
   /// The number of accounts that take as much memory as one filter.
   public static final int ACCOUNTS_PER_FILTER = Cost.FILTER / Cost.ACCOUNT;
@@ -99,9 +104,12 @@ public enum MemoryBudget {
 
   /// The limit with `heapBytes` of usable heap.
   public int limit(long heapBytes) {
+    if (heapBytes >= usableBytes(FULL_HEAP_MIB)) {
+      return full;
+    }
     long low = usableBytes(MIN_HEAP_MIB);
-    long high = usableBytes(FULL_HEAP_MIB);
-    return (int) (min + (full - min) * (Math.clamp(heapBytes, low, high) - low) / (high - low));
+    long high = usableBytes(FULL_COST_MIB);
+    return (int) (min + (full - min) * (Math.max(heapBytes, low) - low) / (high - low));
   }
 
   /// The least that `Runtime.maxMemory` reports for an `-Xmx` of `heapMib`. The serial collector

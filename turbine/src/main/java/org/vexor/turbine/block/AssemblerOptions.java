@@ -38,7 +38,7 @@ public record AssemblerOptions(
 
   /// Returns the options for a live node: at most 128 open slots, and one minute for Turbine and
   /// repair to complete a slot. The memory limit is 256 MiB (enough for 100 slots of 68 FEC sets
-  /// each), and falls to 40 MiB as the heap shrinks below 2 GiB.
+  /// each), and falls to 40 MiB as the heap shrinks below 1.5 GiB.
   public static AssemblerOptions live(BlockChecks checks) {
     return new AssemblerOptions(
         Geometry.LIVE,

@@ -12,7 +12,7 @@ final class LookupTableOptions {
       paramLabel = "MIB",
       description =
           "Size of the address lookup table cache in MiB; the least recently used tables are"
-              + " evicted (default: 64; less with a heap below 2 GiB)")
+              + " evicted (default: 64; less with a heap below 1.5 GiB)")
   private @Nullable Integer cacheSizeMib;
 
   long maxBytes(MemoryLimits memory) throws UserException {

@@ -36,7 +36,7 @@ final class MemoryLimits implements Service {
   /// The problem and its fix if the heap is below the minimum, or too small for the options.
   Optional<String> warning() {
     boolean isBelowMinimum = heapBytes < MemoryBudget.usableBytes(MemoryBudget.MIN_HEAP_MIB);
-    if (!isBelowMinimum && MemoryBudget.fits(heapBytes, overrides)) {
+    if (!isBelowMinimum && (raisedOptions.isEmpty() || MemoryBudget.fits(heapBytes, overrides))) {
       return Optional.empty();
     }
     return Optional.of(

@@ -113,7 +113,7 @@ final class StreamOptions implements Validated {
       paramLabel = "N",
       description =
           "Maximum number of gRPC and server-sent event subscriptions (default: 256;"
-              + " less with a heap below 2 GiB)")
+              + " less with a heap below 1.5 GiB)")
   private @Nullable Integer maxSubscribers;
 
   @Option(
@@ -128,7 +128,7 @@ final class StreamOptions implements Validated {
       paramLabel = "N",
       description =
           "Maximum number of account addresses in the filters of all gRPC subscriptions;"
-              + " each takes 60 bytes of heap (default: 2500000; less with a heap below 2 GiB)")
+              + " each takes 60 bytes of heap (default: 2500000; less with a heap below 1.5 GiB)")
   private @Nullable Integer maxAccounts;
 
   @Mixin private LookupTableOptions lookupTables = new LookupTableOptions();

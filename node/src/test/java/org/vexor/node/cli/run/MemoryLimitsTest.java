@@ -21,6 +21,13 @@ final class MemoryLimitsTest {
   }
 
   @Test
+  void theSmallestHeapWithTheFullDefaultsGetsNoWarning() {
+    var limits = new MemoryLimits(MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB));
+    assertEquals(2_500_000, limits.resolve("--accounts", null, STREAM_ACCOUNTS));
+    assertEquals(Optional.empty(), limits.warning());
+  }
+
+  @Test
   void anOptionThatDoesNotFitIsUsedAndGetsAWarning() {
     assertEquals(2_500_000, small.resolve("--accounts", 2_500_000, STREAM_ACCOUNTS));
     String warning = small.warning().orElseThrow();
