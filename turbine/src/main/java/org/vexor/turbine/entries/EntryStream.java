@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.base.MemoryBudget;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -133,7 +134,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   public EntryStream(EntryListener listener, Executor thread, Optional<Store> store) {
     this.listener = listener;
     this.thread = thread;
-    slots = new StreamedSlots(listener, store, this::schedule);
+    slots = new StreamedSlots(listener, store, this::schedule, MemoryBudget.ENTRY_BATCHES.bytes());
     Arrays.fill(slotsWithDrops, -1);
   }
 

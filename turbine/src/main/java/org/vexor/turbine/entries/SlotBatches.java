@@ -32,7 +32,7 @@ final class SlotBatches {
   private static final int UNKNOWN = -1;
   private static final int MAX_POOLED_BUFFERS = 256;
 
-  /// Whether shreds of this slot were dropped before they reached this object.
+  /// Whether shreds of this slot were dropped, here or before they reached this object.
   boolean hasDrops;
 
   private final long slot;
@@ -167,6 +167,18 @@ final class SlotBatches {
       close(new Outcome.Delivered(blockId.orElse(Hash.ZERO)));
       listener.finished(slot, blockId);
     }
+  }
+
+  /// Frees the shreds of incomplete batches. They can be added again.
+  void dropHeldShreds() {
+    for (int index = 0; index < shreds.length; index++) {
+      if (shreds[index] != null) {
+        shreds[index] = null;
+        received.clear(index);
+      }
+    }
+    heldBytes = 0;
+    hasDrops = true;
   }
 
   void abandon() {

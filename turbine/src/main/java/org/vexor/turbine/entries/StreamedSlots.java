@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.base.MemoryBudget;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.EntryBatchReader;
@@ -24,8 +23,9 @@ final class StreamedSlots {
   /// The maximum number of open slots: twice as many as the block assembler of a live node allows.
   private static final int MAX_OPEN = 256;
 
-  /// The memory limit for the shreds of incomplete batches, over all slots.
-  private static final long MAX_HELD_BYTES = MemoryBudget.ENTRY_BATCHES.bytes();
+  /// A block that is read from the ledger may exceed the memory limit by this factor, so that a
+  /// single large batch is still delivered.
+  private static final int STORED_BATCH_FACTOR = 2;
 
   /// Closed slots are remembered this far behind the finalized slot, up to `MAX_CLOSED` in total.
   private static final int RETAINED_SLOTS = 1_024;
@@ -38,6 +38,7 @@ final class StreamedSlots {
   private final EntryListener listener;
   private final Optional<EntryStream.Store> store;
   private final Runnable onRefilled;
+  private final long maxHeldBytes;
   private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
   private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
@@ -53,13 +54,23 @@ final class StreamedSlots {
   ///
   /// @param onRefilled called, on an arbitrary thread, when a read from `store` completes, so that
   ///   [#isWaiting] should be called again
-  StreamedSlots(EntryListener listener, Optional<EntryStream.Store> store, Runnable onRefilled) {
+  /// @param maxHeldBytes the memory limit for the shreds of incomplete batches, over all slots
+  StreamedSlots(
+      EntryListener listener,
+      Optional<EntryStream.Store> store,
+      Runnable onRefilled,
+      long maxHeldBytes) {
+    this.maxHeldBytes = maxHeldBytes;
     this.listener = listener;
     this.store = store;
     this.onRefilled = onRefilled;
   }
 
   void add(ShredView shred) {
+    add(shred, false);
+  }
+
+  private void add(ShredView shred, boolean isStored) {
     Long slotNumber = shred.slot();
     SlotBatches slot = open(slotNumber, shred.parentSlot());
     if (slot == null) {
@@ -68,8 +79,30 @@ final class StreamedSlots {
     heldBytes -= slot.heldBytes();
     slot.add(shred, deshredder, reader);
     afterUpdate(slotNumber, slot);
-    while (open.size() > MAX_OPEN || heldBytes > MAX_HELD_BYTES) {
+    while (open.size() > MAX_OPEN) {
       update(open.firstEntry().getKey(), oldest -> oldest.closeAsGap(ChainEntry.Reason.OVERLOADED));
+    }
+    if (heldBytes > maxHeldBytes) {
+      freeMemory(isStored ? slotNumber : -1);
+    }
+  }
+
+  /// Frees the shreds of the oldest slots until the memory limit is met. With a store, such a slot
+  /// is completed from it later; without one, it becomes a gap.
+  ///
+  /// @param storedSlot the slot whose shreds are being added from the store, or -1
+  private void freeMemory(long storedSlot) {
+    for (long slotNumber : List.copyOf(open.keySet())) {
+      SlotBatches slot = open.get(slotNumber);
+      if (slot == null || slot.heldBytes() == 0 || heldBytes <= maxHeldBytes) {
+        continue;
+      }
+      // Once a slot's end is known, no later event starts a read from the store.
+      if (store.isPresent() && slotNumber != storedSlot && !slot.isEndKnown()) {
+        update(slotNumber, SlotBatches::dropHeldShreds);
+      } else if (store.isEmpty() || slot.heldBytes() > STORED_BATCH_FACTOR * maxHeldBytes) {
+        update(slotNumber, batches -> batches.closeAsGap(ChainEntry.Reason.OVERLOADED));
+      }
     }
   }
 
@@ -109,6 +142,7 @@ final class StreamedSlots {
           slotNumber,
           slot.blockId(),
           shreds -> {
+            update(slotNumber, SlotBatches::dropHeldShreds);
             addAll(shreds);
             update(slotNumber, incomplete -> incomplete.closeAsGap(ChainEntry.Reason.OVERLOADED));
           });
@@ -128,7 +162,7 @@ final class StreamedSlots {
     var view = new ShredView();
     for (byte[] shred : shreds) {
       var _ = view.parse(shred, 0, shred.length);
-      add(view);
+      add(view, true);
     }
   }
 

@@ -45,8 +45,9 @@ public sealed interface ChainEntry {
     REPAIR_DISABLED("blocks were lost and repair is off"),
     /// The ledger could not record the blocks.
     NOT_STORED("the blocks are not in the ledger"),
-    /// An entry stream dropped shreds of the blocks because its consumer was too slow.
-    OVERLOADED("the stream could not keep up"),
+    /// An entry stream dropped shreds of the blocks because its consumer was too slow, or because
+    /// their incomplete batches exceeded its memory limit.
+    OVERLOADED("the stream could not keep up, or exceeded its memory limit"),
     /// An entry stream could not parse a batch of the block.
     UNREADABLE("a batch is invalid or has an unknown format; upgrade Vexor");
 

@@ -1,0 +1,126 @@
+package org.vexor.turbine.entries;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.ShredFixtures;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Streams a block whose incomplete batches exceed the memory limit.
+final class StreamedSlotsTest {
+  /// The data shreds of the fixture's largest block, in order.
+  private final List<byte[]> block;
+
+  private final long slot;
+  private final long largestBatchBytes;
+  private final List<String> events = new ArrayList<>();
+
+  StreamedSlotsTest() {
+    var slots = new TreeMap<Long, TreeMap<Integer, byte[]>>();
+    for (byte[] bytes : ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz")) {
+      ShredView shred = view(bytes);
+      if (shred.isData()) {
+        slots.computeIfAbsent(shred.slot(), _ -> new TreeMap<>()).put(shred.index(), bytes);
+      }
+    }
+    block = List.copyOf(Collections.max(slots.values(), (a, b) -> a.size() - b.size()).values());
+    slot = view(block.getFirst()).slot();
+    int largest = 0;
+    int first = 0;
+    for (int index = 0; index < block.size(); index++) {
+      largest = Math.max(largest, index - first + 1);
+      first = view(block.get(index)).isDataComplete() ? index + 1 : first;
+    }
+    largestBatchBytes = (long) largest * ShredLayout.MAX_SHRED_BYTES;
+  }
+
+  private static ShredView view(byte[] bytes) {
+    var view = new ShredView();
+    var _ = view.parse(bytes, 0, bytes.length);
+    return view;
+  }
+
+  private StreamedSlots slots(boolean hasStore, long maxHeldBytes) {
+    var listener =
+        new EntryListener() {
+          @Override
+          public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
+            events.add("batch " + firstIndex + " " + Arrays.hashCode(Arrays.copyOf(bytes, length)));
+          }
+
+          @Override
+          public void voided(long slot, int beforeIndex) {}
+
+          @Override
+          public void finished(long slot, Optional<Hash> blockId) {
+            events.add("finished");
+          }
+
+          @Override
+          public void abandoned(long slot) {
+            events.add("abandoned");
+          }
+
+          @Override
+          public void gap(ChainEntry.Gap gap) {
+            events.add("gap " + gap.reason().label());
+          }
+        };
+    EntryStream.Store store = _ -> CompletableFuture.completedFuture(block);
+    return new StreamedSlots(
+        listener, hasStore ? Optional.of(store) : Optional.empty(), () -> {}, maxHeldBytes);
+  }
+
+  /// Adds the shreds, in order for seed 0, and returns the sorted events.
+  private List<String> stream(StreamedSlots slots, int seed) {
+    events.clear();
+    List<byte[]> shreds = new ArrayList<>(block);
+    if (seed != 0) {
+      Collections.shuffle(shreds, new Random(seed));
+    }
+    shreds.forEach(shred -> slots.add(view(shred)));
+    slots.finish(slot, block.size() - 1, Optional.empty());
+    assertFalse(slots.isWaiting());
+    return events.stream().sorted().toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aBlockBeyondTheLimitIsCompletedFromTheStore(int seed) {
+    List<String> expected = stream(slots(false, Long.MAX_VALUE), 0);
+    assertTrue(expected.size() > 1 && expected.contains("finished"), expected::toString);
+    assertEquals(expected, stream(slots(true, largestBatchBytes / 2), seed));
+  }
+
+  @Test
+  void aFinalizedBlockBeyondTheLimitIsReadFromTheStore() {
+    List<String> expected = stream(slots(false, Long.MAX_VALUE), 0);
+    events.clear();
+    StreamedSlots slots = slots(true, largestBatchBytes / 2);
+    slots.finalized(new ChainEntry.Block(new BlockRef(slot, Hash.ZERO), slot - 1));
+    assertFalse(slots.isWaiting());
+    assertEquals(expected, events.stream().sorted().toList());
+  }
+
+  @Test
+  void aBlockIsAGapWithoutAStoreOrIfOneBatchExceedsTwiceTheLimit() {
+    assertTrue(stream(slots(false, largestBatchBytes / 2), 0).contains("gap overloaded"));
+    assertTrue(stream(slots(true, largestBatchBytes / 3), 0).contains("gap overloaded"));
+  }
+}
