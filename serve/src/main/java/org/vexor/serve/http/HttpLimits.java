@@ -50,6 +50,16 @@ public record HttpLimits(
           Duration.ofSeconds(30),
           Duration.ofSeconds(120));
 
+  /// The limits of a server that does not share the heap with a node. The total buffer limit is an
+  /// eighth of the heap, clamped to between 48 MiB and 256 MiB.
+  public static final HttpLimits STANDALONE =
+      new HttpLimits(
+          4_096,
+          16 << 20,
+          Math.clamp(MemoryBudget.HEAP_BYTES / 8, 48 << 20, 256 << 20),
+          DEFAULT.writeTimeout(),
+          DEFAULT.idleTimeout());
+
   /// Adds a [#codec] to a connection of a server other than an [HttpPort]. What it buffers counts
   /// against the total buffer limit of the process.
   public static void addCodec(Channel connection, Refusals refusals) {

@@ -59,7 +59,8 @@ public final class HttpPort implements AutoCloseable {
     return start(site, tls, HttpLimits.DEFAULT, addresses);
   }
 
-  static HttpPort start(
+  /// Starts a server with other limits than [HttpLimits#DEFAULT].
+  public static HttpPort start(
       HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits, InetSocketAddress... addresses)
       throws IOException {
     var server = new HttpPort(site, tls, limits);

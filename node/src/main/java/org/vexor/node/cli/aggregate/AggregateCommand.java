@@ -36,6 +36,7 @@ import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.aggregate.Aggregator;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.TokenAuthenticator;
+import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.HttpPort;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -129,7 +130,11 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     try (var feed = MetricsOption.createFeed("aggregate", components)) {
       var aggregator = new Aggregator(authenticator, registry, feed);
       try (var httpPort =
-              HttpPort.start(aggregator.site(), tls, MetricsOption.address(listenAddress));
+              HttpPort.start(
+                  aggregator.site(),
+                  tls,
+                  HttpLimits.STANDALONE,
+                  MetricsOption.address(listenAddress));
           var supervisor = new Supervisor(System::nanoTime, log)) {
         components.add(supervisor);
         supervisor.watch("vexor-http", httpPort.executor());

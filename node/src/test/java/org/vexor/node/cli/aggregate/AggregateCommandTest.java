@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.testkit.EffectOf;
 
 /// Runs a node and an aggregator as separate processes, and tests TLS with a private CA, log
@@ -32,6 +37,41 @@ final class AggregateCommandTest {
       return Files.readString(directory.resolve(name)).contains(text);
     } catch (IOException _) {
       return false; // The file does not exist yet.
+    }
+  }
+
+  /// The heap is the default of a host with 1 GiB of RAM.
+  @Test
+  void aSmallHostAcceptsTheMaximumNumberOfNodes() throws Exception {
+    String upgrade =
+        """
+        GET /nodes?name=NAME HTTP/1.1\r
+        Host: localhost\r
+        Upgrade: websocket\r
+        Connection: Upgrade\r
+        Sec-WebSocket-Version: 13\r
+        Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
+        \r
+        """;
+    List<Socket> nodes = new ArrayList<>();
+    try (var aggregator =
+        VexorProcess.startWithEnvironment(
+            Map.of("_JAVA_OPTIONS", "-Xmx256m"), "aggregate", "--listen", "0")) {
+      aggregator.await(() -> aggregator.out().size() == 3);
+      int port = URI.create(aggregator.out().getLast().replaceFirst(".* ", "")).getPort();
+      for (int i = 0; i < NodeRegistry.MAX_NODES; i++) {
+        var node = new Socket(InetAddress.getLoopbackAddress(), port);
+        nodes.add(node);
+        node.setSoTimeout(30_000);
+        node.getOutputStream()
+            .write(upgrade.replace("NAME", "n" + i).getBytes(StandardCharsets.US_ASCII));
+        byte[] status = node.getInputStream().readNBytes(12);
+        assertEquals("HTTP/1.1 101", new String(status, StandardCharsets.US_ASCII), "node " + i);
+      }
+    } finally {
+      for (Socket node : nodes) {
+        node.close();
+      }
     }
   }
 
