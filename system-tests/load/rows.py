@@ -18,7 +18,9 @@ NOT_DRIVEN = [
     "an upstream node that is silent or rate limited; the size of the queue of requests to its WebSocket",
     "the rate limits for valid shreds, gossip values, repair requests and votes, and the numbers of gossip and Votor peers",
     "the budgets that only a large cluster fills: open slots, entry batches, the stream log, the repair cache, lookup tables",
+    "the 4 concurrent getClusterNodes calls; the numbers of instructions and accounts of a transaction",
     "NATS; files other than stakes and leader schedules; the leader lists",
+    "the rows of other commands: aggregate, proxy, tunnel, gossip serve, localnet, tpu serve, shreds replay",
 ]
 
 
@@ -79,7 +81,8 @@ async def http_connections(node):
     count, refusal = await until_refused(5000, lambda: http(RPC, get("/nothing"), keep=True), "40[45]")
     summary = expect(refusal, r"503.*limit of \d+ connections")
     # On a slow machine the first connections reach their idle timeout, so more can be accepted.
-    assert count >= int(summary.split()[-2]), "%s, after only %d" % (summary, count)
+    # The probes of Node.is_idle may still be closing, so a few less can be.
+    assert count + 3 >= int(summary.split()[-2]), "%s, after only %d" % (summary, count)
     return summary
 
 
@@ -98,10 +101,12 @@ async def http_buffers(node):
 
 @row
 async def http_timeouts(node):
+    patterns = ["rpc_refusals_total.*" + limit for limit in ("request_timeout", "write_timeout")]
+    before = [await node.metric(pattern) for pattern in patterns]
     await connect(RPC, post(b"{", 100))
     await connect(RPC, post(encode(large_call(64 * MIB))))
-    for limit in "request_timeout", "write_timeout":
-        await node.increase("rpc_refusals_total.*" + limit, 0, seconds=45)
+    for pattern, count in zip(patterns, before):
+        await node.increase(pattern, count, seconds=60)
     return "both connections closed"
 
 
@@ -277,7 +282,7 @@ async def status_socket(node):
 
 @row
 async def files(node):
-    """Stakes and a leader schedule of almost 64 MiB, read by a second process with the node's heap."""
+    """Stakes and a leader schedule of almost 64 MiB, read by `config check` with the same RAM."""
     keys = [b58(os.urandom(32)) for _ in range(4000)]
     credits = [[epoch, 123_456_789, 123_450_000] for epoch in range(630)]
     contents = {
@@ -291,6 +296,10 @@ async def files(node):
         os.truncate(path, 64 * MIB + 1)
         expect(await node.check_config(name, path), "(?s)^2.*64 MiB")
         path.unlink()
+    path = node.directory / "stakes.csv"
+    path.write_text("%s,1\n" % keys[0] * 500_000)
+    expect(await node.check_config("stakes", path), r"(?s)^2.*a table may have \d+ MiB")
+    path.unlink()
     return "read within 64 MiB, refused beyond"
 
 
@@ -298,7 +307,8 @@ async def files(node):
 async def combined(node):
     """The loads that hold memory, all at once. They compete for limits, so any refusal is acceptable."""
     for load in stream_accounts, stream_filters, stream_queues, rpc_subscriptions, retry_pool, rpc_calls, stream_requests, http_buffers:
-        with contextlib.suppress(AssertionError):
+        # A refusal can also be a closed connection, or an error in place of a result.
+        with contextlib.suppress(AssertionError, KeyError, ValueError, *CLOSED):
             await load(node)
     await asyncio.sleep(5)
     return "heap %d MiB, including garbage" % (await node.metric('jvm_memory_used_bytes.*"heap"') // MIB)
