@@ -55,7 +55,8 @@ public final class Aggregator {
     HttpSite site =
         PageSite.addRoutes(
                 MetricsSite.addRoutes(new HttpSite(), this::metrics, Optional::empty),
-                new DashboardEvents())
+                new DashboardEvents(),
+                authenticator.isPresent())
             .socket(Uplink.PATH, new ReportListener());
     return authenticator.map(site::guard).orElse(site);
   }

@@ -50,6 +50,11 @@ public final class Broadcast {
 
   /// Formats a server-sent event (HTML standard §9.2).
   static String event(String topic, String text) {
-    return "event: " + topic + "\ndata: " + text + "\n\n";
+    return eventPrefix(topic) + text + "\n\n";
+  }
+
+  /// The text that precedes the data in each event of `topic`.
+  static String eventPrefix(String topic) {
+    return "event: " + topic + "\ndata: ";
   }
 }

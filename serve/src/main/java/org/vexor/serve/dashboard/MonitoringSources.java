@@ -31,6 +31,8 @@ public record MonitoringSources(
   public HttpSite site() throws IOException {
     startSampling();
     return PageSite.addRoutes(
-        MetricsSite.addRoutes(new HttpSite(), this::exposition, notReadyReason), feed);
+        MetricsSite.addRoutes(new HttpSite(), this::exposition, notReadyReason),
+        feed,
+        /* isAuthenticated= */ false);
   }
 }

@@ -65,8 +65,11 @@ public final class PageSite {
 
   /// Adds the dashboard at `/` and its event stream at `/events`.
   ///
+  /// @param isAuthenticated whether `site` authenticates its requests; if not, only local requests
+  ///   get the names and addresses of clients
   /// @throws IOException if a resource is missing from the jar
-  public static HttpSite addRoutes(HttpSite site, EventSource feed) throws IOException {
+  public static HttpSite addRoutes(HttpSite site, EventSource feed, boolean isAuthenticated)
+      throws IOException {
     for (String name : FILES) {
       String type =
           Objects.requireNonNull(
@@ -77,7 +80,7 @@ public final class PageSite {
               : response(type, read(name), name.equals("figures.html") ? METRICS_TABLE_CSP : CSP);
       site.get(urlPath(name), _ -> response);
     }
-    return site.events("/events", feed);
+    return site.events("/events", isAuthenticated ? feed : new RedactingSource(feed));
   }
 
   /// Builds the response for `index.html` with its style sheets inlined, which saves the round

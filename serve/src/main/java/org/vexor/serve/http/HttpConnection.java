@@ -49,10 +49,7 @@ final class HttpConnection extends SerialHandler {
     }
     var call =
         new HttpCall(
-            request.method().name(),
-            request.uri(),
-            request.headers(),
-            ByteBufUtil.getBytes(request.content()));
+            request, ByteBufUtil.getBytes(request.content()), context.channel().remoteAddress());
     Optional<ServerResponse> rejection = site.applyGuard(call);
     if (rejection.isPresent()) {
       send(context, rejection.get(), call);

@@ -4,11 +4,14 @@ import { duration, el, n, number, rows, show } from './dom.js';
 // A subscriber that is further behind is highlighted.
 const MAX_LAG_SLOTS = 32;
 const size = bytes => bytes >= 2 ** 20 ? (bytes / 2 ** 20).toFixed(1) + ' MiB' : Math.ceil(bytes / 2 ** 10) + ' KiB';
-const client = ({ name, address }) => el('td', '', name || address, el('small', '', name ? address : ''));
+const client = ({ name, address }) => el('td', '', name || (address ?? 'hidden'), el('small', '', name ? address : ''));
 
 function table(id, { count, list }, order, row) {
   const panel = show(id);
-  panel.querySelector('p').textContent = !count ? 'None' : count > list.length ? `The ${list.length} of ${number(count)} with ${order}` : '';
+  panel.querySelector('p').textContent = !count ? 'None' : [
+    count > list.length && `The ${list.length} of ${number(count)} with ${order}.`,
+    list.some(each => each.address === undefined) && 'To see names and addresses, open this page at localhost, for example through ssh -L.',
+  ].filter(Boolean).join(' ');
   rows(panel.querySelector('tbody'), list.map(row));
 }
 
