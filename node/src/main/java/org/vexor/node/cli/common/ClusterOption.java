@@ -3,6 +3,7 @@ package org.vexor.node.cli.common;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public final class ClusterOption {
   /// the connection is refused at once.
   private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final String START_ADVICE =
+      "start one with 'vexor localnet', and use the --cluster value that it prints";
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
   /// A placeholder for a localnet's entrypoint, so that options can be validated without a running
   /// localnet.
   private static final Entrypoints UNDISCOVERED = new Entrypoints(List.of("127.0.0.1:0"));
@@ -40,6 +46,9 @@ public final class ClusterOption {
       description =
           "mainnet, testnet, devnet or localnet[:RPC_PORT]; sets the default entrypoints and RPC node")
   private @Nullable String name;
+
+  /// Empty until [#pinLocalnet] has succeeded.
+  private Optional<Hash> localnetGenesis = Optional.empty();
 
   /// Returns the name of the localnet whose JSON-RPC server is on `rpcPort`.
   public static String localnetName(int rpcPort) {
@@ -56,7 +65,8 @@ public final class ClusterOption {
   }
 
   /// Fills in what `given` lacks, without network access. A localnet's entrypoint is only a
-  /// placeholder: to join it, pass the result of [#entrypoints] in `given`.
+  /// placeholder: to join it, pass the result of [#entrypoints] in `given`. Call [#pinLocalnet]
+  /// before using the RPC URLs.
   public ClusterConfig withDefaults(ClusterConfig given) throws UserException {
     if (name == null) {
       return given;
@@ -65,10 +75,14 @@ public final class ClusterOption {
     if (localnetUrl.isEmpty()) {
       return given.withDefaults(publicCluster());
     }
+    if (given.genesis().isPresent()) {
+      requirePrivate(
+          given.genesis().get(), "--expected-genesis-hash identifies", "remove that option");
+    }
     return new ClusterConfig(
         given.entrypoints().isEmpty() ? UNDISCOVERED : given.entrypoints(),
         given.rpc().isEmpty() ? List.of(localnetUrl.get()) : given.rpc(),
-        given.genesis(),
+        given.genesis().or(() -> localnetGenesis),
         given.gossipBind());
   }
 
@@ -92,70 +106,107 @@ public final class ClusterOption {
     if (!given.isEmpty() || name == null) {
       return given;
     }
-    ClusterConfig config = withRpc(rpcUrls);
-    return localnetUrl().isPresent()
-        ? List.of(discoverEntrypoint(config.rpc().getFirst()))
-        : config.entrypoints().names();
+    if (localnetUrl().isEmpty()) {
+      return withRpc(rpcUrls).entrypoints().names();
+    }
+    pinLocalnet(rpcUrls);
+    return List.of(discoverEntrypoint(primaryUrl(rpcUrls)));
   }
 
-  /// Checks that no RPC node of a localnet serves a public cluster. A validator or an RPC proxy has
-  /// the same default port, and `--rpc` may come from the configuration file. Does nothing unless
-  /// the option names a localnet.
+  /// Queries a localnet's genesis hash from the first RPC URL. [#withDefaults] then expects that
+  /// hash of every RPC node, so that no client fails over to another cluster. Does nothing unless
+  /// the option names a localnet that is not pinned yet.
   ///
-  /// @param rpcUrls the values of `--rpc`; each is checked, because a client fails over to it
-  /// @throws UserException if one does, or if it does not report its genesis hash
-  public void requirePrivateIfLocalnet(List<String> rpcUrls) throws UserException {
-    if (localnetUrl().isEmpty()) {
+  /// @param rpcUrls the values of `--rpc`, which replace a localnet's default URL
+  /// @throws UserException if the node does not respond, or serves a public cluster: a validator or
+  ///   an RPC proxy has the same default port, and `--rpc` may come from the configuration file
+  public void pinLocalnet(List<String> rpcUrls) throws UserException {
+    pinLocalnet(rpcUrls, Duration.ZERO, _ -> {});
+  }
+
+  /// Like [#pinLocalnet(List)], but retries for up to `maxWait` while the node does not respond.
+  ///
+  /// @param onWait receives one message if the wait begins
+  public void pinLocalnet(List<String> rpcUrls, Duration maxWait, Consumer<String> onWait)
+      throws UserException {
+    if (localnetUrl().isEmpty() || localnetGenesis.isPresent()) {
       return;
     }
-    for (RpcUrl url : withRpc(rpcUrls).rpc()) {
-      try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
-        requirePrivate(new ClusterRpc(client).genesisHash());
-      } catch (RpcException e) {
-        throw new UserException("--cluster " + name + ": " + e.getMessage(), e);
+    long deadlineNs = System.nanoTime() + maxWait.toNanos();
+    try (var client = new RpcClient(List.of(primaryUrl(rpcUrls)), DISCOVERY_TIMEOUT)) {
+      for (int attempt = 0; localnetGenesis.isEmpty(); attempt++) {
+        try {
+          Hash genesis = new ClusterRpc(client).genesisHash();
+          requirePrivate(
+              genesis,
+              "the RPC node serves",
+              "use the --cluster value that 'vexor localnet' prints, without --rpc");
+          localnetGenesis = Optional.of(genesis);
+        } catch (RpcException e) {
+          if (e.code() != RpcException.NO_ANSWER || System.nanoTime() - deadlineNs >= 0) {
+            throw notFound(e);
+          }
+          if (attempt == 0) {
+            onWait.accept(
+                "waiting up to %d s for the localnet: %s; %s"
+                    .formatted(maxWait.toSeconds(), e.getMessage(), START_ADVICE));
+          }
+          Thread.sleep(POLL_INTERVAL);
+        }
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UserException("--cluster " + name + ": interrupted while waiting", e);
     }
   }
 
-  private void requirePrivate(Hash genesis) throws UserException {
+  private void requirePrivate(Hash genesis, String subject, String fix) throws UserException {
     for (PublicCluster cluster : PublicCluster.values()) {
       if (cluster.genesis().equals(genesis)) {
         throw new UserException(
-            "--cluster %s: the RPC node serves %s, not a localnet; use the --cluster value that 'vexor localnet' prints, without --rpc"
-                .formatted(name(), cluster.moniker()));
+            "--cluster %s: %s %s, not a localnet; %s"
+                .formatted(name(), subject, cluster.moniker(), fix));
       }
     }
+  }
+
+  /// Returns the URL of the RPC node that identifies a localnet.
+  private RpcUrl primaryUrl(List<String> rpcUrls) throws UserException {
+    RpcUrl url = withRpc(rpcUrls).rpc().getFirst();
+    // The MASQUE client has not started yet, so a query to another host could bypass it.
+    if (!Target.of(url.uri()).isLoopback()) {
+      throw new UserException(
+          "--cluster %s: --rpc %s is not on loopback; use --entrypoint instead of --cluster"
+              .formatted(name(), url));
+    }
+    return url;
   }
 
   /// Returns the gossip address of the RPC node itself, which has a localnet's only IP echo server.
   private String discoverEntrypoint(RpcUrl url) throws UserException {
-    String prefix = "--cluster " + name + ": ";
-    // The MASQUE client has not started yet, so a query to another host could bypass it.
-    if (!Target.of(url.uri()).isLoopback()) {
-      throw new UserException(
-          prefix + "--rpc " + url + " is not on loopback; use --entrypoint instead of --cluster");
-    }
     try (var client = new RpcClient(List.of(url), DISCOVERY_TIMEOUT)) {
-      var rpc = new ClusterRpc(client);
-      requirePrivate(rpc.genesisHash());
       String identity = client.call("getIdentity").path("identity").asText();
-      return rpc.clusterNodes().stream()
-          .filter(node -> node.identity().toString().equals(identity))
-          .flatMap(node -> node.gossip().stream())
-          .map(address -> Endpoint.of(address).toString())
-          .findFirst()
-          .orElseThrow(
-              () ->
-                  new UserException(
-                      prefix + url + " reports no gossip address; set --entrypoint HOST:PORT"));
+      return new ClusterRpc(client)
+          .clusterNodes().stream()
+              .filter(node -> node.identity().toString().equals(identity))
+              .flatMap(node -> node.gossip().stream())
+              .map(address -> Endpoint.of(address).toString())
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new UserException(
+                          "--cluster %s: %s reports no gossip address; set --entrypoint HOST:PORT"
+                              .formatted(name(), url)));
     } catch (RpcException e) {
-      throw new UserException(
-          prefix
-              + "no localnet found: "
-              + e.getMessage()
-              + "; start one with 'vexor localnet', and use the --cluster value that it prints",
-          e);
+      throw notFound(e);
     }
+  }
+
+  private UserException notFound(RpcException cause) {
+    return new UserException(
+        "--cluster %s: no localnet found: %s; %s"
+            .formatted(name(), cause.getMessage(), START_ADVICE),
+        cause);
   }
 
   /// Returns the localnet's RPC URL, or empty if the name is not that of a localnet.

@@ -1,7 +1,9 @@
 package org.vexor.node.cli.run;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.ClusterOption;
 import org.vexor.node.cli.common.GossipNodeOptions;
@@ -42,7 +44,7 @@ public final class ClusterAccessOptions {
       names = "--expected-genesis-hash",
       paramLabel = "HASH",
       description =
-          "Use only RPC nodes that report this genesis hash, in base58 (default: that of a public --cluster)")
+          "Use only RPC nodes that report this genesis hash, in base58 (default: that of --cluster)")
   private @Nullable String expectedGenesisHash;
 
   /// Whether gossip entrypoints are set, by `--entrypoint` or `--cluster`.
@@ -55,8 +57,13 @@ public final class ClusterAccessOptions {
     return cluster.isSet() || !rpcUrls.isEmpty();
   }
 
-  /// Queries the entrypoint of `--cluster localnet`. To join a cluster, call this before [#config].
-  public void discoverEntrypoint() throws UserException {
+  /// Queries the genesis hash and the entrypoint of `--cluster localnet`. To join a cluster, call
+  /// this before [#config].
+  ///
+  /// @param maxWait how long to wait for a localnet that is still starting
+  /// @param onWait receives one message if the wait begins
+  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws UserException {
+    cluster.pinLocalnet(rpcUrls, maxWait, onWait);
     entrypoints = cluster.entrypoints(entrypoints, rpcUrls);
   }
 

@@ -2,10 +2,12 @@ package org.vexor.node.cli.run;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.GossipNodeOptions;
 import org.vexor.node.cli.common.RpcUrls;
@@ -66,9 +68,9 @@ final class ClusterOptions {
     return nodeOptions.configuredKeypair();
   }
 
-  /// See [ClusterAccessOptions#discoverEntrypoint].
-  void discoverEntrypoint() throws UserException {
-    accessOptions.discoverEntrypoint();
+  /// See [ClusterAccessOptions#discoverLocalnet].
+  void discoverLocalnet(Duration maxWait, Consumer<String> onWait) throws UserException {
+    accessOptions.discoverLocalnet(maxWait, onWait);
   }
 
   /// Returns the value of `--shred-version`, if it is set.

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.run;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.vexor.node.cli.common.MasqueClientStarter;
@@ -29,9 +30,9 @@ public final class NodeNetwork {
     return tvu;
   }
 
-  /// The entrypoints, the RPC nodes and the gossip address. Queries the entrypoint of a localnet.
+  /// The entrypoints, the RPC nodes and the gossip address. Queries a localnet, without waiting.
   public ClusterConfig cluster() throws UserException {
-    options.cluster.discoverEntrypoint();
+    options.cluster.discoverLocalnet(Duration.ZERO, _ -> {});
     return options.ports.withGossip(options.cluster.clusterConfig(), tvu.bind());
   }
 

@@ -55,6 +55,9 @@ public final class RunCommand
   /// does not compete with the proxy handshake for CPU.
   private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
+  /// How long `--cluster localnet` waits for a localnet that is still starting.
+  private static final Duration LOCALNET_WAIT = Duration.ofSeconds(60);
+
   @Mixin private NodeOptions nodeOptions = new NodeOptions();
   @Mixin private UserOption userOption = new UserOption();
   @Mixin private EventsOption eventsOption = new EventsOption();
@@ -72,7 +75,7 @@ public final class RunCommand
     switchUser();
     nodeOptions.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
-    nodeOptions.cluster.discoverEntrypoint();
+    nodeOptions.cluster.discoverLocalnet(LOCALNET_WAIT, ProcessLog.of(messages)::warn);
     NodeConfig.Builder config = configure().log(ProcessLog.of(messages));
     OptionEffects.report(spec);
     Optional<LeaderList> leaderList = rpcProxyOptions.openLeaderList(nodeOptions.cluster, messages);

@@ -133,11 +133,6 @@ public final class LandingOptions {
     return rpcOptions.createClient();
   }
 
-  /// With `--cluster localnet`, refuses the RPC nodes of public clusters. [#startSender] calls it.
-  public void requirePrivateIfLocalnet() throws UserException {
-    rpcOptions.requirePrivateIfLocalnet();
-  }
-
   /// Returns the leader fanout, key check and commitment level that the options select.
   LandingRules rules() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaderCount(FanOut.DEFAULT.leaders()));
@@ -284,7 +279,6 @@ public final class LandingOptions {
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    requirePrivateIfLocalnet();
     Landing sender = createLanding(clusterRpc, clusterLink, egress, identity, listener, warnings);
     sender.subscribeSlots();
     try {

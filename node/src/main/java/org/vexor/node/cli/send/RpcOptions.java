@@ -86,17 +86,13 @@ final class RpcOptions {
     return config().rpc().getFirst();
   }
 
-  /// Creates a client, which the caller must close. With a public `--cluster`, it uses only RPC
-  /// nodes that report that cluster's genesis hash.
+  /// Creates a client, which the caller must close. With `--cluster`, it uses only RPC nodes that
+  /// report that cluster's genesis hash.
   RpcClient createClient() throws UserException {
+    cluster.pinLocalnet(rpcUrls);
     ClusterConfig config = config();
     List<RpcUrl> urls = RpcUrls.withWebSockets(config.rpc(), webSocketUrls);
     return new RpcClients(urls, RPC_TIMEOUT, config.genesis(), InstantSource.system()).open();
-  }
-
-  /// See [ClusterOption#requirePrivateIfLocalnet].
-  void requirePrivateIfLocalnet() throws UserException {
-    cluster.requirePrivateIfLocalnet(rpcUrls);
   }
 
   /// Returns the local address to send from: loopback if the first RPC node is on loopback,

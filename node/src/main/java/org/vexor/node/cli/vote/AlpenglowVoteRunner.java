@@ -71,7 +71,6 @@ final class AlpenglowVoteRunner {
       throw new UserException(
           "Alpenglow votes require --entrypoint HOST:PORT or --cluster NAME, to find the validators through gossip");
     }
-    clusterOptions.requirePrivateIfLocalnet();
     if (BlsLibrary.fault().isPresent()) {
       throw new UserException(
           "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());

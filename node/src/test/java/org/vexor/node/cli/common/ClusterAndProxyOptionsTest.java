@@ -1,6 +1,7 @@
 package org.vexor.node.cli.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.DatagramSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +108,6 @@ final class ClusterAndProxyOptionsTest {
       String option = " --cluster=localnet:" + socket.getLocalPort();
       for (String command :
           List.of(
-              "run --tvu-bind=127.0.0.1:0",
               "spy",
               "gossip serve --listen=127.0.0.1:0 --shred-version=1 --seconds=1",
               transfer,
@@ -146,14 +147,50 @@ final class ClusterAndProxyOptionsTest {
         assertRefused(command + cluster, reason);
         assertRefused(command + cluster + " --entrypoint=" + entrypoint.localEndpoint(), reason);
       }
-      try (var localnet = new StubRpc(Pubkey.ZERO.toString())) {
-        assertRefused(
-            "%s%s --entrypoint=%s --rpc=%s --rpc=%s"
-                .formatted(
-                    transfer, cluster, entrypoint.localEndpoint(), localnet.url(), rpc.url()),
-            reason);
-      }
+      assertRefused(
+          "run --tvu-bind=127.0.0.1:0 --entrypoint=" + entrypoint.localEndpoint() + cluster,
+          reason);
       assertEquals(0, rpc.calls("simulateTransaction"));
+    }
+  }
+
+  @Test
+  void aLocalnetCannotExpectThePublicGenesisHash() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
+      assertRefused(
+          "run --tvu-bind=127.0.0.1:0 --entrypoint=127.0.0.1:%1$d --cluster=localnet:%1$d --expected-genesis-hash=%2$s"
+              .formatted(rpc.url().getPort(), PublicCluster.MAINNET_BETA.genesis()),
+          "identifies mainnet-beta, not a localnet");
+    }
+  }
+
+  @Test
+  void runWaitsForALocalnetThatIsStarting() throws IOException {
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString())) {
+      rpc.stub(
+          "getGenesisHash",
+          _ -> {
+            // The RPC client itself makes three attempts.
+            rpc.silent(rpc.calls("getGenesisHash") <= 3);
+            return "\"" + Hash.ZERO + "\"";
+          });
+      rpc.stub("getIdentity", _ -> "{}");
+      CliRun run = run("run --tvu-bind=127.0.0.1:0 --cluster=localnet:" + rpc.url().getPort());
+      assertTrue(run.err().contains("waiting up to 60 s for the localnet"), run.err());
+      // The next step fails, because the stub has no gossip address.
+      assertTrue(run.err().contains("reports no gossip address"), run.err());
+    }
+  }
+
+  @Test
+  void theWaitForALocalnetTimesOut() throws IOException {
+    try (Socket socket = closedPort()) {
+      ClusterOption option = named("localnet:" + socket.getLocalPort());
+      UserException error =
+          assertThrows(
+              UserException.class,
+              () -> option.pinLocalnet(List.of(), Duration.ofMillis(100), _ -> {}));
+      assertTrue(error.toString().contains("no localnet found"), error::toString);
     }
   }
 
