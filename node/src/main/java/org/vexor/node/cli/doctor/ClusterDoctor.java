@@ -90,7 +90,7 @@ final class ClusterDoctor {
       if (plan.isEmpty()) {
         report.addSkipped(skipReason, JOIN_CHECKS);
       } else {
-        new TrialNode(plan.get(), follower, clockNs).run(setup, timeout, report);
+        new TrialNode(setup, plan.get(), follower, clockNs).run(timeout, report);
       }
     } catch (PortException e) {
       report.addProblem(

@@ -1,6 +1,7 @@
 package org.vexor.node.cli.doctor;
 
 import java.util.OptionalInt;
+import org.vexor.node.cli.run.ReceiveSettings;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.PortConfig;
@@ -16,4 +17,5 @@ record ClusterSetup(
     Endpoint tvuAddress,
     PortConfig ports,
     OptionalInt shredVersion,
+    ReceiveSettings receive,
     NodeEnvironment routes) {}

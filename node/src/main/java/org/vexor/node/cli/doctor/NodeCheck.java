@@ -11,6 +11,7 @@ import org.vexor.node.cli.common.MasqueClientStarter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validation;
 import org.vexor.node.cli.run.NodeNetwork;
+import org.vexor.node.cli.run.ReceiveSettings;
 import org.vexor.node.status.StatusClient;
 import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
@@ -49,6 +50,7 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
                   network.tvu().bind(),
                   network.ports(),
                   network.shredVersion(),
+                  receiveSettings(),
                   NodeNetwork.environment(proxy)),
               InstantSource.system(),
               System::nanoTime,
@@ -68,6 +70,14 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
       } else {
         doctor.examine(timeout, file().map(StatusClient::findNode).orElseGet(OptionalLong::empty));
       }
+    }
+  }
+
+  private ReceiveSettings receiveSettings() {
+    try {
+      return network.receiveSettings();
+    } catch (UserException _) {
+      return ReceiveSettings.DEFAULT; // The configuration check reports it.
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.DropReason;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
@@ -38,6 +39,8 @@ final class TrialNode implements Service {
   /// requests cycle. One slot is not enough, because its leader may have skipped it.
   private static final int PROBED_SLOTS = 8;
 
+  private final ClusterSetup setup;
+
   /// The identity, shred version, addresses and entrypoints with which the node joins gossip.
   private final JoinPlan plan;
 
@@ -57,7 +60,9 @@ final class TrialNode implements Service {
   /// False if the discovery timeout has expired and no known peer serves repair.
   private boolean mayHaveRepairPeers = true;
 
-  TrialNode(JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
+  TrialNode(
+      ClusterSetup setup, JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
+    this.setup = setup;
     this.plan = plan;
     this.follower = follower;
     this.clockNs = clockNs;
@@ -72,7 +77,7 @@ final class TrialNode implements Service {
   ///
   /// @throws org.vexor.packet.PortException if the node cannot start, for example because a port
   ///   cannot be bound or the entrypoints no longer respond
-  void run(ClusterSetup setup, Duration timeout, ClusterReport report) throws InterruptedException {
+  void run(Duration timeout, ClusterReport report) throws InterruptedException {
     // Without a leader schedule, the leader lookup always returns false: no leader is known.
     NodeConfig.Builder config =
         NodeConfig.builder()
@@ -80,7 +85,8 @@ final class TrialNode implements Service {
             .stakes(follower.map(EpochFollower::stakes).orElse(Map.of()))
             .ports(setup.ports())
             .service(this);
-    try (VexorNode node = start(config, setup)) {
+    setup.receive().applyTo(config);
+    try (VexorNode node = start(config)) {
       Membership membership = node.context().membership().orElseThrow();
       RepairClient repair = node.context().repairClient().orElseThrow();
       awaitChecks(membership, repair, timeout);
@@ -91,8 +97,7 @@ final class TrialNode implements Service {
 
   /// Starts the node, and interrupts it after [#START_TIMEOUT]: a node waits indefinitely for the
   /// bound ports of a MASQUE proxy.
-  private VexorNode start(NodeConfig.Builder config, ClusterSetup setup)
-      throws InterruptedException {
+  private VexorNode start(NodeConfig.Builder config) throws InterruptedException {
     var task =
         new FutureTask<>(
             () -> TemporaryNode.start(config, plan, setup.tvuAddress(), setup.routes()));
@@ -113,8 +118,8 @@ final class TrialNode implements Service {
     node.subscribe().turbineShreds((_, _, _) -> turbineShredCount.increment());
   }
 
-  /// Waits until [#isDone] or until the timeout expires. If the leader schedule is available, each
-  /// poll requests the highest shred of a recent slot, until a repair response has arrived.
+  /// Waits until [#isDone] or until the timeout expires. If an RPC node is available, each poll
+  /// requests the highest shred of a recent slot, until a repair response has arrived.
   private void awaitChecks(Membership membership, RepairClient repair, Duration timeout)
       throws InterruptedException {
     long startNs = clockNs.getAsLong();
@@ -133,11 +138,11 @@ final class TrialNode implements Service {
     }
   }
 
-  /// Whether nothing remains to wait for. Without the leader schedule, only a gossip peer is
-  /// awaited. With it, all of the following are awaited:
+  /// Whether nothing remains to wait for. Without a leader schedule, only a gossip peer is awaited.
+  /// With one, all of the following are awaited:
   ///
   /// - a gossip peer
-  /// - a repair response, unless [#mayHaveRepairPeers] is false
+  /// - a repair response, unless [#mayHaveRepairPeers] is false or there is no RPC node
   /// - a shred from turbine and, if the validator set is known, a valid certificate. Neither is
   ///   awaited if another node advertises a TVU on this host's public IP address
   ///   ([Membership#sharedAddress]), because turbine may then send the shreds to that node.
@@ -146,8 +151,12 @@ final class TrialNode implements Service {
         (membership.sharedAddress().isPresent()
                 || (turbineShredCount.sum() > 0
                     && (certificateProbe.isVerified() || !hasValidatorSet)))
-            && (repair.answered() > 0 || !mayHaveRepairPeers);
-    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || shredChecksDone);
+            && (repair.answered() > 0 || !mayHaveRepairPeers || follower.isEmpty());
+    return !membership.node().contacts().isEmpty() && (!hasLeaders() || shredChecksDone);
+  }
+
+  private boolean hasLeaders() {
+    return follower.isPresent() || setup.receive().leaders().isPresent();
   }
 
   private void addResults(
@@ -165,11 +174,13 @@ final class TrialNode implements Service {
               .formatted(
                   peers.size(), peers.stream().filter(peer -> peer.stakeLamports() > 0).count()));
     }
-    if (follower.isEmpty()) {
+    if (!hasLeaders()) {
       report.addSkipped("needs the leader schedule", "shreds", "repair", "certificate");
       return;
     }
     Map<String, Long> drops = new TreeMap<>(receiver.counters().drops());
+    drops.put(
+        "sender_not_allowed", receiver.engine().counters().dropped(DropReason.RECEIVE_NOT_ALLOWED));
     drops.values().removeIf(count -> count == 0);
     String shredSummary =
         turbineShredCount.sum()
@@ -184,7 +195,11 @@ final class TrialNode implements Service {
       report.addProblem(
           "shreds",
           shredSummary,
-          "check the TVU port, and that --rpc and --entrypoint belong to the same cluster");
+          "check the TVU port and --tvu-allow, and that the leader schedule and --entrypoint belong to the same cluster");
+    }
+    if (follower.isEmpty()) {
+      report.addSkipped("needs an RPC node", "repair", "certificate");
+      return;
     }
     String repairSummary =
         "%d of %d requests answered; %d peers serve repair"

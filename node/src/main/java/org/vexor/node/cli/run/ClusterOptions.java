@@ -57,7 +57,6 @@ final class ClusterOptions {
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
   void configure(NodeConfig.Builder node) throws UserException {
-    readStakes().ifPresent(node::stakes);
     node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
     shredVersion().ifPresent(node::shredVersion);
@@ -90,7 +89,8 @@ final class ClusterOptions {
     return accessOptions.hasRpc();
   }
 
-  private Optional<Map<Pubkey, Long>> readStakes() throws UserException {
+  /// Reads the `--stakes` file, if that option is set.
+  Optional<Map<Pubkey, Long>> readStakes() throws UserException {
     if (stakesFile == null) {
       return Optional.empty();
     }

@@ -36,6 +36,11 @@ public final class NodeNetwork {
     return options.ports.withGossip(options.cluster.clusterConfig(), tvu.bind());
   }
 
+  /// The configured leaders, stakes and TVU allowlist. Reads their files.
+  public ReceiveSettings receiveSettings() throws UserException {
+    return options.receiveSettings();
+  }
+
   /// The dynamic port range and the advertised addresses.
   public PortConfig ports() throws UserException {
     return options.ports.config();

@@ -47,7 +47,7 @@ final class NodeOptions {
     if (backend.mayUseXdp() && tvu.wanted() == Wanted.UDP) {
       node.service(new LoopbackNotice());
     }
-    leader.slotLeaders().ifPresent(node::leaders);
+    receiveSettings().applyTo(node);
     threads.configure(node);
     cluster.configure(node);
     finality.configure(node);
@@ -56,10 +56,14 @@ final class NodeOptions {
     stream.configure(node.service(memory), memory);
     repair.configure(node);
     check.configure(node);
-    sender.configure(node);
     retransmit.configure(node);
     source.configure(node, threads.idle(), backend.networkInterface(), cluster.identity());
     return node;
+  }
+
+  /// Returns the configured leaders, stakes and TVU allowlist. Reads their files.
+  ReceiveSettings receiveSettings() throws UserException {
+    return new ReceiveSettings(leader.slotLeaders(), cluster.readStakes(), sender.allowlist());
   }
 
   /// Returns the TVU's address and packet backend.

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.Subnet;
-import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
 /// The option that restricts which networks may send shreds to the TVU port.
@@ -19,9 +18,10 @@ final class SenderOptions {
               + " (default: all)")
   private List<String> allowedNetworks = new ArrayList<>();
 
-  void configure(NodeConfig.Builder node) throws UserException {
+  /// Returns the allowed networks; empty if all are allowed.
+  List<Subnet> allowlist() throws UserException {
     try {
-      node.tvuSenders(allowedNetworks.stream().map(Subnet::parse).toList());
+      return allowedNetworks.stream().map(Subnet::parse).toList();
     } catch (IllegalArgumentException e) {
       throw new UserException("--tvu-allow: " + e.getMessage(), e);
     }

@@ -7,18 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.Cluster;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.EffectOf;
 import org.vexor.testkit.rpc.StubRpc;
@@ -83,6 +87,36 @@ final class DoctorClusterTest {
           "repair",
           "certificate");
       assertEquals(0, run.exitCode());
+    }
+  }
+
+  @Test
+  void theTrialNodeUsesTheConfiguredLeadersStakesAndAllowlist(@TempDir Path directory)
+      throws Exception {
+    try (var cluster = new RunningLocalnet();
+        var entrypoint =
+            IpEchoServer.start(
+                cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion())) {
+      Pubkey leader =
+          cluster.localnet().cluster().members().stream()
+              .max(Comparator.comparingLong(Cluster.Member::lamports))
+              .orElseThrow()
+              .identity()
+              .publicKey();
+      Path stakes = Files.writeString(directory.resolve("stakes"), leader + " 1000000000\n");
+      String command =
+          "doctor --json --tvu-bind=127.0.0.1:0 --entrypoint=%s --leader=%s --stakes=%s"
+              .formatted(entrypoint.localEndpoint(), leader, stakes);
+      CliRun run = CliRun.of(command.split(" ", -1));
+      assertState(run, "ok", "gossip", "shreds");
+      assertState(run, "unknown", "repair", "certificate");
+
+      // Validators add a new node to the turbine tree within five seconds.
+      CliRun filtered =
+          CliRun.of((command + " --tvu-allow=127.0.0.2/32 --cluster-timeout=15").split(" ", -1));
+      assertState(filtered, "problem", "shreds");
+      assertTrue(filtered.out().contains("not_allowed"), filtered.out());
+      assertTrue(filtered.out().contains("1 of them staked"), filtered.out());
     }
   }
 
