@@ -39,9 +39,10 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
               + Printable.line(
                   Settings.explain(command.getCommandSpec(), FileFailure.explain(error))));
       err.flush();
-      // A service must be restarted, because the address can come back.
+      // A service must be restarted, because the address can come back, or its name resolve.
       return LogOptions.isLongRunning(command.getCommandSpec())
-              && AddressWait.isCausedByMissingAddress(error)
+              && (AddressWait.isCausedByMissingAddress(error)
+                  || AddressWait.isCausedByUnresolvedName(error, command.getCommandSpec()))
           ? CommandLine.ExitCode.SOFTWARE
           : CommandLine.ExitCode.USAGE;
     }

@@ -6,6 +6,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,6 +210,17 @@ public final class AddressWait {
           || (cause instanceof BindException
               && String.valueOf(cause.getMessage()).contains("Cannot assign requested address"))) {
         return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether `error` is a failed DNS lookup of a command that listens on a host name. At boot, the
+  /// name may resolve later.
+  public static boolean isCausedByUnresolvedName(Throwable error, CommandSpec command) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnknownHostException) {
+        return ListenAddress.hasHostName(command);
       }
     }
     return false;

@@ -11,10 +11,12 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.vexor.node.settings.Settings;
 import org.vexor.serve.source.SourceAddress;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,9 +53,40 @@ record ListenAddress(String option, InetAddress address) {
           "--shredstream-bind",
           "--source");
 
+  /// A value whose host is a name, not an IP address: `[SCHEME://]NAME[:PORT][=PUBLIC|?QUERY]`.
+  private static final Pattern WITH_HOST_NAME =
+      Pattern.compile("(?:\\S+://)?[\\w.-]*[A-Za-z][\\w.-]*(?::\\d+)?(?:[=?].*)?");
+
   /// Returns the addresses in the options and settings of a parsed command. Malformed values are
   /// skipped, because the command itself reports them.
   static List<ListenAddress> allOf(CommandSpec command) {
+    var addresses = new ArrayList<ListenAddress>();
+    valuesOf(command)
+        .forEach(
+            (names, values) -> {
+              for (String value : values) {
+                parse(names, value)
+                    .ifPresent(
+                        address -> addresses.add(new ListenAddress(names.getFirst(), address)));
+              }
+            });
+    return addresses;
+  }
+
+  /// Whether a parsed command has a listen address that is given as a host name.
+  static boolean hasHostName(CommandSpec command) {
+    return valuesOf(command).entrySet().stream()
+        .filter(option -> option.getKey().stream().anyMatch(ListenAddress::isListenOption))
+        .flatMap(option -> option.getValue().stream())
+        .anyMatch(WITH_HOST_NAME.asMatchPredicate());
+  }
+
+  private static boolean isListenOption(String name) {
+    return WITH_PORT.contains(name) || WITHOUT_PORT.contains(name) || name.equals("--source");
+  }
+
+  /// Returns the values of each option, keyed by the option's names.
+  private static Map<List<String>, List<String>> valuesOf(CommandSpec command) {
     // Keys that a proxy can reload are not passed as options.
     Map<String, List<String>> configured = new HashMap<>();
     Settings.current(command)
@@ -63,19 +96,15 @@ record ListenAddress(String option, InetAddress address) {
                     .byKey()
                     .values()
                     .forEach(each -> configured.put(each.option().longestName(), each.values())));
-    var addresses = new ArrayList<ListenAddress>();
+    Map<List<String>, List<String>> values = new LinkedHashMap<>();
     for (OptionSpec option : command.options()) {
-      List<String> names = List.of(option.names());
-      List<String> values =
+      values.put(
+          List.of(option.names()),
           option.stringValues().isEmpty()
               ? configured.getOrDefault(option.longestName(), List.of())
-              : option.stringValues();
-      for (String value : values) {
-        parse(names, value)
-            .ifPresent(address -> addresses.add(new ListenAddress(names.getFirst(), address)));
-      }
+              : option.stringValues());
     }
-    return addresses;
+    return values;
   }
 
   /// Returns the local address in `value`, if the option with these names sets one.
