@@ -33,6 +33,7 @@ final class LauncherOptionsTest {
     "status, JAVA_TOOL_OPTIONS, -XX:AOTMode=off, -XX:AOTMode=off",
     "status, JAVA_TOOL_OPTIONS, -XX:SharedArchiveFile=own, -XX:SharedArchiveFile=own",
     "status, JAVA_TOOL_OPTIONS, -Xmx32m -Xmn64m, -XX:MaxHeapSize=33554432",
+    "config, JAVA_TOOL_OPTIONS, -XX:MaxRAM=64g, -XX:MaxHeapSize=2147483648",
     "keygen, JDK_JAVA_OPTIONS, @arguments, -XX:+UseParallelGC",
     "proxy, _JAVA_OPTIONS, -XX:+UseParallelGC, -XX:+UseParallelGC",
     "proxy, JAVA_TOOL_OPTIONS, -XX:MaxHeapSize=32m, -XX:MaxHeapSize=33554432",

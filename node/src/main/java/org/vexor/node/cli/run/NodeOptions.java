@@ -33,6 +33,9 @@ final class NodeOptions {
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
   @Mixin final SourceOptions source = new SourceOptions();
 
+  /// Filled by [#configure].
+  final MemoryLimits memory = new MemoryLimits(MemoryBudget.HEAP_BYTES);
+
   /// Builds the node's configuration from the options and the files that they refer to. It leaves
   /// no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
@@ -52,7 +55,6 @@ final class NodeOptions {
     cluster.configure(node);
     finality.configure(node);
     ledger.configure(node);
-    var memory = new MemoryLimits(MemoryBudget.HEAP_BYTES);
     stream.configure(node.service(memory), memory);
     repair.configure(node);
     check.configure(node);

@@ -133,6 +133,11 @@ public final class RunCommand
   }
 
   @Override
+  public List<String> resourceWarnings() {
+    return nodeOptions.memory.warning().stream().toList();
+  }
+
+  @Override
   public void checkEffects(OptionEffects effects) throws UserException {
     new RunEffects(spec, nodeOptions, masqueOptions).check(effects);
   }
