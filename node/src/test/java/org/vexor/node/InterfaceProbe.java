@@ -145,8 +145,10 @@ final class InterfaceProbe {
       node.await(
           () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() >= 8);
       try (var stream = start("stream", "http://127.0.0.1:" + grpcPort, "--json")) {
-        stream.await(() -> !stream.out().isEmpty());
-        collectJsonFields("stream", List.of(stream.out().getFirst()));
+        // A slot event or a gap can precede the first transaction.
+        Predicate<String> isTransaction = line -> line.contains("\"event\":\"transaction\"");
+        stream.await(() -> stream.out().stream().anyMatch(isTransaction));
+        collectJsonFields("stream", stream.out().stream().filter(isTransaction).limit(1).toList());
       }
       collectJsonFields("status", run("status", "--json", socketOption));
       collectMetrics("run", httpPort);
