@@ -211,7 +211,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
           @Nullable VoteQuic quicSender = quicEnabled ? landing.votes(messages::println) : null;
           VotePorts ports = new VotePorts(outbound.egress(), landingOptions.localAddress())) {
         if (quicEnabled) {
-          awaitQuicVotePort(landing, messages);
+          awaitQuicVotePort(landing);
         }
         VoteSender sender =
             new VoteSender(
@@ -236,15 +236,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
 
   /// Waits until the leader plan has a QUIC vote port. Only gossip lists those ports, and the plan
   /// is refreshed periodically, so it may still hold the addresses from the RPC node.
-  private static void awaitQuicVotePort(Landing landing, PrintWriter messages) {
-    if (!LandingOptions.await(
-        () ->
-            landing.plan().targets().stream()
-                .anyMatch(leader -> leader.contact().voteQuic().isPresent()),
-        VOTE_PORT_TIMEOUT_NS)) {
-      messages.println(
-          "warning: --vote-quic: gossip lists no QUIC vote port for the next leaders; check --entrypoint");
-    }
+  private static void awaitQuicVotePort(Landing landing) {
+    boolean _ =
+        LandingOptions.await(
+            () ->
+                landing.plan().targets().stream()
+                    .anyMatch(leader -> leader.contact().voteQuic().isPresent()),
+            VOTE_PORT_TIMEOUT_NS);
   }
 
   /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit
@@ -282,6 +280,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
                   + delivery.way()
                   + " for slot "
                   + delivery.slot());
+        }
+        if (quicEnabled
+            && sent.deliveries().stream().noneMatch(each -> each.way() == VoteDelivery.Way.QUIC)) {
+          spec.commandLine()
+              .getErr()
+              .println(
+                  "warning: --vote-quic: the vote was not sent over QUIC, because gossip lists no QUIC vote port for the next leaders; check --entrypoint");
         }
         if (gossipEnabled) {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");

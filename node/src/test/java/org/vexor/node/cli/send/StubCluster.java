@@ -223,12 +223,15 @@ public final class StubCluster implements AutoCloseable {
   /// Starts leader 0's gossip node, and returns its address.
   ///
   /// @param extraSockets addresses to advertise besides the leader's own
-  public Endpoint startGossip(Map<SocketKey, Endpoint> extraSockets) throws IOException {
+  /// @param omitted the leader's own addresses that are not advertised
+  public Endpoint startGossip(Map<SocketKey, Endpoint> extraSockets, SocketKey... omitted)
+      throws IOException {
     Leader leader = leaders.getFirst();
     var sockets = new HashMap<>(extraSockets);
     sockets.put(SocketKey.TPU_QUIC, leader.tpu());
     sockets.put(SocketKey.TPU_VOTE, leader.vote());
     sockets.put(SocketKey.TPU_VOTE_QUIC, leader.voteQuic());
+    List.of(omitted).forEach(sockets::remove);
     var entrypoint =
         new GossipEntrypoint(
             leader.identity(),

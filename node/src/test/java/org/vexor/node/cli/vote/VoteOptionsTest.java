@@ -177,6 +177,21 @@ final class VoteOptionsTest {
   }
 
   @Test
+  void warnsIfNoLeaderHasAQuicVotePort() throws Exception {
+    try (var cluster = new StubCluster(1)) {
+      CliRun run =
+          RunningCommand.run(
+              arguments(cluster),
+              like(),
+              "--entrypoint=" + cluster.startGossip(Map.of(), SocketKey.TPU_VOTE_QUIC),
+              "--vote-quic");
+
+      assertEquals(Set.of(Port.VOTE_UDP), ports(cluster), run::toString);
+      assertTrue(run.err().contains("the vote was not sent over QUIC"), run::toString);
+    }
+  }
+
+  @Test
   @EffectOf("vote send --strict-leader-keys")
   void sendsNoVoteOverQuicToALeaderWithASeparateTlsKey() throws Exception {
     try (var cluster = new StubCluster(1, _ -> true)) {
