@@ -191,19 +191,27 @@ public final class Broadcast implements AutoCloseable {
     return leaders.filter(schedule -> schedule.leader(slot, key)).map(_ -> Pubkey.of(key));
   }
 
-  /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters, and returns
-  /// a sender.
+  /// Joins the cluster, waits for at most `timeout` while gossip discovers the voters and any
+  /// scheduled leaders, and returns a sender.
   ///
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
   public static Broadcast join(Dependencies dependencies, Duration timeout) {
     var blockListener = new DeferredListener();
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
     try {
       dependencies.link().start(dependencies::leader, blockListener);
       awaitVoters(
           dependencies.link(), dependencies.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
       var broadcast = new Broadcast(dependencies);
       blockListener.listener = broadcast.driver;
+      // A schedule is usable only once the current slot and a leader's address are known.
+      while (dependencies.leaders().isPresent()
+          && broadcast.scheduledTargets().isEmpty()
+          && System.nanoTime() - deadlineNs < 0) {
+        int _ = broadcast.driver.doWork();
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
+      }
       return broadcast;
     } catch (RuntimeException e) {
       dependencies.link().close();
@@ -242,12 +250,7 @@ public final class Broadcast implements AutoCloseable {
   /// if the TPU address of any of them is known. Otherwise they are the voters or, if there are no
   /// voters, all nodes with a TPU port, provided that these number at most `maxTargets`.
   public List<TpuTarget> targets() {
-    var _ = tracker.plan(System.nanoTime()); // refreshes the shared addresses
-    long newestSlot = newestSlot();
-    List<TpuTarget> leaderTargets =
-        leaders.isEmpty() || newestSlot < 0
-            ? List.of()
-            : resolveTargets(nextLeaders(newestSlot, this::scheduledLeader, filter));
+    List<TpuTarget> leaderTargets = scheduledTargets();
     if (!leaderTargets.isEmpty()) {
       return leaderTargets;
     }
@@ -257,6 +260,15 @@ public final class Broadcast implements AutoCloseable {
     // With more than `maxTargets` nodes, a sample would rarely contain the leader.
     List<Pubkey> tpuNodeKeys = link.tpuNodes();
     return tpuNodeKeys.size() <= maxTargets ? resolveTargets(tpuNodeKeys) : List.of();
+  }
+
+  /// The next leaders whose TPU address is known; empty without a schedule or a current slot.
+  private List<TpuTarget> scheduledTargets() {
+    var _ = tracker.plan(System.nanoTime()); // refreshes the shared addresses
+    long newestSlot = newestSlot();
+    return leaders.isEmpty() || newestSlot < 0
+        ? List.of()
+        : resolveTargets(nextLeaders(newestSlot, this::scheduledLeader, filter));
   }
 
   /// The number of other nodes that advertise a TPU port.
