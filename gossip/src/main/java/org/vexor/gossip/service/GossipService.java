@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,6 +14,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.bootstrap.ContactFile;
+import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.gossip.node.GossipOptions;
@@ -64,10 +66,6 @@ public final class GossipService implements AutoCloseable {
   private final LongSupplier clockNs;
   private volatile boolean stopped;
   private volatile @Nullable Thread parkedVerifier;
-
-  /// Whether [#doWork] has run. Until then the table lacks the saved contacts, so saving it would
-  /// erase them.
-  private boolean hasRun;
 
   private long savedNs;
   private long savePeriodMs = FIRST_SAVE_MS;
@@ -222,7 +220,6 @@ public final class GossipService implements AutoCloseable {
 
   /// Runs one duty cycle of the protocol and returns the work count. Not thread-safe.
   public int doWork() {
-    hasRun = true;
     int work = node.doWork();
     if (queue.waiting() > 0) {
       LockSupport.unpark(parkedVerifier);
@@ -276,11 +273,17 @@ public final class GossipService implements AutoCloseable {
   }
 
   private void saveContacts() {
-    if (contactFile.isEmpty() || !hasRun) {
+    if (contactFile.isEmpty()) {
+      return;
+    }
+    List<CrdsValue> contacts = node.toSave();
+    // The table is empty until a saved contact answers a ping, and again after a network outage.
+    // The next start needs the saved contacts in both cases.
+    if (contacts.isEmpty() && Files.exists(contactFile.get())) {
       return;
     }
     try {
-      ContactFile.write(contactFile.get(), node.toSave());
+      ContactFile.write(contactFile.get(), contacts);
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot save the gossip contacts: {0}", e.getMessage());
     }

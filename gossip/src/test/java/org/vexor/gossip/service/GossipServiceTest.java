@@ -1,6 +1,7 @@
 package org.vexor.gossip.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.ContactFile;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipCount;
 import org.vexor.gossip.node.GossipListener;
@@ -119,6 +121,40 @@ final class GossipServiceTest {
             new SplittableRandom(1))
         .close();
     assertEquals("saved", Files.readString(file));
+  }
+
+  @Test
+  void keepsSavedContactsUntilOneAnswers() throws IOException {
+    Path file = directory.resolve("contact-info.bin");
+    GossipService peer = start(0, freePort(), List.of(), Optional.empty());
+    Endpoint bind = freePort();
+    GossipService firstRun = start(1, bind, List.of(), Optional.of(file));
+    peer.node().entrypoints(List.of(bind));
+    await(() -> firstRun.node().contacts().size() == 1);
+    firstRun.close();
+    ContactFile.Reading saved = ContactFile.read(file);
+    assertEquals(1, assertInstanceOf(ContactFile.Reading.Read.class, saved).values().size());
+
+    // The peer is unreachable from the in-memory network of the second run.
+    var clockNs = new AtomicLong();
+    try (var secondRun =
+        GossipService.open(
+            new MemoryNetwork(1, () -> 0).engine(ENGINE_OPTIONS),
+            PortOptions.bind(bind),
+            Keypair.generate(),
+            GossipOptions.of(4242, Map.of(SocketKey.GOSSIP, bind), 1, List.of()),
+            GossipListener.NONE,
+            Optional.of(file),
+            clockNs::get,
+            System::currentTimeMillis,
+            new SplittableRandom(1))) {
+      secondRun.doWork();
+      secondRun.verify();
+      clockNs.set(TimeUnit.MINUTES.toNanos(1));
+      secondRun.doWork();
+      assertEquals(saved, ContactFile.read(file), "after a periodic save");
+    }
+    assertEquals(saved, ContactFile.read(file), "after close");
   }
 
   private GossipService start(
