@@ -301,9 +301,11 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                 (peerSettings, failure) -> {
                   settingsTimeout.cancel(false);
                   if (failure != null) {
+                    // In TLS 1.3, the proxy's side of the handshake can fail after the client's
+                    // side has completed.
                     result.completeExceptionally(
                         new DialException(
-                            DialException.Stage.SETTINGS,
+                            DialException.Stage.HANDSHAKE,
                             "the connection closed before the proxy sent SETTINGS"));
                   } else if (peerSettings.extendedConnect()) {
                     result.complete(new Http2Link(connection).startMonitoring());

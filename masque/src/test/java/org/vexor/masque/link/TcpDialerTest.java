@@ -1,13 +1,20 @@
 package org.vexor.masque.link;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -22,8 +29,9 @@ import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UriTemplate;
+import org.vexor.quic.tls.TcpTlsContext;
 
-/// Tests how [TcpDialer] behaves when the client that uses it is closed.
+/// Tests how [TcpDialer] behaves when either side closes.
 final class TcpDialerTest {
   /// Closing the client must cancel a handshake that is in progress, which would otherwise log
   /// errors when the event loops shut down.
@@ -44,6 +52,50 @@ final class TcpDialerTest {
         // closing the client.
         accepted.setSoTimeout(5_000);
         while (accepted.getInputStream().read() >= 0) {}
+      }
+    }
+  }
+
+  @Test
+  void aCloseBeforeSettingsIsAHandshakeFailure() throws Exception {
+    var tls = TcpTlsContext.server(MasqueLab.serverTls().withApplicationProtocols(List.of("h2")));
+    var closeAfterHandshake =
+        new ChannelInitializer<Channel>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            SslHandler handler = tls.accept(channel.alloc());
+            channel.pipeline().addLast(handler);
+            handler
+                .handshakeFuture()
+                .addListener(
+                    _ -> {
+                      var _ = channel.close();
+                    });
+          }
+        };
+    try (var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory())) {
+      Channel server =
+          new ServerBootstrap()
+              .group(loops)
+              .channel(NioServerSocketChannel.class)
+              .childHandler(closeAfterHandshake)
+              .bind("127.0.0.1", 0)
+              .sync()
+              .channel();
+      try (var dialer =
+          new TcpDialer(
+              new Destination("127.0.0.1", ((InetSocketAddress) server.localAddress()).getPort()),
+              TcpTransport.nio(loops),
+              MasqueLab.clientTls(),
+              List.of(HttpVersion.HTTP_2),
+              Duration.ofSeconds(20))) {
+        var failure =
+            assertThrows(ExecutionException.class, () -> dialer.dial().toCompletableFuture().get());
+        assertEquals(
+            "the connection closed before the proxy sent SETTINGS", DialException.reason(failure));
+        assertEquals(Optional.of(DialException.Stage.HANDSHAKE), DialException.stage(failure));
+      } finally {
+        server.close().sync();
       }
     }
   }

@@ -45,10 +45,10 @@ public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
 
-  /// The TLS handshake timeout, which equals that of Vexor's client. It must not be shorter than
-  /// the client's, because in TLS 1.3 a client considers the handshake complete before the server
-  /// does.
-  private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
+  /// The TLS handshake timeout, which starts at accept and ends with the client's Finished message.
+  /// It covers three consecutive timeouts of Vexor's client: for an HTTP proxy's response to
+  /// CONNECT, for the client's side of the handshake, and for SETTINGS.
+  static final int HANDSHAKE_TIMEOUT_MS = 30_000;
 
   private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
