@@ -26,9 +26,11 @@ final class XdpTrafficTest {
   @CsvSource({"NATIVE, false", "NATIVE, true", "GENERIC, false", "GENERIC, true"})
   void resolvedNeighboursBypassKernelInBothDirections(DeviceMode mode, boolean ipv6) {
     try (XdpLab lab = new XdpLab(mode)) {
-      PacketPort xdpPort = lab.openXdpPort(ipv6 ? "::" : "0.0.0.0", 0);
+      // Fixed ports make the checksums repeatable. In generic mode, one checksum in 65536 looks
+      // partial, and its datagram goes to the kernel socket.
+      PacketPort xdpPort = lab.openXdpPort(ipv6 ? "::" : "0.0.0.0", 7000);
       PacketPort peerPort =
-          lab.openPeerPort(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
+          lab.openPeerPort(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 7001);
       Endpoint xdpAddress =
           lab.endpointOf(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), xdpPort);
       // The first datagram uses the kernel socket, which resolves the neighbor.
@@ -45,6 +47,20 @@ final class XdpTrafficTest {
       assertEquals(
           0, lab.socketEngine().counters().received(), "datagrams received by kernel sockets");
       assertEquals(200, xdpPort.counters().received());
+    }
+  }
+
+  @Test
+  void genericModeReceivesChecksumThatLooksPartialThroughSocket() {
+    try (XdpLab lab = new XdpLab(DeviceMode.GENERIC)) {
+      PacketPort xdpPort = lab.openXdpPort("::", 7000);
+      // With these ports and this payload, the UDP checksum equals the pseudo-header sum.
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv6(), 19661);
+      Endpoint xdpAddress = lab.endpointOf(lab.hosts().left().ipv6(), xdpPort);
+      lab.exchange(peerPort, "datagram", xdpAddress);
+      assertEquals(1, XdpLab.socketCounters(xdpPort).received());
+      lab.exchange(peerPort, "another datagram", xdpAddress);
+      assertEquals(1, XdpLab.socketCounters(xdpPort).received());
     }
   }
 
