@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.Localnet;
+import org.vexor.localnet.LocalnetRules;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
@@ -81,14 +82,13 @@ final class ClusterAndProxyOptionsTest {
   @Test
   @EffectOf({"spy --cluster", "vote send --proxy"})
   void findsALocalnetByItsRpcPort() throws Exception {
-    try (var cluster = new RunningLocalnet()) {
+    try (var cluster = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT)) {
       Localnet localnet = cluster.localnet();
       String option = " --cluster=localnet:" + cluster.url().getPort();
-      try (var _ = IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion())) {
-        CliRun spy = run("spy --gossip-bind=127.0.0.1:0 --until=1 --json" + option);
-        assertEquals(0, spy.exitCode(), spy.err());
-        assertTrue(spy.out().contains(":" + localnet.cluster().shredVersion() + ","), spy.out());
-      }
+      CliRun spy = run("spy --gossip-bind=127.0.0.1:0 --until=1 --json" + option);
+      assertEquals(0, spy.exitCode(), spy.err());
+      assertTrue(spy.out().contains(":" + localnet.cluster().shredVersion() + ","), spy.out());
+      cluster.stopIpEcho();
       // Without the IP echo server, a command that joins gossip fails at the entrypoint.
       assertRefused(vote + option, localnet.entrypoint().toString());
       assertRefused(

@@ -59,10 +59,7 @@ final class DoctorClusterTest {
   @Test
   void aHealthyClusterPasses(@TempDir Path ledger) throws Exception {
     try (var cluster =
-            new RunningLocalnet(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW));
-        var _ =
-            IpEchoServer.start(
-                cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion());
+            RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW));
         var repairPeer =
             VexorProcess.start(
                 "run",

@@ -5,14 +5,18 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.EngineFactory;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.SlotReport;
+import org.vexor.node.cli.common.EntrypointPorts;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
@@ -37,6 +41,7 @@ public final class RunningLocalnet implements AutoCloseable {
   private final Localnet localnet;
   private final Thread localnetThread;
   private final RpcServer rpcServer;
+  private Optional<IpEchoServer> ipEcho = Optional.empty();
 
   /// Starts three nodes with the default rules: Tower consensus and no account state, so that every
   /// valid transaction is included without being executed.
@@ -61,6 +66,29 @@ public final class RunningLocalnet implements AutoCloseable {
     localnetThread = Thread.ofPlatform().daemon().unstarted(localnet::run);
     localnetThread.start();
     rpcServer = startRpcServer();
+  }
+
+  /// Starts three nodes and the entrypoint's IP echo server, which other nodes need to join. Tries
+  /// another gossip port if its number is in use for TCP.
+  public static RunningLocalnet withIpEcho(LocalnetRules rules) {
+    try {
+      EntrypointPorts.Opened<RunningLocalnet> opened =
+          new EntrypointPorts<>(
+                  () -> new RunningLocalnet(rules),
+                  running -> running.localnet.entrypoint(),
+                  running -> running.localnet.cluster().shredVersion(),
+                  RunningLocalnet::close)
+              .open(EntrypointPorts.EPHEMERAL_ATTEMPTS);
+      opened.gossip().ipEcho = Optional.of(opened.ipEcho());
+      return opened.gossip();
+    } catch (IOException | UserException e) {
+      throw new IllegalStateException("cannot start a localnet with an IP echo server", e);
+    }
+  }
+
+  /// Stops the IP echo server, if there is one.
+  public void stopIpEcho() {
+    ipEcho.ifPresent(IpEchoServer::close);
   }
 
   /// Starts a new JSON-RPC server for this localnet on a free port. The caller must close it.
@@ -113,6 +141,7 @@ public final class RunningLocalnet implements AutoCloseable {
 
   @Override
   public void close() {
+    stopIpEcho();
     rpcServer.close();
     localnet.stop();
     try {

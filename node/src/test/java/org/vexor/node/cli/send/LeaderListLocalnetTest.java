@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
@@ -38,7 +38,7 @@ import org.vexor.solana.transaction.TransactionSigner;
 /// Tests leader lists end to end. Validators of a localnet do not forward transactions, so a
 /// transaction lands only in a block of a leader that received it.
 final class LeaderListLocalnetTest {
-  private final RunningLocalnet cluster = new RunningLocalnet();
+  private final RunningLocalnet cluster = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT);
   private final List<Pubkey> leaders =
       cluster.localnet().cluster().members().stream()
           .map(member -> member.identity().publicKey())
@@ -79,11 +79,6 @@ final class LeaderListLocalnetTest {
     return Base64.getEncoder().encodeToString(transaction.toByteArray());
   }
 
-  private IpEchoServer startIpEcho() throws Exception {
-    return IpEchoServer.start(
-        cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion());
-  }
-
   @Test
   void transfersLandOnlyWithTheLeaderThatIsNotDenied() throws Exception {
     Files.writeString(list, leaders.get(0) + "\r\n" + leaders.get(1) + "\r\n");
@@ -118,33 +113,30 @@ final class LeaderListLocalnetTest {
   @Test
   void sendWithoutRpcReachesOnlyTheAllowedLeader() throws Exception {
     Files.writeString(list, leaders.get(1).toString());
-    try (IpEchoServer _ = startIpEcho()) {
-      CliRun run =
-          CliRun.of(
-              "send",
-              "--entrypoint=" + cluster.localnet().entrypoint(),
-              "--leader-allowlist=" + list,
-              base64(transfer()));
-      List<String> sent = run.out().lines().filter(line -> line.startsWith("sent ")).toList();
-      assertEquals(1, sent.size(), () -> run.out() + run.err());
-      assertTrue(sent.getFirst().contains(leaders.get(1).toString()), run.out());
-    }
+    CliRun run =
+        CliRun.of(
+            "send",
+            "--entrypoint=" + cluster.localnet().entrypoint(),
+            "--leader-allowlist=" + list,
+            base64(transfer()));
+    List<String> sent = run.out().lines().filter(line -> line.startsWith("sent ")).toList();
+    assertEquals(1, sent.size(), () -> run.out() + run.err());
+    assertTrue(sent.getFirst().contains(leaders.get(1).toString()), run.out());
   }
 
   @Test
   void aNodeFollowsChangesOfItsList() throws Exception {
     Files.writeString(list, leaders.get(0).toString());
-    try (IpEchoServer _ = startIpEcho();
-        VexorProcess node =
-            VexorProcess.start(
-                "run",
-                "--backend=udp",
-                "--tvu-bind=127.0.0.1:0",
-                "--status-socket=none",
-                "--entrypoint=" + cluster.localnet().entrypoint(),
-                "--rpc=" + cluster.url(),
-                "--rpc-bind=127.0.0.1:0",
-                "--leader-allowlist=" + list)) {
+    try (VexorProcess node =
+        VexorProcess.start(
+            "run",
+            "--backend=udp",
+            "--tvu-bind=127.0.0.1:0",
+            "--status-socket=none",
+            "--entrypoint=" + cluster.localnet().entrypoint(),
+            "--rpc=" + cluster.url(),
+            "--rpc-bind=127.0.0.1:0",
+            "--leader-allowlist=" + list)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       try (var proxy =
           new RpcClient(URI.create(line.strip().split("[ ,]+", -1)[1]), Duration.ofSeconds(10))) {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.cli.CliRun;
 import org.vexor.node.cli.localnet.RunningLocalnet;
@@ -49,10 +48,7 @@ final class SendCommandTest {
 
   @Test
   void withGossipOnlyItSendsToAllValidatorsButCannotConfirm() throws Exception {
-    try (RunningLocalnet cluster = new RunningLocalnet();
-        IpEchoServer _ =
-            IpEchoServer.start(
-                cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion())) {
+    try (RunningLocalnet cluster = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT)) {
       cluster.awaitBlock();
       Transaction transfer = transfer(blockhash(cluster));
       Signature signature = transfer.signatures().getFirst();

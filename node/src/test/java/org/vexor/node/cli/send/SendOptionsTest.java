@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
@@ -240,10 +239,7 @@ final class SendOptionsTest {
   @Test
   @EffectOf({"send --leader", "send --leader-schedule"})
   void withoutRpcItSendsToTheScheduledLeader() throws Exception {
-    try (var running = new RunningLocalnet();
-        var _ =
-            IpEchoServer.start(
-                running.localnet().entrypoint(), running.localnet().cluster().shredVersion())) {
+    try (var running = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT)) {
       running.awaitBlock();
       List<String> validators =
           running.localnet().cluster().members().stream()
@@ -267,10 +263,7 @@ final class SendOptionsTest {
   @Test
   void withoutRpcItWaitsForTheSlotBeforeUsingTheSchedule() throws Exception {
     try (var running =
-            new RunningLocalnet(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW));
-        var _ =
-            IpEchoServer.start(
-                running.localnet().entrypoint(), running.localnet().cluster().shredVersion())) {
+        RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW))) {
       running.awaitBlock();
       int firstSlot = 28; // about 11 s from now
       String leader =
