@@ -245,6 +245,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
             VOTE_PORT_TIMEOUT_NS);
   }
 
+  private void warnOfMissingQuicVotePort() {
+    spec.commandLine()
+        .getErr()
+        .println(
+            "warning: --vote-quic: the vote was not sent over QUIC, because gossip lists no QUIC vote port for the next leaders; check --entrypoint");
+  }
+
   /// Prints the outcome of a Tower vote, waits for it to land if it was sent, and returns the exit
   /// code.
   private int reportAndAwaitLanding(VoteOutcome outcome, ClusterRpc rpc, Pubkey voteAccountKey)
@@ -263,6 +270,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
       case VoteOutcome.NobodyKnown noLeader -> {
         out.println("not sent, and not recorded: " + noLeader.troubles());
         out.flush();
+        if (quicEnabled) {
+          warnOfMissingQuicVotePort();
+        }
         yield 1;
       }
       case VoteOutcome.Sent sent -> {
@@ -283,10 +293,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated, OptionEffec
         }
         if (quicEnabled
             && sent.deliveries().stream().noneMatch(each -> each.way() == VoteDelivery.Way.QUIC)) {
-          spec.commandLine()
-              .getErr()
-              .println(
-                  "warning: --vote-quic: the vote was not sent over QUIC, because gossip lists no QUIC vote port for the next leaders; check --entrypoint");
+          warnOfMissingQuicVotePort();
         }
         if (gossipEnabled) {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");

@@ -192,6 +192,22 @@ final class VoteOptionsTest {
   }
 
   @Test
+  void reportsTheMissingQuicVotePortIfQuicIsTheOnlyTransport() throws Exception {
+    try (var cluster = new StubCluster(1)) {
+      CliRun run =
+          RunningCommand.run(
+              arguments(cluster),
+              like(),
+              "--entrypoint=" + cluster.startGossip(Map.of(), SocketKey.TPU_VOTE_QUIC),
+              "--vote-quic",
+              "--no-vote-udp");
+
+      assertTrue(run.out().contains("not sent, and not recorded"), run::toString);
+      assertTrue(run.err().contains("gossip lists no QUIC vote port"), run::toString);
+    }
+  }
+
+  @Test
   @EffectOf("vote send --strict-leader-keys")
   void sendsNoVoteOverQuicToALeaderWithASeparateTlsKey() throws Exception {
     try (var cluster = new StubCluster(1, _ -> true)) {
