@@ -62,7 +62,10 @@ final class RpcEndpoint {
   private final Duration timeout;
   private final HttpClient http;
   private final JsonMapper mapper;
-  private volatile boolean isGenesisVerified;
+
+  /// The URL's connection failure count when its genesis hash was last verified; -1 if never.
+  private volatile long failuresAtVerification = -1;
+
   private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
   private volatile long downUntilNs = System.nanoTime();
@@ -167,7 +170,8 @@ final class RpcEndpoint {
   }
 
   void verifyGenesis() throws RpcException {
-    if (!isGenesisVerified && target.genesis().isPresent()) {
+    long failures = target.connectionFailures().get();
+    if (failures != failuresAtVerification && target.genesis().isPresent()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {
         throw noResponse("getGenesisHash", "the result is not a hash", null);
@@ -178,7 +182,7 @@ final class RpcEndpoint {
                 .formatted(url, start(actual), target.genesis().get()),
             RpcException.WRONG_CLUSTER);
       }
-      isGenesisVerified = true;
+      failuresAtVerification = failures;
     }
   }
 
@@ -243,6 +247,9 @@ final class RpcEndpoint {
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
+      if (!(e instanceof HttpTimeoutException)) {
+        target.connectionFailures().incrementAndGet();
+      }
       throw noResponse(method, reason(e), e);
     } catch (IllegalArgumentException e) {
       // The configured proxy is invalid.
