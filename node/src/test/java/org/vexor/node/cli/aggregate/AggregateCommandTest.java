@@ -81,6 +81,8 @@ final class AggregateCommandTest {
     LocalAuthority.create(
             List.of(), List.of(InetAddress.getLoopbackAddress()), Instant.now(), new SecureRandom())
         .save(directory);
+    // Rename the key, so that only --key can locate it.
+    Files.move(directory.resolve("key.pem"), directory.resolve("renamed.pem"));
     try (var aggregator =
         VexorProcess.start(
             "aggregate",
@@ -89,7 +91,7 @@ final class AggregateCommandTest {
             "--cert",
             pathOf("cert.pem"),
             "--key",
-            pathOf("key.pem"))) {
+            pathOf("renamed.pem"))) {
       // The aggregator prints three lines, and the last one ends with the URL to report to.
       aggregator.await(() -> aggregator.out().size() == 3);
       String url = aggregator.out().getLast().replaceFirst(".* ", "");
