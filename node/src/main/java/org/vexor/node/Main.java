@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
@@ -71,6 +72,15 @@ public final class Main {
   /// keep running, and exiting lets a service manager restart it.
   private static void exitOnUncaughtException(Thread thread, Throwable failure) {
     try {
+      if (FileDescriptors.isCausedByLimit(failure)) {
+        // Not logged, because the logger may have to open files.
+        System.err.println(
+            "vexor: out of file descriptors in thread "
+                + thread.getName()
+                + "; "
+                + FileDescriptors.REMEDY);
+        return;
+      }
       VEXOR_LOGGER.log(
           Level.SEVERE, "thread " + thread.getName() + " failed; exiting with status 1", failure);
     } finally {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.base.text.Printable;
 import org.vexor.node.cli.common.AddressWait;
 import org.vexor.node.cli.common.LogOptions;
@@ -25,6 +26,12 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
   public int handleExecutionException(
       Exception error, CommandLine command, ParseResult parseResult) {
     PrintWriter err = command.getErr();
+    // Exit with 1, so that a service is restarted: its clients may have held the descriptors.
+    if (FileDescriptors.isCausedByLimit(error)) {
+      err.println("vexor: " + describeExhaustion(error));
+      err.flush();
+      return CommandLine.ExitCode.SOFTWARE;
+    }
     if (error instanceof NodeFailure) {
       err.println(
           "vexor: "
@@ -50,6 +57,13 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
         "vexor: unexpected failure: " + firstLine(error) + "; details " + saveStackTrace(error));
     err.flush();
     return CommandLine.ExitCode.SOFTWARE;
+  }
+
+  private static String describeExhaustion(Exception error) {
+    String message = Printable.line(String.valueOf(error.getMessage()));
+    return message.contains(FileDescriptors.REMEDY)
+        ? message
+        : "out of file descriptors (" + message + "); " + FileDescriptors.REMEDY;
   }
 
   private static String firstLine(Exception error) {

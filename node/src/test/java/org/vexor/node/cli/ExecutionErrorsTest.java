@@ -2,11 +2,15 @@ package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.base.host.FileDescriptors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.node.cli.common.UserException;
@@ -26,5 +30,23 @@ final class ExecutionErrorsTest {
     CommandLine command = Objects.requireNonNull(root.getSubcommands().get(name));
     assertEquals(
         exitCode, new ExecutionErrors().handleExecutionException(error, command, root.parseArgs()));
+  }
+
+  @Test
+  void aFailureCausedByTheOpenFileLimitNamesTheFix() {
+    var cause = new IOException("selector", new IOException("Too many open files"));
+    for (Exception error :
+        List.of(
+            new IllegalStateException("no loop", cause),
+            new UserException(
+                "no loop", new KernelException("socket", Errno.EMFILE, "a port", "")))) {
+      var err = new StringWriter();
+      CommandLine root = VexorCommand.commandLine().setErr(new PrintWriter(err));
+      assertEquals(
+          1, new ExecutionErrors().handleExecutionException(error, root, root.parseArgs()));
+      assertEquals(
+          "vexor: out of file descriptors (no loop); " + FileDescriptors.REMEDY,
+          err.toString().strip());
+    }
   }
 }
