@@ -30,6 +30,11 @@ public final class Ipv6Support {
     }
   }
 
+  /// Whether the host is known to have no IPv6, so that native sockets cannot send it either.
+  public static boolean isDisabledOnHost() {
+    return !Boolean.getBoolean("java.net.preferIPv4Stack") && !isAvailable();
+  }
+
   /// Why IPv6 does not work, and what to change. Meaningful only after IPv6 has failed.
   public static String explanation() {
     if (Boolean.getBoolean("java.net.preferIPv4Stack")) {

@@ -101,4 +101,13 @@ final class NoEffectTest {
         List.of("vexor: --ledger pom.xml: not a directory"),
         run("[run];shred_version=1", "run", "--ledger=pom.xml").errLines());
   }
+
+  @Test
+  void theLimitsOfRepairWarnWithoutRepair() throws IOException {
+    String limits = "[run];shred_version=1;backfill_slots=100;repair_timeout=5;";
+    String gossip = "entrypoint='127.0.0.1:1';";
+    assertEquals("", warnedKeys(limits + gossip));
+    assertEquals("backfill_slots repair_timeout", warnedKeys(limits + gossip + "no_repair=true"));
+    assertEquals("backfill_slots repair_timeout", warnedKeys(limits));
+  }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import jdk.net.ExtendedSocketOptions;
+import org.vexor.base.host.Ipv6Support;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
@@ -67,13 +68,12 @@ final class PortChannels {
       channels.syncWithLocalAddresses();
       return channels;
     } catch (IOException | UnsupportedOperationException e) {
-      throw new PortException(
-          "cannot bind UDP port "
-              + options.bind()
-              + ": "
-              + e.getMessage()
-              + "; if it is in use, choose another port, or stop its process (ss -ulpn)",
-          e);
+      String reason =
+          !options.bind().isIpv4() && !Ipv6Support.isAvailable()
+              ? Ipv6Support.explanation() + "; enable it, or use an IPv4 address"
+              : e.getMessage()
+                  + "; if it is in use, choose another port, or stop its process (ss -ulpn)";
+      throw new PortException("cannot bind UDP port " + options.bind() + ": " + reason, e);
     }
   }
 

@@ -1,10 +1,13 @@
 package org.vexor.node.cli.run;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.Wanted;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -15,7 +18,10 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
     masque.warnings().forEach(effects::warn);
     checkReception(effects);
     checkGossip(effects);
+    checkRepair(effects);
     checkStreams(effects);
+    ipv6Warnings("--forward", value("--forward"), Ipv6Support::isDisabledOnHost)
+        .forEach(effects::warn);
     effects.warnUnless(effects.isSet("--rpc-bind"), "without --rpc-bind", "--ws");
     effects.warnUnless(effects.isSet("--retransmit"), "without --retransmit", "--retransmit-limit");
   }
@@ -86,6 +92,26 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
       effects.warnUnless(effects.isSet("--ledger"), "without --ledger", "--no-serve-repair");
       effects.warnUnless(joins, withoutGossip, "--no-serve-repair");
     }
+  }
+
+  private void checkRepair(OptionEffects effects) {
+    String[] limits = {"--backfill-slots", "--repair-timeout"};
+    effects.warnUnless(!this.<Boolean>value("--no-repair"), "with --no-repair", limits);
+    effects.warnUnless(node.cluster.hasEntrypoints(), "without --entrypoint or --cluster", limits);
+  }
+
+  /// Describes the IPv6 addresses among the UDP `destinations`, if the host has no IPv6. A native
+  /// socket still opens there, so nothing fails before the first send.
+  static List<String> ipv6Warnings(
+      String option, List<String> destinations, BooleanSupplier isIpv6Disabled) {
+    return destinations.stream()
+        .filter(each -> each.startsWith("[") && !Endpoint.parse(each).isIpv4())
+        .filter(_ -> isIpv6Disabled.getAsBoolean())
+        .map(
+            each ->
+                "%s %s is unreachable: %s; enable it, or use an IPv4 address"
+                    .formatted(option, each, Ipv6Support.explanation()))
+        .toList();
   }
 
   private static void checkStreams(OptionEffects effects) {
