@@ -70,8 +70,7 @@ public final class StatusServer implements AutoCloseable {
   /// @throws StatusException if the socket's directory is not private, the path is in use, or
   ///   binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
-    Path directory = socket.toAbsolutePath().getParent();
-    StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory);
+    requirePrivateDirectory(socket, /* checksOwner= */ true);
     try {
       removeIfStale(socket);
       ServerSocketChannel serverChannel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -88,6 +87,16 @@ public final class StatusServer implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       throw new StatusException("cannot bind the status socket " + socket + ": " + e, e);
     }
+  }
+
+  /// Checks the directory of `socket`, as [#start(Path, Supplier)] does.
+  ///
+  /// @param checksOwner false if the server will run as another user
+  /// @throws StatusException if the directory is missing or not private
+  public static void requirePrivateDirectory(Path socket, boolean checksOwner)
+      throws StatusException {
+    Path directory = socket.toAbsolutePath().getParent();
+    StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory, checksOwner);
   }
 
   /// Deletes a socket on which no process listens.

@@ -121,4 +121,25 @@ final class ServiceFileTest {
     Path file = Files.writeString(root.resolve("v.toml"), "[run]\n# status_socket='s'\nledger='l'");
     assertFalse(DefaultFile.concerns(file, "status"));
   }
+
+  @Test
+  void statusQueriesNoOtherProcessIfTheSocketIsDisabled() throws IOException {
+    Path file = Files.writeString(root.resolve("v.toml"), "[run]\nstatus_socket='none'");
+    CliRun status = CliRun.of("status", "--check", "--config=" + file);
+    assertEquals(2, status.exitCode());
+    assertTrue(
+        status.err().contains("no status socket, because run.status_socket is none"), status.err());
+  }
+
+  @Test
+  void configCheckWarnsOfASocketDirectoryThatIsNotPrivate() throws IOException {
+    Path sockets = Files.createDirectory(root.resolve("sockets"));
+    String toml = "[run]\nshred_version=1\nstatus_socket='" + sockets + "/s'";
+    String file = Files.writeString(root.resolve("v.toml"), toml).toString();
+    Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwx------"));
+    assertEquals("", CliRun.of("config", "check", file).err());
+    Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertTrue(CliRun.of("config", "check", file).err().contains("chmod 700 " + sockets));
+    assertEquals("", check(toml).err(), "the units override the socket");
+  }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.settings.Settings;
 import org.vexor.node.status.ProcessRole;
 import org.vexor.node.status.StatusDocument;
 import org.vexor.node.status.StatusException;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The `--status-socket` option, which sets the Unix socket that `vexor status` queries.
-public final class StatusOptions {
+public final class StatusOptions implements Validated {
   /// The option value that disables the socket.
   public static final String NONE = "none";
 
@@ -70,9 +71,39 @@ public final class StatusOptions {
               : StatusServer.start(PathConverter.convert("--status-socket", socketPath), document);
       return server::close;
     } catch (StatusException | UserException | IOException e) {
-      messages.println("warning: cannot open the status socket: " + e.getMessage());
+      messages.println("warning: " + warning(e));
       return () -> {};
     }
+  }
+
+  /// Rejects nothing, because a command also runs without its status socket.
+  @Override
+  public List<?> validate() {
+    return List.of();
+  }
+
+  @Override
+  public List<String> resourceWarnings() {
+    CommandSpec command = spec.commandLine().getCommandSpec();
+    // The systemd units override the file's socket on their command lines.
+    if (socketPath == null
+        || socketPath.equals(NONE)
+        || Settings.holder(command).flatMap(Settings.Holder::inspectedService).isPresent()) {
+      return List.of();
+    }
+    OptionSpec user = command.findOption("--user");
+    try {
+      StatusServer.requirePrivateDirectory(
+          PathConverter.convert("--status-socket", socketPath),
+          /* checksOwner= */ user == null || user.stringValues().isEmpty());
+      return List.of();
+    } catch (StatusException | UserException e) {
+      return List.of(warning(e));
+    }
+  }
+
+  private static String warning(Exception failure) {
+    return "cannot open the status socket: " + failure.getMessage();
   }
 
   private ProcessRole role() {

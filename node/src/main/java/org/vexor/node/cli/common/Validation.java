@@ -13,8 +13,8 @@ import picocli.CommandLine.ParseResult;
 /// doctor`. Messages name keys instead of options where the settings come from a file.
 ///
 /// @param values what [Validated#validate] returned for the command and its option groups
-/// @param warnings the options that would have no effect, a heap that is too small, and listen
-///   addresses that this host lacks
+/// @param warnings the options that would have no effect, a heap that is too small, an unusable
+///   status socket, and listen addresses that this host lacks
 public record Validation(List<Object> values, List<String> warnings) {
   /// Validates a command that was parsed with its settings.
   ///
@@ -33,9 +33,7 @@ public record Validation(List<Object> values, List<String> warnings) {
       validate(command, values);
       new OutputPaths(command).requireFile("--log");
       var warnings = new ArrayList<>(isComplete ? OptionEffects.check(command) : List.<String>of());
-      if (command.userObject() instanceof Validated validated) {
-        warnings.addAll(validated.resourceWarnings());
-      }
+      addResourceWarnings(command, warnings);
       if (LogOptions.isLongRunning(command)) {
         warnings.addAll(AddressWait.of(command).warnings());
       }
@@ -44,6 +42,13 @@ public record Validation(List<Object> values, List<String> warnings) {
     } catch (UserException | ConfigException e) {
       throw new ConfigException(Settings.explain(command, FileFailure.explain(e)), e);
     }
+  }
+
+  private static void addResourceWarnings(CommandSpec commandOrMixin, List<String> warnings) {
+    if (commandOrMixin.userObject() instanceof Validated validated) {
+      warnings.addAll(validated.resourceWarnings());
+    }
+    commandOrMixin.mixins().values().forEach(mixin -> addResourceWarnings(mixin, warnings));
   }
 
   private static void validate(CommandSpec commandOrMixin, List<Object> values)

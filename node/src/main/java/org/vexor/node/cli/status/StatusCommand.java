@@ -88,27 +88,37 @@ public final class StatusCommand implements Callable<Integer> {
     }
     Optional<Settings.Holder> holder = Settings.holder(spec);
     Optional<Settings> settings = holder.flatMap(Settings.Holder::settings);
-    Optional<Path> configured =
-        settings.isPresent() ? configuredSocket(settings.get().file()) : Optional.empty();
     // The systemd units override the file's socket on their command lines.
     boolean isService = holder.flatMap(Settings.Holder::inspectedService).isPresent();
+    Optional<Path> configured =
+        settings.isPresent()
+            ? configuredSocket(settings.get().file(), isService)
+            : Optional.empty();
     return configured.isPresent() && (!isService || Files.exists(configured.get()))
         ? configured.get()
         : StatusClient.find();
   }
 
   /// Returns the socket of the file's node, or that of its proxy if it has no node.
-  private Optional<Path> configuredSocket(TomlTable file) throws UserException, ConfigException {
+  ///
+  /// @throws UserException if the socket is disabled, unless a systemd unit overrides that
+  private Optional<Path> configuredSocket(TomlTable file, boolean isService)
+      throws UserException, ConfigException {
     String table = file.table("run").keys().isEmpty() && file.isTable("proxy") ? "proxy" : "run";
     String variable = "VEXOR_" + table.toUpperCase(Locale.ROOT) + "_STATUS_SOCKET";
     String override = Settings.environment(spec).get(variable);
-    if (override != null) {
-      return override.equals(StatusOptions.NONE)
-          ? Optional.empty()
-          : Optional.of(PathConverter.convert(variable, override));
+    Optional<String> text =
+        override != null ? Optional.of(override) : file.table(table).text("status_socket");
+    if (text.filter(StatusOptions.NONE::equals).isPresent()) {
+      if (isService) {
+        return Optional.empty();
+      }
+      throw new UserException(
+          "this configuration has no status socket, because %s is none; set a path and restart the process, or name another socket with --socket"
+              .formatted(override != null ? variable : table + ".status_socket"));
     }
-    return file.table(table).text("status_socket").filter(StatusOptions.NONE::equals).isPresent()
-        ? Optional.empty()
+    return override != null
+        ? Optional.of(PathConverter.convert(variable, override))
         : file.table(table).parse("status_socket", file.paths()::resolve);
   }
 }
