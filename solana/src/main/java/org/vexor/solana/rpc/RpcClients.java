@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
@@ -17,16 +16,13 @@ public final class RpcClients {
   ///
   /// @param lag describes how far the node is behind another one; null if it is not
   /// @param isFailing whether the latest call failed, not counting those for the clients of a proxy
-  /// @param connectionFailures counts I/O errors other than timeouts; after one, another server may
-  ///   listen at the URL
   record Target(
       RpcUrl url,
       RateLimiter limiter,
       Optional<Hash> genesis,
       InstantSource clock,
       AtomicReference<@Nullable String> lag,
-      AtomicBoolean isFailing,
-      AtomicLong connectionFailures) {}
+      AtomicBoolean isFailing) {}
 
   private final List<Target> targets;
   private final Duration timeout;
@@ -51,8 +47,7 @@ public final class RpcClients {
                         genesis,
                         clock,
                         new AtomicReference<>(),
-                        new AtomicBoolean(),
-                        new AtomicLong()))
+                        new AtomicBoolean()))
             .toList();
   }
 

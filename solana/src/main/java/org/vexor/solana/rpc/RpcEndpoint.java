@@ -62,10 +62,7 @@ final class RpcEndpoint {
   private final Duration timeout;
   private final HttpClient http;
   private final JsonMapper mapper;
-
-  /// The URL's connection failure count when its genesis hash was last verified; -1 if never.
-  private volatile long failuresAtVerification = -1;
-
+  private volatile boolean isGenesisVerified;
   private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
   private volatile long downUntilNs = System.nanoTime();
@@ -170,8 +167,7 @@ final class RpcEndpoint {
   }
 
   void verifyGenesis() throws RpcException {
-    long failures = target.connectionFailures().get();
-    if (failures != failuresAtVerification && target.genesis().isPresent()) {
+    if (!isGenesisVerified && target.genesis().isPresent()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {
         throw noResponse("getGenesisHash", "the result is not a hash", null);
@@ -182,7 +178,7 @@ final class RpcEndpoint {
                 .formatted(url, start(actual), target.genesis().get()),
             RpcException.WRONG_CLUSTER);
       }
-      failuresAtVerification = failures;
+      isGenesisVerified = true;
     }
   }
 
@@ -247,9 +243,6 @@ final class RpcEndpoint {
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
-      if (!(e instanceof HttpTimeoutException)) {
-        target.connectionFailures().incrementAndGet();
-      }
       throw noResponse(method, reason(e), e);
     } catch (IllegalArgumentException e) {
       // The configured proxy is invalid.

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Hash;
@@ -99,36 +98,6 @@ final class RpcClientsTest {
             .open()) {
       assertEquals(Hash.ZERO.toString(), client.call("getIdentity").asText());
       assertTrue(client.troubles().getFirst().contains("another cluster"));
-    }
-  }
-
-  @Test
-  void everyClientVerifiesTheGenesisHashAgainAfterAConnectionFailure() throws IOException {
-    var genesis = new AtomicReference<>(Hash.ZERO.toString());
-    RpcUrl url =
-        serve(
-            exchange -> {
-              if ("".equals(genesis.get())) {
-                exchange.close();
-              } else {
-                respond(exchange, 200, "{\"result\":\"" + genesis.get() + "\"}");
-              }
-            });
-    var clients =
-        new RpcClients(List.of(url), TIMEOUT, Optional.of(Hash.ZERO), InstantSource.system());
-    try (RpcClient polling = clients.open().withoutWaiting();
-        RpcClient idle = clients.open().withoutWaiting()) {
-      assertEquals(polling.call("getSlot"), idle.call("getSlot"));
-      genesis.set("");
-      assertThrows(RpcException.class, () -> polling.call("getSlot"));
-      genesis.set("other");
-      for (RpcClient client : List.of(idle, polling)) {
-        assertEquals(
-            RpcException.WRONG_CLUSTER,
-            assertThrows(RpcException.class, () -> client.call("sendTransaction")).code());
-      }
-      genesis.set(Hash.ZERO.toString());
-      assertEquals(genesis.get(), idle.call("getSlot").asText());
     }
   }
 
