@@ -4,10 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.vexor.base.host.FileDescriptors;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.LogOptions;
-import org.vexor.node.cli.common.OpenFileLimit;
 import org.vexor.node.cli.common.PathConverter;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.doctor.RunOnlyOptions;
@@ -87,8 +85,8 @@ public final class VexorCommand implements Runnable {
   }
 
   /// Runs the parsed command as the main program. Unless only the help or the version is requested,
-  /// it first checks the open file limit, applies the `--user` option of `vexor run`, and sets up
-  /// logging and the standard streams.
+  /// it first applies the `--user` option of `vexor run`, and sets up logging and the standard
+  /// streams.
   private static int executeAsMain(ParseResult parseResult) {
     Integer helpExitCode = CommandLine.executeHelpRequest(parseResult);
     if (helpExitCode != null) {
@@ -96,9 +94,6 @@ public final class VexorCommand implements Runnable {
     }
     CommandSpec command = parseResult.asCommandLineList().getLast().getCommandSpec();
     try {
-      if (LogOptions.isLongRunning(command)) {
-        OpenFileLimit.requireMinimum(FileDescriptors.limit());
-      }
       if (command.userObject() instanceof RunCommand run) {
         // Switch to the `--user` account before the log file is opened, or root would own it.
         run.switchUser();

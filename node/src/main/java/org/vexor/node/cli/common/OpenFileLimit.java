@@ -2,7 +2,6 @@ package org.vexor.node.cli.common;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.vexor.base.MemoryBudget;
 import org.vexor.base.host.FileDescriptors;
 import org.vexor.node.log.ProcessLog;
@@ -15,21 +14,7 @@ public final class OpenFileLimit {
   /// The descriptors for jars, selectors, files, outbound connections and monitoring.
   private static final int RESERVE = 256;
 
-  /// The lowest limit for a long-running command. Below it, even loading a class can fail.
-  private static final int MINIMUM = 128;
-
   private OpenFileLimit() {}
-
-  /// Refuses a limit that is too low for a long-running command to start.
-  ///
-  /// @param limit empty if it is unknown
-  public static void requireMinimum(OptionalLong limit) throws UserException {
-    if (limit.isPresent() && limit.getAsLong() < MINIMUM) {
-      throw new UserException(
-          "the limit of %d open files is below the minimum of %d; %s"
-              .formatted(limit.getAsLong(), MINIMUM, FileDescriptors.REMEDY));
-    }
-  }
 
   /// Logs a warning if the limit does not allow `sockets` sockets.
   ///

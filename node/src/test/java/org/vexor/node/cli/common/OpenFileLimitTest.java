@@ -1,14 +1,12 @@
 package org.vexor.node.cli.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,15 +34,5 @@ final class OpenFileLimitTest {
     // Without a certificate, the proxy exits after the check.
     CliRun run = CliRun.of("proxy", "--listen=127.0.0.1:0", "--config=" + file);
     assertTrue(run.err().contains("is below the 3000000256 needed"), run.err());
-  }
-
-  @Test
-  void refusesALimitBelowTheMinimum() throws UserException {
-    OpenFileLimit.requireMinimum(OptionalLong.empty());
-    OpenFileLimit.requireMinimum(OptionalLong.of(128));
-    var error =
-        assertThrows(UserException.class, () -> OpenFileLimit.requireMinimum(OptionalLong.of(127)));
-    assertTrue(
-        String.valueOf(error.getMessage()).matches("the limit of 127 .* 128; .*ulimit -n.*"));
   }
 }
