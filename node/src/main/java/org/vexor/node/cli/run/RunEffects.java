@@ -1,13 +1,13 @@
 package org.vexor.node.cli.run;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.vexor.base.host.Ipv6Support;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.OptionEffects;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.Wanted;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -105,7 +105,8 @@ record RunEffects(CommandSpec command, NodeOptions node, MasqueOptions masque) {
   static List<String> ipv6Warnings(
       String option, List<String> destinations, BooleanSupplier isIpv6Disabled) {
     return destinations.stream()
-        .filter(each -> each.startsWith("[") && !Endpoint.parse(each).isIpv4())
+        .filter(
+            each -> each.startsWith("[") && !each.toLowerCase(Locale.ROOT).startsWith("[::ffff:"))
         .filter(_ -> isIpv6Disabled.getAsBoolean())
         .map(
             each ->
