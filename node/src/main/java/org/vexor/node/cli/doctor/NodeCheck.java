@@ -27,13 +27,23 @@ record NodeCheck(ParseResult run, NodeNetwork network, ClusterReport report) {
     String check = "configuration";
     try {
       Validation result = Validation.of(run, true);
-      result.warnings().forEach(text -> report.addWarning(check, text, "correct or remove it"));
+      result.warnings().forEach(text -> addWarning(check, text));
       if (result.warnings().isEmpty()) {
         report.addOk(check, file().map(file -> file + " is valid").orElse("the options are valid"));
       }
     } catch (ConfigException e) {
       report.addProblem(
           check, String.valueOf(e.getMessage()), "correct it, or 'vexor run' exits with status 2");
+    }
+  }
+
+  /// Adds a warning, with the fix that follows its last semicolon if it has one.
+  private void addWarning(String check, String text) {
+    int end = text.lastIndexOf("; ");
+    if (end < 0) {
+      report.addWarning(check, text, "correct or remove it");
+    } else {
+      report.addWarning(check, text.substring(0, end), text.substring(end + 2));
     }
   }
 

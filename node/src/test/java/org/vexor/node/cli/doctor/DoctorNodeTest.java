@@ -67,6 +67,14 @@ final class DoctorNodeTest {
   }
 
   @Test
+  void theFixOfAHeapWarningNamesTheHeapSize() {
+    String out =
+        CliRun.of("doctor", "--shred-version=1", "--grpc=1", "--stream-max-accounts=2000000000")
+            .out();
+    assertTrue(out.matches("(?s).*under load\\s+fix +[^\\n]*JAVA_TOOL_OPTIONS=-Xmx\\d+m.*"), out);
+  }
+
+  @Test
   void opensNoConnectionWhileTheRequiredProxyIsDown() throws IOException {
     try (var proxyPort = closedPort();
         var cluster = ServerSocketChannel.open().bind(Endpoint.loopback(0).toSocketAddress())) {
