@@ -37,6 +37,10 @@ public final class RepairServer implements Agent {
 
   private static final int MAX_BATCH = 1024;
 
+  /// The time after which the rest of a batch is dropped. Requests that miss the cache read from
+  /// disk, and on a slow disk a whole batch of them would stall the thread for minutes.
+  private static final long MAX_BATCH_NS = TimeUnit.SECONDS.toNanos(1);
+
   /// The rate limit for failed signature checks. It is far below the limits on all signature
   /// checks, so that packets with invalid signatures cannot use those up.
   private static final int FAILED_CHECKS_PER_SECOND = 200;
@@ -129,7 +133,7 @@ public final class RepairServer implements Agent {
     int work = wiring.engine().doWork();
     queue.sort(BY_STAKE_DESCENDING);
     for (int i = 0; i < queue.size(); i++) {
-      if (i < MAX_BATCH) {
+      if (i < MAX_BATCH && wiring.clockNs().getAsLong() - now < MAX_BATCH_NS) {
         answer(queue.get(i), now);
       } else {
         shed.incrementAndGet();

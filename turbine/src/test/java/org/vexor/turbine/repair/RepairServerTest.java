@@ -46,9 +46,12 @@ final class RepairServerTest {
   private final Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, 100, SLOTS);
   private RepairNode node;
 
+  /// How far the clock advances each time that the node reads it.
+  private long clockStepNs;
+
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    node = new RepairNode(network, 1, directory, () -> nowNs[0]);
+    node = new RepairNode(network, 1, directory, () -> nowNs[0] += clockStepNs);
     for (List<byte[]> shreds : blocks.values()) {
       node.store(shreds);
     }
@@ -130,6 +133,16 @@ final class RepairServerTest {
     assertEquals(1, node.server.refused(), "a pong to no ping of ours");
     assertEquals(132, send(request(8, 105, index(3))).getFirst().length);
     assertEquals(0, node.server.answered());
+  }
+
+  @Test
+  void dropsTheRestOfASlowBatch() {
+    answerPing();
+    byte[] orphan = request(10, 113, new byte[0]);
+    port.send(MemorySegment.ofArray(orphan), 0, orphan.length, node.server.port().localEndpoint());
+    clockStepNs = 100_000_000; // The clock is read for each of a request's 11 blocks.
+    assertEquals(11, send(orphan).size());
+    assertEquals(1, node.server.shed());
   }
 
   @Test
