@@ -78,7 +78,6 @@ public final class VotorNode implements AutoCloseable {
             server.ban(sender);
           }
           votorAgent.forgers().forEach(server::ban);
-          nextSlot = votorAgent.root().slot() + 1;
         });
   }
 
@@ -114,7 +113,11 @@ public final class VotorNode implements AutoCloseable {
 
   /// Queues a task for the agent's thread. If the queue is full, the task is dropped.
   public void submit(Consumer<VotorAgent> task) {
-    agent.submit(task);
+    agent.submit(
+        votorAgent -> {
+          task.accept(votorAgent);
+          nextSlot = votorAgent.root().slot() + 1;
+        });
   }
 
   /// Returns the server, which holds the inbound connections and their counters.

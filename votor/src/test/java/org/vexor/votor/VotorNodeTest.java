@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -26,9 +27,14 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Certificate;
+import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Finality;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.certificate.VoteKind;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorClose;
+import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.voter.VoteHistory;
 
 /// Runs voting nodes over QUIC on loopback.
@@ -68,6 +74,45 @@ final class VotorNodeTest {
     } finally {
       nodes.forEach(VotorNode::close);
       loops.close();
+    }
+  }
+
+  /// A node that joins a running cluster has no validator set for slot 0.
+  @Test
+  void admitsTheValidatorsOfTheLastFinalizedSlot() throws InterruptedException {
+    var validators = new TestValidators(1);
+    BlockRef block = TestValidators.block(1_000, 0);
+    byte[] vote =
+        Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(TestValidators.SHRED_VERSION);
+    Keypair identity = Keypair.generate();
+    var setup =
+        VotorSetup.listener(
+            identity.publicKey(),
+            TestValidators.SHRED_VERSION,
+            slot -> Optional.of(validators.ranks()).filter(_ -> slot >= block.slot()),
+            VotorSetup.NOTHING_KNOWN);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    var processed = new CountDownLatch(1);
+    try (PortLoops loops =
+            PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+        var node = VotorNode.start(loops, address, identity, setup, new VotorListener() {});
+        var peer = VotorDialler.bind(loops, address, validators.identity(0), _ -> {})) {
+      node.certificate(
+          Certificate.sum(
+              CertificateKind.FAST_FINALIZE,
+              block.slot(),
+              Optional.of(block.id()),
+              Map.of(0, validators.key(0).sign(vote)),
+              Map.of()));
+      node.submit(_ -> processed.countDown());
+      assertTrue(processed.await(30, TimeUnit.SECONDS));
+      peer.peers(Map.of(identity.publicKey(), node.server().localAddress()));
+      long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+      while (node.server().peers().isEmpty() && System.nanoTime() - deadlineNs < 0) {
+        assertEquals(0, node.server().closed(VotorClose.NOT_ADMITTED));
+        LockSupport.parkNanos(1_000_000);
+      }
+      assertEquals(List.of(validators.identity(0).publicKey()), node.server().peers());
     }
   }
 
