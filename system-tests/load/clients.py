@@ -109,13 +109,14 @@ class WebSocket:
         return "closed"
 
 
+def varint(value):
+    return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + varint(value >> 7)
+
+
 def field(number, *parts):
     """A length-delimited protobuf field."""
-    data, length = b"".join(parts), b""
-    size = len(data)
-    while size > 127:
-        length, size = length + bytes([size & 127 | 128]), size >> 7
-    return bytes([number << 3 | 2]) + length + bytes([size]) + data
+    data = b"".join(parts)
+    return bytes([number << 3 | 2]) + varint(len(data)) + data
 
 
 class Subscription:
@@ -179,11 +180,23 @@ class Upstream:
 
     def __init__(self, localnet_port):
         self.localnet_port, self.socket, self.ids, self.latest_id = localnet_port, None, itertools.count(1), 0
+        self.responsive = asyncio.Event()
+        self.responsive.set()
+
+    @contextlib.contextmanager
+    def silence(self):
+        """Stops reading and responding, but keeps the connections open."""
+        self.responsive.clear()
+        try:
+            yield
+        finally:
+            self.responsive.set()
 
     async def serve(self, reader, writer):
         with contextlib.suppress(*CLOSED, asyncio.CancelledError), contextlib.closing(writer):
             while True:
                 head, body = await read_http(reader)
+                await self.responsive.wait()
                 if "sec-websocket-key" in head.lower():
                     return await self.serve_websocket(head, reader, writer)
                 call = json.loads(body)
@@ -209,8 +222,9 @@ class Upstream:
         accept = base64.b64encode(hashlib.sha1((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").encode()).digest())
         writer.write(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n" % accept)
         self.socket, message = writer, b""
-        while True:
+        while not writer.is_closing():
             first, data = await read_frame(reader)
+            await self.responsive.wait()
             if first & 15 == 9:
                 writer.write(frame(10, data))
             elif first & 15 < 2:

@@ -7,6 +7,7 @@ import random
 import re
 import socket
 import struct
+from pathlib import Path
 
 from clients import CLOSED, KIB, MIB, Subscription, WebSocket, connect, encode, field, get, http, post, request
 from wire import ALPHABET, SYSTEM, b58, b64, message, transaction, unb58
@@ -14,12 +15,7 @@ from wire import ALPHABET, SYSTEM, b58, b64, message, transaction, unb58
 GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9001, 9004, 9005, 9006, 9100, 9101, 9102, 9200
 ROWS = {}
 NOT_DRIVEN = [
-    "the timeouts of 100 s and more: a WebSocket without a pong, a forwarded call, a stream client that reads nothing",
-    "an upstream node that is silent or rate limited; the size of the queue of requests to its WebSocket",
-    "the rate limits for valid shreds, gossip values, repair requests and votes, and the numbers of gossip and Votor peers",
-    "the budgets that only a large cluster fills: open slots, entry batches, the stream log, the repair cache, lookup tables",
-    "the 4 concurrent getClusterNodes calls; the numbers of instructions and accounts of a transaction",
-    "NATS; files other than stakes and leader schedules; the leader lists",
+    "2,000 Votor peers: only admitted validators may connect, and the simulated mainnet has 664",
     "the rows of other commands: aggregate, proxy, tunnel, gossip serve, localnet, tpu serve, shreds replay",
 ]
 
@@ -51,6 +47,12 @@ def account_list(count):
     """Distinct addresses, as account_include fields."""
     prefix, letters = "5" + "".join(random.choices(ALPHABET, k=40)), ALPHABET
     return b"".join(field(3, (prefix + letters[i // 3364] + letters[i // 58 % 58] + letters[i % 58]).encode()) for i in range(count))
+
+
+async def send_transaction(instructions, skip_preflight=True):
+    """Sends a legacy transaction with an invalid signature."""
+    body = message("legacy", (1, 0, 1), [os.urandom(32), os.urandom(32), SYSTEM], os.urandom(32), instructions)
+    return await rpc(request("sendTransaction", b64(transaction([os.urandom(64)], body)), {"encoding": "base64", "skipPreflight": skip_preflight}))
 
 
 def named_filters(count, accounts, kind=3):
@@ -110,8 +112,62 @@ async def http_timeouts(node):
     return "both connections closed"
 
 
+@contextlib.contextmanager
+def small_send_buffers():
+    """Limits the send buffers of new TCP connections in the test's network namespace, so that a queue behind one fills quickly."""
+    setting = Path("/proc/sys/net/ipv4/tcp_wmem")
+    previous = setting.read_text()
+    setting.write_text("4096 16384 65536")
+    try:
+        yield
+    finally:
+        setting.write_text(previous)
+
+
+async def silent_upstream(node):
+    """The upstream node stops reading, while clients call it and fill the queue to its WebSocket."""
+    async def subscribe_batch():
+        client = await WebSocket.open(RPC)
+        batch = [request("accountSubscribe", os.urandom(1900).hex()) for _ in range(16)]
+        with contextlib.closing(client.writer), contextlib.suppress(asyncio.TimeoutError):  # a disconnect frees the subscriptions
+            return await asyncio.wait_for(client.call(batch), 0.2)
+
+    connections = await node.metric("rpc_subscriptions_upstream_connections")
+    node.upstream.socket.transport.abort()
+    await node.increase("rpc_subscriptions_upstream_connections", connections)
+    before, waiting = await node.metric("rpc_subscriptions_upstream_failures"), await WebSocket.open(RPC)
+    with node.upstream.silence():
+        calls = asyncio.gather(
+            rpc(request("getHealth")), send_transaction([(2, b"", b"")], skip_preflight=False), waiting.call(request("accountSubscribe", "waiting")))
+        expect((await until_refused(50, subscribe_batch, "^None"))[1], "-32603.*send queue is full")
+        for response, pattern in zip(await calls, ("-32005.*unavailable", "-32603.*unavailable", "-32603.*cannot subscribe")):
+            expect(response, pattern)
+        await node.increase("rpc_subscriptions_upstream_failures", before)
+    await node.poll("a new upstream connection", lambda: node.metric("rpc_subscriptions_upstream_connected"))
+
+
+@row
+async def long_timeouts(node):
+    """A WebSocket without pongs, a subscriber that reads nothing, and a call without a response. The shorter upstream timeouts expire meanwhile."""
+    patterns = "rpc_refusals_total.*ping_timeout", "streams_disconnects_stalled"
+    before = [await node.metric(pattern) for pattern in patterns]
+    await WebSocket.open(RPC)
+    await subscribe(named_filters(50, field(3, b58(SYSTEM).encode())))
+    call = asyncio.create_task(rpc(large_call(1, 110)))
+    with small_send_buffers():
+        await silent_upstream(node)
+    expect(await call, "-32603.*unavailable")
+    for pattern, count in zip(patterns, before):
+        await node.increase(pattern, count, seconds=60)
+    return "all timed out"
+
+
 @row
 async def rpc_sizes(node):
+    expect(await send_transaction([(2, b"", b"")] * 64), "result")
+    expect(await send_transaction([(2, b"", b"")] * 65), "-32602.*sanitize")
+    expect(await send_transaction([(2, bytes(255), b"")]), "result")
+    expect(await send_transaction([(2, bytes(256), b"")]), "-32602.*sanitize")
     expect(await http(RPC, post(b"[" * 33 + b"]" * 33)), "-32700.*32")
     expect(await rpc([request("getIdentity")] * 101), "-32600.*100")
     expect(await rpc(request("sendTransaction", b64(bytes(1233)), {"encoding": "base64"})), "-32602.*1232")
@@ -278,6 +334,52 @@ async def status_socket(node):
         reader, writer = await asyncio.open_unix_connection(node.status_socket)
         with contextlib.closing(writer):
             return "%d bytes after three clients that do not read" % len(expect((await reader.read()).decode(), r"(?s)\{.*\}"))
+
+
+@row
+async def leader_list(node):
+    """Reloads a denylist of almost 8 MiB that names all leaders, and then a larger one."""
+    def replace(text):
+        node.denylist.with_suffix(".new").write_text(text)
+        node.denylist.with_suffix(".new").replace(node.denylist)
+
+    async def is_empty():
+        return await node.metric("leader_list_identities") == 0
+
+    failures, rejected = await node.metric("leader_list_reload_failures"), await node.metric("tpu_client_ended_rejected")
+    text = "\n".join([*json.loads((await rpc(request("getLeaderSchedule")))[1])["result"], *(b58(os.urandom(32)) for _ in range(186_000))])
+    try:
+        replace(text)
+        count = await node.increase("leader_list_identities", 0, seconds=30)
+        await send_transaction([(2, b"", b"")])
+        await node.increase("tpu_client_ended_rejected", rejected)
+        replace(text + "\n" * MIB)
+        await node.increase("leader_list_reload_failures", failures)
+        assert await node.metric("leader_list_identities") == count and await node.is_ready(), "the previous list is lost, or the node is not ready"
+    finally:
+        replace("# empty\n")
+    await node.poll("the empty list", is_empty)
+    return "%d identities" % count
+
+
+@row
+async def small_files(node):
+    """Each kind of file one byte beyond its limit, and stream tokens of almost 8 MiB, read by `config check` with the same RAM."""
+    path, grpc = node.directory / "input", "grpc = %d\n" % GRPC
+    for key, size, limit, settings in (
+            ("identity", 64 * KIB, "64 KiB", ""),
+            ("report-token", 64 * KIB, "64 KiB", 'report_to = "http://127.0.0.1:1"\n'),
+            ("nats-creds", 64 * KIB, "64 KiB", 'nats = "nats://127.0.0.1:1"\n'),
+            ("grpc-cert", 4 * MIB, "4 MiB", grpc),
+            ("stream-tokens", 8 * MIB, "8 MiB", grpc),
+            ("rank-map", 64 * MIB, "64 MiB", "")):
+        path.write_bytes(b" " * (size + 1))
+        expect(await node.check_config(key, path, settings), "(?s)^2.*" + limit)
+    path.write_text("".join("client%d %s\n" % (index, os.urandom(24).hex()) for index in range(135_000)))
+    expect(await node.check_config("stream-tokens", path, grpc), "^0")
+    expect(await node.check_config("stream-tokens", path, grpc + "#" * 8 * MIB), "(?s)^2.*vexor.toml.*8 MiB")
+    path.unlink()
+    return "refused beyond each limit"
 
 
 @row
