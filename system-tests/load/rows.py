@@ -347,7 +347,7 @@ async def leader_list(node):
         return await node.metric("leader_list_identities") == 0
 
     failures, rejected = await node.metric("leader_list_reload_failures"), await node.metric("tpu_client_ended_rejected")
-    text = "\n".join([*json.loads((await rpc(request("getLeaderSchedule")))[1])["result"], *(b58(os.urandom(32)) for _ in range(186_000))])
+    text = "\n".join([*json.loads((await rpc(request("getLeaderSchedule")))[1])["result"], *("5" + "".join(random.choices(ALPHABET, k=43)) for _ in range(186_000))])
     try:
         replace(text)
         count = await node.increase("leader_list_identities", 0, seconds=30)
