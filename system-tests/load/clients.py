@@ -159,6 +159,12 @@ class Subscription:
         elif kind == 8:
             self.windows[stream] += int.from_bytes(payload, "big")
 
+    async def answer_pings(self):
+        """Keeps the connection alive without accepting more updates, until the task is cancelled."""
+        with contextlib.suppress(*CLOSED):
+            while True:
+                await self.read()
+
     async def send(self, filters, withheld=0):
         """Sends a request with a ping. Returns "accepted", "reset", "closed" or the error message; None if bytes were withheld."""
         message = filters + self.PING

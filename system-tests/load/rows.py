@@ -152,13 +152,16 @@ async def long_timeouts(node):
     patterns = "rpc_refusals_total.*ping_timeout", "streams_disconnects_stalled"
     before = [await node.metric(pattern) for pattern in patterns]
     await WebSocket.open(RPC)
-    await subscribe(named_filters(50, field(3, b58(SYSTEM).encode())))
+    subscription = await Subscription.open(GRPC)
+    expect(await subscription.send(named_filters(50, field(3, b58(SYSTEM).encode()))), "accepted")
+    pings = asyncio.create_task(subscription.answer_pings())
     call = asyncio.create_task(rpc(large_call(1, 110)))
     with small_send_buffers():
         await silent_upstream(node)
     expect(await call, "-32603.*unavailable")
     for pattern, count in zip(patterns, before):
         await node.increase(pattern, count, seconds=60)
+    pings.cancel()
     return "all timed out"
 
 
