@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
@@ -259,26 +258,23 @@ final class SendOptionsTest {
     }
   }
 
-  /// Alpenglow has no votes in gossip, so only a scheduled leader's shred reveals the slot.
+  /// The voters are usually known within seconds, and a leader's address can arrive later.
   @Test
-  void withoutRpcItWaitsForTheSlotBeforeUsingTheSchedule() throws Exception {
-    try (var running =
-        RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW))) {
+  void withoutRpcItWaitsForTheLeadersAddressBeforeSendingToTheVoters() throws Exception {
+    try (var running = RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT)) {
       running.awaitBlock();
-      int firstSlot = 28; // about 11 s from now
-      String leader =
-          running.localnet().cluster().schedule().leader(firstSlot).orElseThrow().toString();
-      Path schedule =
-          Files.writeString(
-              directory.resolve("schedule.json"),
-              "{\"%s\":%s}".formatted(leader, IntStream.range(0, 10_000).boxed().toList()));
-
-      assertSendsTo(
-          List.of(leader),
+      List<String> send =
           List.of(
-              "send", "--entrypoint=" + running.localnet().entrypoint(), signedTransfer(Hash.ZERO)),
-          "--leader-schedule=" + schedule,
-          "--epoch-start=" + firstSlot);
+              "send", "--entrypoint=" + running.localnet().entrypoint(), signedTransfer(Hash.ZERO));
+      long startNs = System.nanoTime();
+      // The recipient is not in gossip.
+      try (var process =
+          VexorProcess.start(RunningCommand.flatten(send, "--leader=" + recipient))) {
+        process.await(() -> !leaders(process, "sent").isEmpty());
+
+        // Only a lower bound, so that a slow machine cannot fail it.
+        assertTrue(System.nanoTime() - startNs >= 15_000_000_000L, process.err()::toString);
+      }
     }
   }
 
