@@ -40,7 +40,8 @@ final class ServeRepairService extends ReportingService {
             List.of(
                 shed.apply(
                     row(server),
-                    "peers exceed the rate limit; --no-serve-repair turns the service off")));
+                    "peers exceed a rate limit, or the ledger's disk is too slow for their requests;"
+                        + " --no-serve-repair turns the service off")));
   }
 
   private static RepairServer bind(NodeContext node, PacketEngine engine) {

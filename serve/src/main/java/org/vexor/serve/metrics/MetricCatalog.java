@@ -227,7 +227,9 @@ public final class MetricCatalog {
                   counter("asked", "Repair requests received"),
                   counter("answered", "Responses sent"),
                   counter("refused", "Invalid or unsigned requests"),
-                  counter("shed", "Packets left unread or unsent at a rate limit"))),
+                  counter(
+                      "shed",
+                      "Packets dropped at a rate limit or at the time limit for ledger reads"))),
           entry(
               "source",
               List.of(

@@ -38,11 +38,14 @@ final class RepairResponses {
 
   /// Returns the response packets. The list is empty if the data is not stored, because the
   /// protocol has no negative response.
-  List<byte[]> responsesTo(RepairRequest request) {
+  List<byte[]> responsesTo(RepairRequest request, boolean isStaked) {
     if (request.kind() == RepairRequest.Kind.ORPHAN) {
-      return ancestors(request);
+      return ancestors(request, isStaked);
     }
-    return blocks.of(request.slot()).flatMap(block -> singleResponse(request, block)).stream()
+    return blocks
+        .of(request.slot(), isStaked)
+        .flatMap(block -> singleResponse(request, block))
+        .stream()
         .toList();
   }
 
@@ -73,11 +76,12 @@ final class RepairResponses {
     return block.identity().filter(id -> id.block().id().equals(request.block()));
   }
 
-  private List<byte[]> ancestors(RepairRequest request) {
+  private List<byte[]> ancestors(RepairRequest request, boolean isStaked) {
     List<byte[]> responses = new ArrayList<>();
     long slot = request.slot();
     while (responses.size() < MAX_ANCESTORS) {
-      Optional<StoredBlock> block = blocks.of(slot).filter(stored -> stored.highestIndex() >= 0);
+      Optional<StoredBlock> block =
+          blocks.of(slot, isStaked).filter(stored -> stored.highestIndex() >= 0);
       if (block.isEmpty()) {
         break;
       }

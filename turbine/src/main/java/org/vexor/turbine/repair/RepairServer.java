@@ -37,10 +37,6 @@ public final class RepairServer implements Agent {
 
   private static final int MAX_BATCH = 1024;
 
-  /// The time after which the rest of a batch is dropped. Requests that miss the cache read from
-  /// disk, and on a slow disk a whole batch of them would stall the thread for minutes.
-  private static final long MAX_BATCH_NS = TimeUnit.SECONDS.toNanos(1);
-
   /// The rate limit for failed signature checks. It is far below the limits on all signature
   /// checks, so that packets with invalid signatures cannot use those up.
   private static final int FAILED_CHECKS_PER_SECOND = 200;
@@ -113,7 +109,9 @@ public final class RepairServer implements Agent {
   public RepairServer(Wiring wiring) {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
-    responses = new RepairResponses(new StoredBlocks(wiring.content(), wiring.clockNs()));
+    responses =
+        new RepairResponses(
+            new StoredBlocks(wiring.content(), wiring.clockNs(), shed::incrementAndGet));
     nextStakeRefreshNs = wiring.clockNs().getAsLong();
     sentBytes = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextStakeRefreshNs);
     verifiedChecks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextStakeRefreshNs);
@@ -133,7 +131,7 @@ public final class RepairServer implements Agent {
     int work = wiring.engine().doWork();
     queue.sort(BY_STAKE_DESCENDING);
     for (int i = 0; i < queue.size(); i++) {
-      if (i < MAX_BATCH && wiring.clockNs().getAsLong() - now < MAX_BATCH_NS) {
+      if (i < MAX_BATCH) {
         answer(queue.get(i), now);
       } else {
         shed.incrementAndGet();
@@ -220,7 +218,7 @@ public final class RepairServer implements Agent {
     if (isVerified) {
       asked.incrementAndGet();
       budget.useful(source);
-      for (byte[] answer : responses.responsesTo(queued.request)) {
+      for (byte[] answer : responses.responsesTo(queued.request, queued.stake > 0)) {
         if (send(answer, to, now)) {
           answered.incrementAndGet();
         }
@@ -269,8 +267,8 @@ public final class RepairServer implements Agent {
     return refused.get();
   }
 
-  /// Returns the number of requests and responses dropped by a rate limit or a full queue.
-  /// Thread-safe.
+  /// Returns the number of requests and responses dropped by a rate limit, a full queue or the time
+  /// limit for ledger reads. Thread-safe.
   public long shed() {
     return shed.get();
   }

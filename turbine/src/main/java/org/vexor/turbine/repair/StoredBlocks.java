@@ -9,12 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
 import org.vexor.base.MemoryBudget;
+import org.vexor.base.TokenBucket;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// An LRU cache of the blocks that peers request, with a rate limit on disk reads. Not thread-safe.
+/// An LRU cache of the blocks that peers request, with a time limit on disk reads. Not thread-safe.
 final class StoredBlocks {
-  private static final int READS_PER_SECOND = 50;
+  /// The time per second that reads for staked peers may take. Reads for all other peers have a
+  /// separate limit of the same size, so they cannot use up this one.
+  private static final double READ_NS_PER_SECOND = 250e6;
+
+  /// The most that one read is charged, so that a stalled disk suspends reads only for seconds.
+  private static final long MAX_CHARGE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// The rate limit for index lookups of slots that are not recent, each of which may read from
   /// disk.
@@ -35,7 +41,9 @@ final class StoredBlocks {
 
   private final StoreContent content;
   private final LongSupplier clockNs;
-  private final FixedWindow reads;
+  private final Runnable onShed;
+  private final TokenBucket stakedReadTime;
+  private final TokenBucket unstakedReadTime;
   private final Map<Long, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
   private final FixedWindow lookups;
   private long cachedBytes;
@@ -43,19 +51,22 @@ final class StoredBlocks {
   private long oldestRecentSlot;
   private long nextRefreshNs;
 
-  StoredBlocks(StoreContent content, LongSupplier clockNs) {
+  /// @param onShed runs when a block is not returned because of the time limit
+  StoredBlocks(StoreContent content, LongSupplier clockNs, Runnable onShed) {
     this.content = content;
     this.clockNs = clockNs;
-    reads = new FixedWindow(TimeUnit.SECONDS.toNanos(1), clockNs.getAsLong());
+    this.onShed = onShed;
     nextRefreshNs = clockNs.getAsLong();
+    stakedReadTime = new TokenBucket(READ_NS_PER_SECOND, READ_NS_PER_SECOND, nextRefreshNs);
+    unstakedReadTime = new TokenBucket(READ_NS_PER_SECOND, READ_NS_PER_SECOND, nextRefreshNs);
     lookups = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRefreshNs);
   }
 
   /// Returns the stored shreds of a slot. Returns empty if there are none, or if the slot is not
-  /// cached and reading it fails or would exceed a rate limit.
-  Optional<StoredBlock> of(long slot) {
+  /// cached and reading it fails or would exceed a limit.
+  Optional<StoredBlock> of(long slot, boolean isStaked) {
     try {
-      return lookUp(slot);
+      return lookUp(slot, isStaked ? stakedReadTime : unstakedReadTime);
     } catch (IOException _) {
       // The protocol has no error response. The failure is not cached, so the peer's retry reads
       // again, and the ledger's status reports it through StoreContent.takeReadFailure().
@@ -63,7 +74,7 @@ final class StoredBlocks {
     }
   }
 
-  private Optional<StoredBlock> lookUp(long slot) throws IOException {
+  private Optional<StoredBlock> lookUp(long slot, TokenBucket readTime) throws IOException {
     long now = clockNs.getAsLong();
     long currentGeneration = content.generation();
     if (generation != currentGeneration) {
@@ -84,6 +95,24 @@ final class StoredBlocks {
         || (slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
       return Optional.ofNullable(cached).map(Cached::block);
     }
+    if (readTime.available(now) <= 0) {
+      // A cached block is served unchecked, because the check may read from disk too.
+      if (cached == null) {
+        onShed.run();
+      }
+      return Optional.ofNullable(cached).map(Cached::block);
+    }
+    try {
+      return refresh(slot, now);
+    } finally {
+      long endNs = clockNs.getAsLong();
+      readTime.take((double) Math.min(endNs - now, MAX_CHARGE_NS), endNs);
+    }
+  }
+
+  /// Reads a slot, unless the cache has its current shreds.
+  private Optional<StoredBlock> refresh(long slot, long now) throws IOException {
+    Cached cached = cache.get(slot);
     int shredCount = content.shredCount(slot);
     Optional<ChainEntry.Block> finalized = content.finality().blockAt(slot);
     if (cached != null && !cached.finalized().equals(finalized)) {
@@ -93,7 +122,7 @@ final class StoredBlocks {
     }
     if (cached != null && cached.shredCount() == shredCount) {
       cache.put(slot, new Cached(cached.block(), shredCount, finalized, now));
-    } else if (shredCount > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
+    } else if (shredCount > 0) {
       cached = read(slot, shredCount, finalized, now);
     }
     return shredCount == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
@@ -30,6 +32,7 @@ final class RepairNode {
   static final long START_MS = 1_800_000_000_000L;
 
   final RepairServer server;
+  final Map<Pubkey, Long> stakes = new HashMap<>();
   private final ShredStore store;
   private final Keypair identity;
 
@@ -45,7 +48,7 @@ final class RepairNode {
                 new Ed25519Signer(identity),
                 new Ed25519Verifier(),
                 store.content(),
-                Map::of,
+                () -> stakes,
                 clockNs,
                 () -> START_MS + clockNs.getAsLong() / 1_000_000));
   }

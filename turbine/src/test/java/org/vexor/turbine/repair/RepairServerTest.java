@@ -46,7 +46,7 @@ final class RepairServerTest {
   private final Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, 100, SLOTS);
   private RepairNode node;
 
-  /// How far the clock advances each time that the node reads it.
+  /// How far the clock advances each time that the node reads it, until it has served a request.
   private long clockStepNs;
 
   @BeforeEach
@@ -70,6 +70,7 @@ final class RepairServerTest {
       nowNs[0] += 1_000_000;
       engine.doWork();
       node.server.doWork();
+      clockStepNs = node.server.asked() > 0 ? 0 : clockStepNs;
     }
     return List.copyOf(responses);
   }
@@ -80,12 +81,16 @@ final class RepairServerTest {
   ///   block's parent, 13 for an FEC set's root, or 14 for a shred by block ID
   /// @param fields the bytes that follow the slot
   private static byte[] request(int tag, long slot, byte[] fields) {
+    return request(REQUESTER, tag, slot, fields);
+  }
+
+  private static byte[] request(Keypair sender, int tag, long slot, byte[] fields) {
     byte[] packet =
         ByteBuffer.allocate(152 + fields.length)
             .order(ByteOrder.LITTLE_ENDIAN)
             .putInt(tag)
             .position(68)
-            .put(REQUESTER.publicKey().bytes())
+            .put(sender.publicKey().bytes())
             .put(RepairNode.key(1).publicKey().bytes())
             .putLong(RepairNode.START_MS)
             .putInt(NONCE)
@@ -94,7 +99,7 @@ final class RepairServerTest {
             .array();
     byte[] signed = Arrays.copyOf(packet, packet.length - 64);
     System.arraycopy(packet, 68, signed, 4, packet.length - 68);
-    REQUESTER.sign(signed).copyTo(packet, 4);
+    sender.sign(signed).copyTo(packet, 4);
     return packet;
   }
 
@@ -103,9 +108,9 @@ final class RepairServerTest {
   }
 
   /// Completes the ping handshake, after which the server responds to requests.
-  private void answerPing() {
-    byte[] ping = send(request(10, 105, new byte[0])).getFirst();
-    assertEquals(List.of(), send(new RepairPackets(new Ed25519Signer(REQUESTER)).pong(ping)));
+  private void answerPing(Keypair peer) {
+    byte[] ping = send(request(peer, 10, 105, new byte[0])).getFirst();
+    assertEquals(List.of(), send(new RepairPackets(new Ed25519Signer(peer)).pong(ping)));
   }
 
   private static byte[] withNonce(byte[] shred) {
@@ -136,18 +141,28 @@ final class RepairServerTest {
   }
 
   @Test
-  void dropsTheRestOfASlowBatch() {
-    answerPing();
-    byte[] orphan = request(10, 113, new byte[0]);
-    port.send(MemorySegment.ofArray(orphan), 0, orphan.length, node.server.port().localEndpoint());
-    clockStepNs = 100_000_000; // The clock is read for each of a request's 11 blocks.
-    assertEquals(11, send(orphan).size());
+  void slowReadsForAnUnstakedPeerDoNotStarveAStakedOne() {
+    Keypair staked = RepairNode.key(10);
+    node.stakes.put(staked.publicKey(), 1L);
+    answerPing(staked);
+    answerPing(REQUESTER);
+
+    clockStepNs = 400_000_000; // One read exceeds the limit.
+    assertEquals(1, send(request(10, 113, new byte[0])).size(), "of 11 blocks");
     assertEquals(1, node.server.shed());
+    assertEquals(List.of(), send(request(8, 100, index(0))));
+    assertEquals(2, node.server.shed());
+    assertEquals(1, send(request(8, 113, index(0))).size(), "a cached block");
+    assertEquals(11, send(request(staked, 10, 112, new byte[0])).size());
+
+    nowNs[0] += 1_000_000_000;
+    assertEquals(1, send(request(8, 100, index(0))).size());
+    assertEquals(2, node.server.shed());
   }
 
   @Test
   void servesShredHighestShredAndOrphanRequests() {
-    answerPing();
+    answerPing(REQUESTER);
     assertArrayEquals(withNonce(data(105).get(3)), send(request(8, 105, index(3))).getFirst());
     byte[] last = withNonce(data(105).getLast());
     assertArrayEquals(last, send(request(9, 105, index(4))).getFirst());
@@ -166,7 +181,7 @@ final class RepairServerTest {
   /// in the next block's header.
   @Test
   void provesSetsAndParentOfABlock() {
-    answerPing();
+    answerPing(REQUESTER);
     Hash id = idOf(105);
     ByteBuffer parent =
         ByteBuffer.wrap(send(request(12, 105, id.bytes())).getFirst())
@@ -222,7 +237,7 @@ final class RepairServerTest {
 
   @Test
   void aKnownPeerIsServedDuringAFloodOfForgedRequests() {
-    answerPing();
+    answerPing(REQUESTER);
     byte[] forged = request(8, 105, index(3));
     forged[150] ^= 1;
     PacketPort flooder = engine.open(PortOptions.bind(Endpoint.parse("10.0.0.3:1")), (_, _) -> {});

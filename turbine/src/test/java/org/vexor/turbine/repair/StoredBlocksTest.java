@@ -27,7 +27,7 @@ final class StoredBlocksTest {
   void open() throws IOException {
     var store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30), OptionalInt.of(7));
     recorder = new StoreRecorder(store, () -> nowNs += 1_000_000_000, () -> 1L << 62);
-    blocks = new StoredBlocks(store.content(), () -> nowNs);
+    blocks = new StoredBlocks(store.content(), () -> nowNs, () -> {});
   }
 
   @AfterEach
@@ -37,7 +37,8 @@ final class StoredBlocksTest {
 
   private void assertServes(TestBlock block) {
     assertEquals(
-        block.entry().block(), blocks.of(100).orElseThrow().identity().orElseThrow().block());
+        block.entry().block(),
+        blocks.of(100, false).orElseThrow().identity().orElseThrow().block());
   }
 
   @Test
