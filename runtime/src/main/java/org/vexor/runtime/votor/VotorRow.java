@@ -12,6 +12,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.votor.VotorNode;
+import org.vexor.votor.transport.VotorClose;
 
 /// The Votor status row: participation, vote latency and silent validators.
 public final class VotorRow implements ComponentSource {
@@ -82,10 +83,17 @@ public final class VotorRow implements ComponentSource {
   }
 
   private String remedy() {
-    return node.server().received() == 0
-        ? "ask a validator operator to add this node's identity as a Votor peer"
-        : "the voting peers disconnected: check that they are running and can reach UDP port "
-            + node.server().localAddress().getPort();
+    long notAdmitted = node.server().closed(VotorClose.NOT_ADMITTED);
+    String refusals =
+        notAdmitted == 0
+            ? ""
+            : "check the finality row, because this node admits only the validators of its last"
+                + " finalized slot (connections refused: %,d); ".formatted(notAdmitted);
+    return refusals
+        + (node.server().received() == 0
+            ? "ask a validator operator to add this node's identity as a Votor peer"
+            : "the voting peers disconnected: check that they are running and can reach UDP port "
+                + node.server().localAddress().getPort());
   }
 
   private static ComponentStatus row(
