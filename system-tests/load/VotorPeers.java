@@ -11,15 +11,15 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorDialler;
 
-/// Connects each validator of `bench/mainnet` twice to a node's Votor port on loopback. Then one
-/// validator opens a third connection, and another exceeds the datagram rate limit. Prints the
-/// close codes of both, and keeps the other connections open until the process is stopped.
+/// Connects each validator of `bench/mainnet` to a node's Votor port on loopback, and the first one
+/// twice. That validator then opens a third connection, and exceeds the datagram rate limit on its
+/// second. Prints both close codes, and keeps the other connections open until it is stopped.
 ///
 /// Arguments: `PORT IDENTITY VALIDATORS SHRED_VERSION`.
 void main(String[] arguments) throws InterruptedException {
   var address = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0]));
   Pubkey node = Pubkey.fromBase58(arguments[1]);
-  int connections = 2 * Integer.parseInt(arguments[2]);
+  int validators = Integer.parseInt(arguments[2]);
   // A skip vote for slot 1, which the node ignores as too old. Connections repeat it as a
   // keep-alive.
   byte[] vote =
@@ -29,20 +29,29 @@ void main(String[] arguments) throws InterruptedException {
           .putLong(1)
           .putShort(202, (short) Integer.parseInt(arguments[3]))
           .array();
-  var loops = PortLoops.start("peers", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+  // Each port has its own send queue, which takes 1.5 MB at the default size.
+  EngineOptions options = EngineOptions.DEFAULT.withFrames(4096, 64);
+  var loops = PortLoops.start("peers", 1, () -> PacketEngines.local(options));
   List<VotorDialler> diallers = new ArrayList<>();
-  while (diallers.size() < connections) {
-    VotorDialler dialler = dial(loops, diallers.size() / 2, node, address);
-    while (!dialler.isReachable(node)) {
-      Thread.sleep(1);
+  while (diallers.size() <= validators) {
+    int first = diallers.size();
+    while (diallers.size() < Math.min(first + 4, validators + 1)) {
+      diallers.add(dial(loops, diallers.size() % validators, node, address));
     }
-    dialler.broadcast(vote);
-    diallers.add(dialler);
+    for (VotorDialler dialler : diallers.subList(first, diallers.size())) {
+      while (!dialler.isReachable(node)) {
+        Thread.sleep(1);
+      }
+      dialler.broadcast(vote);
+    }
   }
 
   VotorDialler third = dial(loops, 0, node, address);
+  while (third.lastClose(node).isEmpty()) {
+    Thread.sleep(1);
+  }
   VotorDialler overLimit = diallers.getLast();
-  while (third.lastClose(node).isEmpty() || overLimit.lastClose(node).isEmpty()) {
+  while (overLimit.lastClose(node).isEmpty()) {
     overLimit.broadcast(vote);
     Thread.sleep(2);
   }

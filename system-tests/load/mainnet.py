@@ -5,6 +5,7 @@ import json
 import re
 import signal
 import subprocess
+import time
 from pathlib import Path
 
 from clients import MIB, connect, encode, field, post, request
@@ -30,7 +31,7 @@ async def public_rpc(node):
     """The endpoint allows 40 calls of a method in 10 s, of which clients get 24."""
     responses = await each(30, lambda _: rpc(request("getVersion")))
     count = sum(status == 200 for status, _ in responses)
-    assert count <= 24, "%d calls were forwarded" % count
+    assert 0 < count <= 24, "%d calls were forwarded" % count
     return "%d calls, then %s" % (count, expect(responses, "429.*?rate limiting requests")[:3])
 
 
@@ -39,14 +40,22 @@ async def stream_log(node):
     """A subscriber and a NATS server that read nothing. The subscriber's filter needs the lookup tables."""
     await subscribe(named_filters(1, field(3, b58(SYSTEM).encode())))
     await subscribe(named_filters(1, b""))
+    losses = await node.metric("nats_lost_slots|nats_gaps")
     node.nats.send_signal(signal.SIGSTOP)
     try:
         # The queue to NATS and the log hold 4 MiB each.
         await node.increase("vexor_component_ledger_bytes", await node.metric("vexor_component_ledger_bytes") + 20 * MIB, seconds=30)
+        lag, slot = await node.metric("nats_lag_slots"), await node.metric("vexor_final_slot")
+        assert lag > 8, "publishing is only %d slots behind" % lag
     finally:
         node.nats.send_signal(signal.SIGCONT)
-    return "%d slots published from the ledger, %d lookup tables evicted" % (
-        await node.increase("nats_refilled_slots", 0, seconds=30), await node.increase("lookup_tables_evictions", 0, seconds=30))
+
+    async def has_caught_up():
+        return await node.metric("vexor_final_slot") - await node.metric("nats_lag_slots") > slot + 2
+
+    await node.poll("NATS to catch up", has_caught_up, 30)
+    assert await node.metric("nats_lost_slots|nats_gaps") == losses, "NATS has lost slots or gaps"
+    return "%d slots behind, none lost, %d lookup tables evicted" % (lag, await node.increase("lookup_tables_evictions", 0, seconds=30))
 
 
 @row
@@ -72,52 +81,76 @@ async def incomplete_blocks(node):
     return "%d blocks evicted, no gap" % await evictions()
 
 
+incomplete_blocks.stalls_finality = True
+
+
 @row
 async def serve_repair(node):
-    """Orphan requests, which span more blocks than the cache holds, and then requests for one shred beyond the rate limits."""
+    """Orphan requests that span more blocks than the cache holds, and then requests from a peer that answers no ping."""
     recipient, slot = unb58(await identity()), await node.metric("vexor_final_slot")
+
+    async def send_until(counter, increase, peer, data, copies):
+        before = await node.metric(counter)
+
+        async def has_increased():
+            for _ in range(200):
+                peer.send(data, copies)
+                await asyncio.sleep(0.005)
+            return await node.metric(counter) >= before + increase
+
+        await node.poll("an increase of %s by %d" % (counter, increase), has_increased)
+
     with Peer(REPAIR, REPAIR_PONG) as peer:
-        for data, copies, counter in ((peer.repair_request(ORPHAN, recipient, slot), 5, "serve_repair_answered"),
-                                      (peer.repair_request(HIGHEST_SHRED, recipient, slot, 0), 200, "serve_repair_shed")):
-            before = await node.metric(counter)
-
-            async def has_increased():
-                for _ in range(200):
-                    peer.send(data, copies)
-                    await asyncio.sleep(0.005)
-                return await node.metric(counter) > before
-
-            await node.poll("an increase of " + counter, has_increased)
-            await asyncio.sleep(2)
+        # 200 requests per second are below the rate limits, so only the time limit for reads drops them. A cache that held all
+        # 11 blocks would need no more reads after the first responses.
+        orphan = peer.repair_request(ORPHAN, recipient, slot)
+        await send_until("serve_repair_answered", 22, peer, orphan, 1)
+        await send_until("serve_repair_shed", 200, peer, orphan, 1)
+    await asyncio.sleep(1)
+    with Peer(REPAIR, None) as peer:
+        # These requests cause no reads, so only the rate limit for signature checks drops them.
+        started = time.monotonic()
+        await send_until("serve_repair_shed", 2000, peer, peer.repair_request(HIGHEST_SHRED, recipient, slot, 0), 40)
+        seconds = time.monotonic() - started
+        assert 0 < peer.pings <= 1000 * (seconds + 2), "%d pings in %.1f s" % (peer.pings, seconds)
     return "%d responses, %d packets shed" % (await node.metric("serve_repair_answered"), await node.metric("serve_repair_shed"))
 
 
 @row
 async def gossip_table(node):
     """More peers than the table holds, one of which exceeds its rate limit, and clients that do not read the list of all peers."""
-    over_budget, removed = [await node.metric("events_total.*" + name) for name in ("over_budget", "values_removed")]
+    async def counter(name):
+        return await node.metric("gossip_events_total.*" + name, default=0)  # a counter is absent while it is zero
+
+    removed = await counter("values_removed")
     with contextlib.ExitStack() as stack:
-        for index in range(6000):
+        for count in range(1, 15_001):
             peer = stack.enter_context(Peer(GOSSIP, GOSSIP_PONG))
             peer.send(peer.contact_push(SHRED_VERSION))
-            if index % 10 == 0:
+            if count % 10 == 0:
                 await asyncio.sleep(0.005)
-        # One eviction removes a tenth of the table. These peers expire only after 15 s.
-        await node.increase("events_total.*values_removed", removed + 800, seconds=3)
-        peers = await node.metric("^vexor_gossip_peers")
-        assert 8000 < peers <= 9011, "%d peers" % peers
+            if count >= 6000 and count % 500 == 0:
+                # One eviction removes a tenth of the table. These peers expire only after 15 s.
+                peers = await node.metric("^vexor_gossip_peers")
+                assert peers <= 9011, "%d peers" % peers
+                if peers > 8000 and await counter("values_removed") > removed + 800:
+                    break
+        else:
+            raise AssertionError("no eviction with %d peers" % peers)
 
         await each(8, lambda _: connect(RPC, post(encode([request("getClusterNodes")] * 10))))
         await asyncio.sleep(1)
-        _, refusal = await until_refused(5, lambda: rpc(request("getClusterNodes")), r"^\(200")
+        _, refusal = await until_refused(10, lambda: rpc(request("getClusterNodes")), '"result"')
         expect(refusal, "429.*limit of 4 concurrent calls")
+
+        over_budget = await counter("over_budget")
 
         async def is_rate_limited():
             data = peer.contact_push(SHRED_VERSION)
             for _ in range(100):
                 peer.send(data, 200)
                 await asyncio.sleep(0.005)
-            return await node.metric("events_total.*over_budget") > over_budget + 1000
+            return await counter("over_budget") > over_budget + 1000
 
         await node.poll("the gossip rate limit", is_rate_limited)
     return "%d peers" % peers
@@ -125,10 +158,11 @@ async def gossip_table(node):
 
 @row
 async def votor_peers(node):
-    node.spawn("votor", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", *node.java, Path(__file__).with_name("VotorPeers.java"),
-               VOTOR, await identity(), VALIDATORS, SHRED_VERSION)
+    process = node.spawn("votor", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", *node.java, Path(__file__).with_name("VotorPeers.java"),
+                         VOTOR, await identity(), VALIDATORS, SHRED_VERSION)
 
     async def summary():
+        assert process.poll() is None, "the peers exited: %.600s" % node.log("votor")
         return re.search(r"\d+ connections open.*\n", node.log("votor"))
 
     found = await node.poll("the Votor connections", summary, 90)

@@ -19,7 +19,7 @@ def compress(point):
 
 
 class Peer:
-    """An identity with a UDP socket that answers pings and discards everything else.
+    """An identity with a UDP socket that answers pings, unless pong_tag is None, and discards everything else.
 
     Secret scalars are consecutive and the Ed25519 nonce is constant. That is insecure, but lets Python sign for thousands of peers.
     """
@@ -30,6 +30,7 @@ class Peer:
     def __init__(self, port, pong_tag):
         Peer.last_scalar, Peer.last_point = Peer.last_scalar + 1, add(Peer.last_point, BASE)
         self.scalar, self.public, self.pong_tag, self.target = Peer.last_scalar, compress(Peer.last_point), pong_tag, ("127.0.0.1", port)
+        self.pings = 0
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
         self.socket.bind(("127.0.0.3", 0))
         asyncio.get_running_loop().add_reader(self.socket, self.receive)
@@ -49,7 +50,10 @@ class Peer:
             self.socket.sendto(data, self.target)
 
     def receive(self):
-        if len(data := self.socket.recv(2048)) == PING_BYTES:
+        if len(data := self.socket.recv(2048)) != PING_BYTES:
+            return
+        self.pings += 1
+        if self.pong_tag is not None:
             digest = hashlib.sha256(b"SOLANA_PING_PONG" + data[36:68]).digest()
             self.send(struct.pack("<I", self.pong_tag) + self.public + digest + self.sign(digest))
 

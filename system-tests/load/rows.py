@@ -7,6 +7,7 @@ import random
 import re
 import socket
 import struct
+import time
 from pathlib import Path
 
 from clients import CLOSED, KIB, MIB, Subscription, WebSocket, connect, encode, field, get, http, post, request
@@ -16,6 +17,9 @@ GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9001, 9004, 9005, 9006, 91
 ROWS = {}
 NOT_DRIVEN = [
     "2,000 Votor peers: only admitted validators may connect, and the simulated mainnet has 664",
+    "two connections for every Votor peer: only one validator opens a second and a third",
+    "the repair limits for peers that have answered a ping, 12 MB/s and 10,000 signature checks per second, which need an idle core",
+    "the budget of incomplete entry batches: no metric shows that it is reached",
     "the rows of other commands: aggregate, proxy, tunnel, gossip serve, localnet, tpu serve, shreds replay",
 ]
 
@@ -155,10 +159,17 @@ async def long_timeouts(node):
     subscription = await Subscription.open(GRPC)
     expect(await subscription.send(named_filters(50, field(3, b58(SYSTEM).encode()))), "accepted")
     pings = asyncio.create_task(subscription.answer_pings())
-    call = asyncio.create_task(rpc(large_call(1, 110)))
+
+    async def slow_call():
+        started = time.monotonic()
+        expect(await rpc(large_call(1, 110)), "-32603.*unavailable")
+        seconds = time.monotonic() - started
+        assert 99 < seconds < 110, "the call timed out after %d s instead of 100 s" % seconds
+
+    call = asyncio.create_task(slow_call())
     with small_send_buffers():
         await silent_upstream(node)
-    expect(await call, "-32603.*unavailable")
+    await call
     for pattern, count in zip(patterns, before):
         await node.increase(pattern, count, seconds=60)
     pings.cancel()
