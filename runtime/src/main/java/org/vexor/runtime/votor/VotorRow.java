@@ -85,7 +85,7 @@ public final class VotorRow implements ComponentSource {
   private String remedy() {
     long notAdmitted = node.server().closed(VotorClose.NOT_ADMITTED);
     String refusals =
-        notAdmitted == 0
+        notAdmitted == 0 || node.server().received() > 0
             ? ""
             : "check the finality row, because this node admits only the validators of its last"
                 + " finalized slot (connections refused: %,d); ".formatted(notAdmitted);
