@@ -83,17 +83,17 @@ public final class VotorRow implements ComponentSource {
   }
 
   private String remedy() {
+    if (node.server().received() > 0) {
+      return "the voting peers disconnected: check that they are running and can reach UDP port "
+          + node.server().localAddress().getPort();
+    }
     long notAdmitted = node.server().closed(VotorClose.NOT_ADMITTED);
     String refusals =
-        notAdmitted == 0 || node.server().received() > 0
+        notAdmitted == 0
             ? ""
             : "check the finality row, because this node admits only the validators of its last"
                 + " finalized slot (connections refused: %,d); ".formatted(notAdmitted);
-    return refusals
-        + (node.server().received() == 0
-            ? "ask a validator operator to add this node's identity as a Votor peer"
-            : "the voting peers disconnected: check that they are running and can reach UDP port "
-                + node.server().localAddress().getPort());
+    return refusals + "ask a validator operator to add this node's identity as a Votor peer";
   }
 
   private static ComponentStatus row(
