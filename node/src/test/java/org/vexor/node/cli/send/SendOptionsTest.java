@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
@@ -255,6 +256,29 @@ final class SendOptionsTest {
 
       assertSendsTo(validators.subList(1, 2), send, "--leader=" + validators.get(1));
       assertSendsTo(validators.subList(2, 3), send, "--leader-schedule=" + schedule);
+    }
+  }
+
+  /// Alpenglow has no votes in gossip, so only a scheduled leader's shred reveals the slot.
+  @Test
+  void withoutRpcItWaitsForTheSlotBeforeUsingTheSchedule() throws Exception {
+    try (var running =
+        RunningLocalnet.withIpEcho(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW))) {
+      running.awaitBlock();
+      int firstSlot = 28; // about 11 s from now
+      String leader =
+          running.localnet().cluster().schedule().leader(firstSlot).orElseThrow().toString();
+      Path schedule =
+          Files.writeString(
+              directory.resolve("schedule.json"),
+              "{\"%s\":%s}".formatted(leader, IntStream.range(0, 10_000).boxed().toList()));
+
+      assertSendsTo(
+          List.of(leader),
+          List.of(
+              "send", "--entrypoint=" + running.localnet().entrypoint(), signedTransfer(Hash.ZERO)),
+          "--leader-schedule=" + schedule,
+          "--epoch-start=" + firstSlot);
     }
   }
 
