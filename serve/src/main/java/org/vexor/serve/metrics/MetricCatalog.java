@@ -250,6 +250,7 @@ public final class MetricCatalog {
                   counter("compression_skipped", "Messages sent uncompressed to save time"),
                   counter("disconnects_REASON", "Subscriptions that the node ended"),
                   counter("dropped", "Shreds dropped at a full queue"),
+                  counter("evictions", "Evictions of incomplete entry batches at the memory limit"),
                   counter("slow_disconnects", "Subscribers disconnected for reading too slowly"),
                   counter("refused_connections", "Connections refused at the limit"),
                   counter("ledger_reads", "Blocks read from the ledger"),

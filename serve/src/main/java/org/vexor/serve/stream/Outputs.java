@@ -255,6 +255,7 @@ final class Outputs implements ComponentSource {
     // sent a request yet.
     metrics.put("subscribers", subscribers);
     metrics.put("dropped", entryStream.dropped());
+    metrics.put("evictions", entryStream.evictions());
     metrics.put("gaps", history.gaps().count());
     metrics.put("unknown_formats", history.live().unknownFormats());
     metrics.put("refused_connections", refusedConnections);

@@ -371,4 +371,9 @@ public final class EntryStream implements ShredSink, BlockListener {
   public long dropped() {
     return dropped.getAcquire();
   }
+
+  /// Returns how often a block's incomplete batches were evicted at the memory limit. Thread-safe.
+  public long evictions() {
+    return slots.evictions();
+  }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
@@ -44,6 +45,7 @@ final class StreamedSlots {
   private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
   private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
   private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
+  private final AtomicLong evictions = new AtomicLong();
   private @Nullable Refill refill;
   private long heldBytes;
 
@@ -99,11 +101,18 @@ final class StreamedSlots {
       }
       // Once a slot's end is known, no later event starts a read from the store.
       if (store.isPresent() && slotNumber != storedSlot && !slot.isEndKnown()) {
+        evictions.incrementAndGet();
         update(slotNumber, SlotBatches::dropHeldShreds);
       } else if (store.isEmpty() || slot.heldBytes() > STORED_BATCH_FACTOR * maxHeldBytes) {
+        evictions.incrementAndGet();
         update(slotNumber, batches -> batches.closeAsGap(ChainEntry.Reason.OVERLOADED));
       }
     }
+  }
+
+  /// Returns how often the shreds of a slot were freed to meet the memory limit. Thread-safe.
+  long evictions() {
+    return evictions.get();
   }
 
   /// Returns the state of a slot, and opens the slot if it is new. Returns null if it is closed.

@@ -108,6 +108,17 @@ final class StreamedSlotsTest {
     assertEquals(expected, stream(slots(true, largestBatchBytes / 2), seed));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictionsAreCounted(boolean hasStore) {
+    StreamedSlots unlimited = slots(hasStore, Long.MAX_VALUE);
+    StreamedSlots limited = slots(hasStore, largestBatchBytes / 2);
+    var _ = stream(unlimited, 0);
+    var _ = stream(limited, 0);
+    assertEquals(0, unlimited.evictions());
+    assertTrue(limited.evictions() > 0);
+  }
+
   @Test
   void aFinalizedBlockBeyondTheLimitIsReadFromTheStore() {
     List<String> expected = stream(slots(false, Long.MAX_VALUE), 0);
