@@ -52,6 +52,9 @@ public enum MemoryBudget {
   /// MiB of one message from the upstream WebSocket, of which four copies exist while it is
   /// forwarded. The queue of requests takes a quarter of this limit.
   RPC_UPSTREAM_MESSAGE(1, 32, Cost.MIB * 17 / 4, 0),
+  /// Connections to the Votor port, and a quarter as many handshakes. Most of their memory is
+  /// native, and must fit into the RAM beside the heap.
+  VOTOR_CONNECTIONS(256, 4_000, Cost.CONNECTION / 2, 0),
   /// Transactions that are being retried, with their histories.
   RETRY_POOL(2_048, 65_536, 3 * Cost.KIB, 0);
 

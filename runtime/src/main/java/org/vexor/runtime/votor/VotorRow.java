@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.vexor.quic.admission.AdmissionControl;
+import org.vexor.quic.admission.AdmissionOutcome;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -37,6 +39,11 @@ public final class VotorRow implements ComponentSource {
     metrics.put("peers", peers);
     metrics.put("received", node.server().received());
     metrics.put("over_budget", node.server().dropped());
+    AdmissionControl admission = node.server().admission();
+    metrics.put(
+        "limit_refusals",
+        admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS)
+            + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES));
     watch
         .refusals()
         .forEach((why, count) -> metrics.put("refused_" + why.toLowerCase(Locale.ROOT), count));
@@ -71,14 +78,21 @@ public final class VotorRow implements ComponentSource {
             ? "votes %.0f ms after the last shred"
                 .formatted(watch.voters().medianLatencyNs().getAsLong() / NS_PER_MS)
             : "";
+    int limit = admission.limits().connections();
+    String action = peers > 0 ? "" : remedy();
+    if (admission.connections() >= limit && peers < map.get().validators().size()) {
+      action =
+          "this heap allows %,d connections, so other validators are refused; add RAM or raise -Xmx"
+              .formatted(limit);
+    }
     return List.of(
         row(
-            peers > 0 ? State.READY : State.DEGRADED,
+            action.isEmpty() ? State.READY : State.DEGRADED,
             silent.isEmpty()
                 ? participationText
                 : participationText + "; no votes from: " + silent + more,
             latencyText,
-            peers > 0 ? "" : remedy(),
+            action,
             metrics));
   }
 

@@ -313,6 +313,7 @@ public final class MetricCatalog {
                   gauge("peers", "Connected validators"),
                   counter("received", "Consensus messages received"),
                   counter("over_budget", "Messages dropped at a rate limit"),
+                  counter("limit_refusals", "Connections refused at a limit of the port"),
                   counter("refused_REASON", "Invalid messages"),
                   gauge("heard", "Validators whose votes were received"),
                   gauge(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import org.vexor.base.MemoryBudget;
 import org.vexor.quic.Application;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectionHandler;
@@ -18,14 +19,13 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.QuicServer;
 import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
+import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
 /// Accepts QUIC connections from validators and receives their votes and certificates. Thread-safe.
 public final class VotorServer implements AutoCloseable {
-  private static final int MAX_PEERS = 2_000;
-
   /// Two connections are allowed, so that a restarted peer can connect before its old connection
   /// times out.
   private static final int MAX_CONNECTIONS_PER_PEER = 2;
@@ -52,7 +52,6 @@ public final class VotorServer implements AutoCloseable {
     for (VotorClose why : VotorClose.values()) {
       closed.put(why, new LongAdder());
     }
-    int maxConnections = MAX_PEERS * MAX_CONNECTIONS_PER_PEER;
     endpoint =
         QuicServer.bind(
             loops.transport(),
@@ -60,10 +59,17 @@ public final class VotorServer implements AutoCloseable {
             1,
             VotorQuic.tls(identity),
             VotorQuic.OPTIONS,
-            // Many validators may share an IP address, so the per-address limit equals the total.
-            // The admit method limits the connections per identity instead.
-            ConnectionLimits.DEFAULT.withConnections(maxConnections, maxConnections),
+            limits(MemoryBudget.HEAP_BYTES),
             new Application.Callbacks(_ -> new InboundHandler()));
+  }
+
+  /// Many validators may share an IP address, so the per-address limit of connections equals the
+  /// total. [#admit] limits the connections per identity instead.
+  static ConnectionLimits limits(long heapBytes) {
+    int connections = MemoryBudget.VOTOR_CONNECTIONS.limit(heapBytes);
+    return ConnectionLimits.DEFAULT
+        .withConnections(connections, connections)
+        .withHandshakes(connections / 4, ConnectionLimits.DEFAULT.handshakesPerAddress());
   }
 
   /// Binds the port and starts accepting connections.
@@ -192,6 +198,12 @@ public final class VotorServer implements AutoCloseable {
   /// Returns the number of connections that this server has closed with the given reason.
   public long closed(VotorClose why) {
     return Optional.ofNullable(closed.get(why)).map(LongAdder::sum).orElse(0L);
+  }
+
+  /// Returns the connection limits and their counters. The limits are lower with a heap below 1.5
+  /// GiB.
+  public AdmissionControl admission() {
+    return endpoint.admission();
   }
 
   /// Returns the bound address.

@@ -18,9 +18,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.base.MemoryBudget;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
+import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
@@ -64,6 +66,15 @@ final class VotorTransportTest {
       }
       LockSupport.parkNanos(1_000_000);
     }
+  }
+
+  @Test
+  void theConnectionLimitsFollowTheHeap() {
+    ConnectionLimits small =
+        VotorServer.limits(MemoryBudget.usableBytes(MemoryBudget.MIN_HEAP_MIB));
+    ConnectionLimits full = VotorServer.limits(Long.MAX_VALUE);
+    assertEquals(List.of(256, 64), List.of(small.connections(), small.handshakes()));
+    assertEquals(List.of(4_000, 1_000), List.of(full.connections(), full.handshakes()));
   }
 
   @Test
