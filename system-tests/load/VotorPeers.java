@@ -11,9 +11,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorDialler;
 
-/// Connects each validator of `bench/mainnet` to a node's Votor port on loopback, and the first one
-/// twice. That validator then opens a third connection, and exceeds the datagram rate limit on its
-/// second. Prints both close codes, and keeps the other connections open until it is stopped.
+/// Connects the first validator of `bench/mainnet` three times to a node's Votor port on loopback,
+/// and exceeds the datagram rate limit on its second connection. All other validators then try to
+/// connect. Prints both close codes, and continues until it is stopped.
 ///
 /// Arguments: `PORT IDENTITY VALIDATORS SHRED_VERSION`.
 void main(String[] arguments) throws InterruptedException {
@@ -33,19 +33,13 @@ void main(String[] arguments) throws InterruptedException {
   EngineOptions options = EngineOptions.DEFAULT.withFrames(4096, 64);
   var loops = PortLoops.start("peers", 1, () -> PacketEngines.local(options));
   List<VotorDialler> diallers = new ArrayList<>();
-  while (diallers.size() <= validators) {
-    int first = diallers.size();
-    while (diallers.size() < Math.min(first + 4, validators + 1)) {
-      diallers.add(dial(loops, diallers.size() % validators, node, address));
+  for (int count = 0; count < 2; count++) {
+    diallers.add(dial(loops, 0, node, address));
+    while (!diallers.getLast().isReachable(node)) {
+      Thread.sleep(1);
     }
-    for (VotorDialler dialler : diallers.subList(first, diallers.size())) {
-      while (!dialler.isReachable(node)) {
-        Thread.sleep(1);
-      }
-      dialler.broadcast(vote);
-    }
+    diallers.getLast().broadcast(vote);
   }
-
   VotorDialler third = dial(loops, 0, node, address);
   while (third.lastClose(node).isEmpty()) {
     Thread.sleep(1);
@@ -55,12 +49,18 @@ void main(String[] arguments) throws InterruptedException {
     overLimit.broadcast(vote);
     Thread.sleep(2);
   }
-  IO.println(
-      "%d connections open, closed with %s and %s"
-          .formatted(
-              diallers.stream().mapToInt(VotorDialler::reachable).sum(),
-              third.lastClose(node).orElseThrow(),
-              overLimit.lastClose(node).orElseThrow()));
+  String closeCodes =
+      third.lastClose(node).orElseThrow() + " and " + overLimit.lastClose(node).orElseThrow();
+
+  for (int rank = 1; rank < validators; rank++) {
+    diallers.add(dial(loops, rank, node, address));
+    Thread.sleep(10);
+    if (rank % 50 == 0) {
+      diallers.forEach(dialler -> dialler.broadcast(vote));
+    }
+  }
+  int open = diallers.stream().mapToInt(VotorDialler::reachable).sum();
+  IO.println(open + " connections open, closed with " + closeCodes);
   Thread.sleep(Long.MAX_VALUE);
 }
 

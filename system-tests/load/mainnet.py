@@ -13,7 +13,8 @@ from peers import GOSSIP_PONG, HIGHEST_SHRED, ORPHAN, REPAIR_PONG, Peer
 from rows import GOSSIP, REPAIR, RPC, TVU, VOTOR, each, expect, named_filters, rpc, subscribe, until_refused
 from wire import SYSTEM, b58, unb58
 
-SHRED_VERSION, VALIDATORS = 50_093, 664
+SHRED_VERSION, VALIDATORS, SLOTS_PER_EPOCH = 50_093, 664, 432_000
+FIRST_SKIPPED, SKIP_PERIOD = 53, 200  # three consecutive slots in each period have no block
 MAINNET_ROWS = {}
 
 
@@ -60,6 +61,27 @@ async def stream_log(node):
 
 @row
 async def incomplete_blocks(node):
+    """A leader sends large blocks that never complete, for slots that the simulated mainnet will skip."""
+    slot = await node.metric("vexor_newest_slot") + 80
+    slot += (FIRST_SKIPPED - slot) % SKIP_PERIOD
+    schedule = json.loads((await rpc(request("getLeaderSchedule", slot)))[1])["result"]
+    leader = next(key for key, indexes in schedule.items() if slot % SLOTS_PER_EPOCH in indexes)
+    gaps, batches = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("streams_evictions")
+    offset = node.events.stat().st_size
+    process = node.spawn("leader", "-XX:+UseSerialGC", *node.java, Path(__file__).with_name("IncompleteBlocks.java"), TVU, leader, slot, SHRED_VERSION)
+    assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
+
+    async def evictions():
+        return node.events.read_text()[offset:].count("too_much_memory")
+
+    summary = "%d blocks evicted, entry batches %d times" % (await node.poll("an eviction", evictions), await node.increase("streams_evictions", batches))
+    await node.increase("vexor_final_slot", await node.metric("vexor_final_slot") + 16)
+    assert await node.metric("vexor_final_gaps_total|streams_gaps") == gaps, "there are gaps"
+    return summary
+
+
+@row
+async def outage(node):
     """Turbine loses half of the shreds and repair gets no responses, until blocks are evicted. The node must then catch up without a gap."""
     async def evictions():
         return node.events.read_text()[offset:].count("too_much_memory")
@@ -81,7 +103,7 @@ async def incomplete_blocks(node):
     return "%d blocks evicted, no gap" % await evictions()
 
 
-incomplete_blocks.stalls_finality = True
+outage.stalls_finality = True
 
 
 @row
@@ -114,6 +136,28 @@ async def serve_repair(node):
         seconds = time.monotonic() - started
         assert 0 < peer.pings <= 1000 * (seconds + 2), "%d pings in %.1f s" % (peer.pings, seconds)
     return "%d responses, %d packets shed" % (await node.metric("serve_repair_answered"), await node.metric("serve_repair_shed"))
+
+
+@row
+async def repair_rates(node):
+    """A peer that has answered a ping requests one shred 15,000 times per second."""
+    async def counters():
+        return [await node.metric("serve_repair_" + name) for name in ("asked", "answered", "shed")]
+
+    with Peer(REPAIR, REPAIR_PONG) as peer:
+        data = peer.repair_request(HIGHEST_SHRED, unb58(await identity()), await node.metric("vexor_final_slot"), 0)
+        before, started, sent = await counters(), time.monotonic(), 0
+        while (seconds := time.monotonic() - started) < 8:
+            copies = min(200, int(seconds * 15_000) - sent)
+            peer.send(data, copies)
+            sent += copies
+            await asyncio.sleep(0.002)
+        await asyncio.sleep(1)
+        checked, answered, shed = (now - then for now, then in zip(await counters(), before))
+    # 10,000 responses of 1,207 bytes exceed 12 MB, so both limits apply.
+    summary = "%d requests in 8 s: %d checked, %d answered, %d shed" % (sent, checked, answered, shed)
+    assert 40_000 < answered < checked <= 10_000 * 10 and shed > checked - answered, summary
+    return summary
 
 
 @row
@@ -166,6 +210,13 @@ async def votor_peers(node):
         return re.search(r"\d+ connections open.*\n", node.log("votor"))
 
     found = await node.poll("the Votor connections", summary, 90)
-    await node.increase("votor_peers", VALIDATORS - 1)
+    await node.increase("votor_limit_refusals", 0)
     await node.increase("votor_over_budget", 0)
-    return expect(found.group(0), ".*TOO_MANY_CONNECTIONS and FLOODING")
+
+    async def warning():
+        reader, writer = await asyncio.open_unix_connection(node.status_socket)
+        with contextlib.closing(writer):
+            return re.search(r"this heap allows \d+ connections", (await reader.read()).decode())
+
+    limit = (await node.poll("the degraded status", warning)).group(0)
+    return "%s; %s" % (expect(found.group(0), ".*TOO_MANY_CONNECTIONS and FLOODING"), limit)

@@ -15,13 +15,6 @@ from wire import ALPHABET, SYSTEM, b58, b64, message, transaction, unb58
 
 GOSSIP, TVU, REPAIR, VOTOR, METRICS, GRPC, SSE, RPC = 9001, 9004, 9005, 9006, 9100, 9101, 9102, 9200
 ROWS = {}
-NOT_DRIVEN = [
-    "2,000 Votor peers: only admitted validators may connect, and the simulated mainnet has 664",
-    "two connections for every Votor peer: only one validator opens a second and a third",
-    "the repair limits for peers that have answered a ping, 12 MB/s and 10,000 signature checks per second, which need an idle core",
-    "the budget of incomplete entry batches: no metric shows that it is reached",
-    "the rows of other commands: aggregate, proxy, tunnel, gossip serve, localnet, tpu serve, shreds replay",
-]
 
 
 def row(load):
