@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.gossip.node.GossipCount;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
@@ -33,11 +32,6 @@ class ReleasedInterfaceTest {
       missing.addAll(names);
     }
     var present = new TreeSet<>(InterfaceProbe.collectNames(directory));
-    // A gossip counter appears once it is non-zero. Pushes can deliver every value of a small
-    // cluster, so that no pull request gets a response.
-    String pullResponses = GossipCount.PULL_RESPONSES.text();
-    present.add("json status .components[].figures." + pullResponses);
-    present.add("metric run vexor_component_gossip_" + pullResponses + " untyped");
     for (String name : present) {
       missing.remove(name);
       // A released untyped metric may now be a gauge: Prometheus stores both types alike.

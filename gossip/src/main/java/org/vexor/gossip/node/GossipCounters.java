@@ -2,6 +2,7 @@ package org.vexor.gossip.node;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.vexor.gossip.crds.GossipRefusal;
@@ -86,26 +87,26 @@ public final class GossipCounters {
     return outcomes.getAcquire(outcome.ordinal());
   }
 
-  /// Returns all non-zero counters by name. Decode failures have the prefix `unreadable_`, and
-  /// insert outcomes `value_`.
+  /// Returns the non-zero counters of [#snapshot].
   public Map<String, Long> all() {
-    var all = new LinkedHashMap<String, Long>();
-    for (GossipCount count : COUNTS) {
-      putIfNonZero(all, count.text(), get(count));
-    }
-    for (GossipRefusal reason : GossipRefusal.values()) {
-      putIfNonZero(
-          all, "unreadable_" + reason.name().toLowerCase(java.util.Locale.ROOT), get(reason));
-    }
-    for (InsertOutcome outcome : InsertOutcome.values()) {
-      putIfNonZero(all, "value_" + outcome.name().toLowerCase(java.util.Locale.ROOT), get(outcome));
-    }
-    return all;
+    Map<String, Long> nonZero = snapshot();
+    nonZero.values().removeIf(count -> count == 0);
+    return nonZero;
   }
 
-  private static void putIfNonZero(Map<String, Long> all, String name, long count) {
-    if (count != 0) {
-      all.put(name, count);
+  /// Returns every counter by name, including those at zero. Decode failures have the prefix
+  /// `unreadable_`, and insert outcomes `value_`.
+  public Map<String, Long> snapshot() {
+    var byName = new LinkedHashMap<String, Long>();
+    for (GossipCount count : COUNTS) {
+      byName.put(count.text(), get(count));
     }
+    for (GossipRefusal reason : GossipRefusal.values()) {
+      byName.put("unreadable_" + reason.name().toLowerCase(Locale.ROOT), get(reason));
+    }
+    for (InsertOutcome outcome : InsertOutcome.values()) {
+      byName.put("value_" + outcome.name().toLowerCase(Locale.ROOT), get(outcome));
+    }
+    return byName;
   }
 }

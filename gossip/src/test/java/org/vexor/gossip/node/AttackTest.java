@@ -220,6 +220,7 @@ final class AttackTest {
         node.counters().all()::toString);
     assertEquals(1, node.counters().get(GossipCount.FROM_SELF));
     assertFalse(node.counters().all().containsKey("pings"));
+    assertEquals(0L, node.counters().snapshot().get("pings"));
   }
 
   private GossipMessage pullRequest(int number) {

@@ -58,7 +58,7 @@ public final class GossipRow implements ComponentSource {
     GossipCounters counters = membership.node().counters();
     metrics.put("peers", contacts.size());
     metrics.put("staked_peers", staked);
-    metrics.putAll(counters.all());
+    metrics.putAll(counters.snapshot());
     return metrics;
   }
 }

@@ -19,7 +19,7 @@ final class GossipMetrics implements MetricsSource {
     String eventsMetric = "vexor_gossip_events_total";
     out.counter(eventsMetric, "Gossip counters by name");
     node.counters()
-        .all()
+        .snapshot()
         .forEach((name, count) -> out.sample(eventsMetric, count, Map.of("name", name)));
   }
 }
