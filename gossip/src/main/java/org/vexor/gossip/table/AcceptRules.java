@@ -12,7 +12,9 @@ final class AcceptRules {
   /// message or pull request.
   private static final long PUSH_WINDOW_MS = 15_000;
 
-  private static final long UNSTAKED_TIMEOUT_MS = 15_000;
+  /// The shortest timeout of any owner.
+  static final long UNSTAKED_TIMEOUT_MS = 15_000;
+
   private static final long STAKED_TIMEOUT_MS = 48 * 3600 * 1000L;
 
   /// Values of unstaked owners are filtered only once this many nodes are staked.

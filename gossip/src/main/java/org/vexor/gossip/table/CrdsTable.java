@@ -29,7 +29,7 @@ public final class CrdsTable {
   private final TableOptions options;
   private final AcceptRules rules;
   private final Map<CrdsLabel, CrdsEntry> entries = new HashMap<>();
-  private final Map<Pubkey, List<CrdsEntry>> entriesByOwner = new LinkedHashMap<>();
+  private final Map<Pubkey, OwnerEntries> entriesByOwner = new LinkedHashMap<>();
   private final AddressIndex byTvu = new AddressIndex(SocketKey.TVU);
   private final AddressIndex byGossip = new AddressIndex(SocketKey.GOSSIP);
   private final CrdsShards shards = new CrdsShards();
@@ -146,9 +146,11 @@ public final class CrdsTable {
       purgedHashes.add(old.value(), localMs);
     }
     entries.put(label, entry);
-    entriesByOwner.computeIfAbsent(label.owner(), owner -> new ArrayList<>(1)).add(entry);
+    OwnerEntries owned = entriesByOwner.computeIfAbsent(label.owner(), _ -> new OwnerEntries());
+    owned.all.add(entry);
     shards.add(entry);
     if (value.data() instanceof ContactInfo info) {
+      owned.contact = entry;
       byTvu.add(info);
       byGossip.add(info);
       contactCount++;
@@ -176,9 +178,9 @@ public final class CrdsTable {
   private void unindex(CrdsEntry entry) {
     shards.remove(entry);
     Pubkey owner = entry.value().data().owner();
-    List<CrdsEntry> ownerEntries = entriesByOwner.get(owner);
-    if (ownerEntries != null) {
-      ownerEntries.remove(entry);
+    OwnerEntries owned = entriesByOwner.get(owner);
+    if (owned != null) {
+      owned.remove(entry);
     }
     if (entry.value().data() instanceof ContactInfo info) {
       byTvu.remove(info);
@@ -210,15 +212,20 @@ public final class CrdsTable {
     rejectedHashes.expire(nowMs);
     var old = new ArrayList<CrdsEntry>();
     entriesByOwner.forEach(
-        (owner, values) -> {
+        (owner, owned) -> {
+          // Most owners are active, and need no stake lookup.
+          if (owned.isActive(AcceptRules.UNSTAKED_TIMEOUT_MS, nowMs)) {
+            return;
+          }
           long timeoutMs = rules.timeoutMs(owner, stakes);
-          CrdsEntry contact = entries.get(contactLabel(owner));
-          if (contact == null || isExpired(contact, timeoutMs, nowMs)) {
-            values.stream().filter(entry -> isExpired(entry, timeoutMs, nowMs)).forEach(old::add);
+          if (!owned.isActive(timeoutMs, nowMs)) {
+            owned.all.stream()
+                .filter(entry -> isExpired(entry, timeoutMs, nowMs))
+                .forEach(old::add);
           }
         });
     old.forEach(entry -> remove(entry, nowMs));
-    entriesByOwner.values().removeIf(List::isEmpty);
+    entriesByOwner.values().removeIf(owned -> owned.all.isEmpty());
     return old.size();
   }
 
@@ -238,9 +245,9 @@ public final class CrdsTable {
     candidates.remove(options.self());
     candidates.sort(Comparator.comparingLong(stakes::lamports));
     for (Pubkey owner : candidates.subList(0, entriesByOwner.size() - bound)) {
-      List<CrdsEntry> values = entriesByOwner.remove(owner);
-      if (values != null) {
-        List.copyOf(values).forEach(entry -> remove(entry, entry.localMs()));
+      OwnerEntries owned = entriesByOwner.remove(owner);
+      if (owned != null) {
+        owned.all.forEach(entry -> remove(entry, entry.localMs()));
       }
     }
   }
@@ -281,10 +288,9 @@ public final class CrdsTable {
 
   /// Visits all contact infos, in the order in which their owners were first seen.
   public void forEachContact(Consumer<CrdsEntry> action) {
-    for (Pubkey owner : entriesByOwner.keySet()) {
-      CrdsEntry entry = entries.get(contactLabel(owner));
-      if (entry != null) {
-        action.accept(entry);
+    for (OwnerEntries owned : entriesByOwner.values()) {
+      if (owned.contact != null) {
+        action.accept(owned.contact);
       }
     }
   }
@@ -318,5 +324,23 @@ public final class CrdsTable {
   public void forEachDropped(HashVisitor action) {
     purgedHashes.forEach(action);
     rejectedHashes.forEach(action);
+  }
+
+  /// The entries of one owner. Its contact info is also held directly, so that the periodic scans
+  /// need no hash lookup per owner.
+  private static final class OwnerEntries {
+    private final List<CrdsEntry> all = new ArrayList<>(1);
+    private @Nullable CrdsEntry contact;
+
+    private void remove(CrdsEntry entry) {
+      all.remove(entry);
+      if (entry == contact) {
+        contact = null;
+      }
+    }
+
+    private boolean isActive(long timeoutMs, long nowMs) {
+      return contact != null && !isExpired(contact, timeoutMs, nowMs);
+    }
   }
 }

@@ -28,7 +28,8 @@ public final class Stakes {
             staked.put(identity, stake);
           }
         });
-    return staked.isEmpty() ? NONE : new Stakes(Map.copyOf(staked));
+    // Not Map.copyOf: it stores no hash codes, so a lookup would read each key that it probes.
+    return staked.isEmpty() ? NONE : new Stakes(staked);
   }
 
   /// Returns the stake of `identity`, or 0.
