@@ -1,29 +1,28 @@
 package org.vexor.gossip.verify;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Collections;
+import java.util.Set;
 import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Hash;
 
-/// A cache of recently verified values, since the same value arrives from several peers at nearly
-/// the same time. Not thread-safe.
+/// The hashes of recently verified values, since the same value arrives from several peers. A hash
+/// covers the signature and the data. Not thread-safe.
 public final class VerifiedValues {
-  private final Map<Hash, CrdsValue> values;
+  private final Set<Hash> hashes;
 
   /// Creates an empty cache.
   ///
-  /// @param capacity maximum number of cached values
+  /// @param capacity maximum number of cached hashes
   public VerifiedValues(int capacity) {
-    values = BoundedMaps.fifo(capacity);
+    hashes = Collections.newSetFromMap(BoundedMaps.fifo(capacity));
   }
 
-  /// Returns the cached, already verified instance that equals `value`, or null.
-  @Nullable CrdsValue find(CrdsValue value) {
-    return values.get(value.hash());
+  boolean contains(CrdsValue value) {
+    return hashes.contains(value.hash());
   }
 
   void add(CrdsValue value) {
-    values.put(value.hash(), value);
+    hashes.add(value.hash());
   }
 }

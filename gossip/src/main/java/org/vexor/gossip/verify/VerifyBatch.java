@@ -52,7 +52,7 @@ final class VerifyBatch {
   /// Adds the value's signature to the batch and returns its index, or [#NONE] if it was verified
   /// recently.
   private int signatureIndex(CrdsValue value) {
-    if (cache.find(value) != null) {
+    if (cache.contains(value)) {
       return NONE;
     }
     Integer signatureIndex = indexByValue.get(value);
@@ -94,8 +94,7 @@ final class VerifyBatch {
     for (CrdsValue value : message.values()) {
       Integer signatureIndex = indexByValue.get(value);
       if (signatureIndex == null || !failed.get(signatureIndex)) {
-        CrdsValue cached = cache.find(value);
-        validValues.add(cached != null ? cached : value);
+        validValues.add(value);
       }
     }
     return validValues;
