@@ -40,8 +40,8 @@ public final class GossipService implements AutoCloseable {
   /// LRU cache would never hit.
   private static final int CACHED_KEYS = 8192;
 
-  /// Maximum idle wait, well below the node's shortest timer of 100 ms. Packets and verifier
-  /// results end it early.
+  /// Maximum idle wait, well below the node's shortest timer of 100 ms and below
+  /// [WakeupLimiter#INTERVAL_NS]. Packets and verifier results end it early.
   private static final long IDLE_WAIT_NS = 20_000_000;
 
   /// The maximum time for which the verifier thread parks before it checks for shutdown. The node
@@ -59,6 +59,7 @@ public final class GossipService implements AutoCloseable {
   private final VerifyQueue queue;
   private final GossipNode node;
   private final VerifierAgent verifier;
+  private final WakeupLimiter verifierWakeups;
   private final Optional<Path> contactFile;
   private final Thread nodeThread;
   private final Thread verifierThread;
@@ -82,6 +83,7 @@ public final class GossipService implements AutoCloseable {
       RandomGenerator random) {
     this.clockNs = clockNs;
     savedNs = clockNs.getAsLong();
+    this.verifierWakeups = new WakeupLimiter(savedNs);
     this.engine = engine;
     this.contactFile = contactFile;
     this.queue = new VerifyQueue(VERIFY_QUEUE_CAPACITY);
@@ -221,10 +223,10 @@ public final class GossipService implements AutoCloseable {
   /// Runs one duty cycle of the protocol and returns the work count. Not thread-safe.
   public int doWork() {
     int work = node.doWork();
-    if (queue.waiting() > 0) {
+    long nowNs = clockNs.getAsLong();
+    if (verifierWakeups.tryAcquire(queue.waiting(), nowNs)) {
       LockSupport.unpark(parkedVerifier);
     }
-    long nowNs = clockNs.getAsLong();
     if (nowNs - savedNs >= TimeUnit.MILLISECONDS.toNanos(savePeriodMs)) {
       saveContacts();
       savePeriodMs = Math.min(2 * savePeriodMs, MAX_SAVE_INTERVAL_MS);
