@@ -276,7 +276,7 @@ public final class GossipNode implements AutoCloseable {
     isTower = towerEnabled;
   }
 
-  /// Returns the number of verified peers as of the last pull round. Thread-safe.
+  /// Returns the number of verified peers, at most 8 s old. Thread-safe.
   public int peerCount() {
     return peerCount;
   }

@@ -85,7 +85,8 @@ final class PeerVerifier {
     return Optional.ofNullable(pending.remove(peer)).map(Pending::value);
   }
 
-  /// Returns the verified peers, at most one per address.
+  /// Returns the verified peers, at most one per address, and pings the unverified ones. Renewals
+  /// are left to [#isReachable], which spreads them over the peers' refresh period.
   List<Peer> verifiedPeers(long nowMs) {
     var peers = new ArrayList<Peer>(table.contactCount());
     table.forEachContact(
@@ -93,7 +94,8 @@ final class PeerVerifier {
           if (entry.value().data() instanceof ContactInfo info && !info.owner().equals(self)) {
             info.socket(SocketKey.GOSSIP)
                 .map(gossip -> new Peer(info.owner(), gossip))
-                .filter(peer -> isVerified(peer, nowMs) && ownsAddress(peer))
+                .filter(peer -> pings.isVerified(peer, nowMs) || isVerified(peer, nowMs))
+                .filter(this::ownsAddress)
                 .ifPresent(peers::add);
           }
         });

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.filter.CrdsFilter;
@@ -32,6 +33,10 @@ final class Rounds {
 
   private static final int ROTATION_GROWTH_DIVISOR = 10;
 
+  /// Listing the peers scans the table, so the interval between scans grows with their number:
+  /// every pull round up to 250 peers, and at most one refresh period.
+  private static final long SCAN_INTERVAL_MS_PER_PEER = 2;
+
   private final Pubkey self;
   private final GossipOptions options;
   private final CrdsTable table;
@@ -44,6 +49,8 @@ final class Rounds {
   private final ChaCha random;
   private final ArrayDeque<CrdsEntry> pushQueue = new ArrayDeque<>();
   private List<Peer> peers = List.of();
+  private Optional<WeightedIndex> pullWeights = Optional.empty();
+  private long nextScanMs = Long.MIN_VALUE;
   private int peersAtRotation;
 
   /// The entrypoints that were sent this node's contact info in the current refresh period.
@@ -102,7 +109,9 @@ final class Rounds {
   /// @param caller this node's signed contact info, which every pull request carries
   void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
     peerVerifier.retry(nowMs);
-    peers = peerVerifier.verifiedPeers(nowMs);
+    if (nowMs >= nextScanMs) {
+      scanPeers(nowMs);
+    }
     List<CrdsFilter> round = filters.round(caller.length());
     for (Endpoint entrypoint : entrypoints) {
       boolean isMissing = table.ownerOfGossip(entrypoint).isEmpty();
@@ -112,14 +121,22 @@ final class Rounds {
         sendPullRequest(round.getFirst(), caller, entrypoint);
       }
     }
-    if (!peers.isEmpty()) {
-      WeightedIndex weights = weights();
+    if (pullWeights.isPresent()) {
+      WeightedIndex weights = pullWeights.get();
       for (CrdsFilter filter : round) {
         sendPullRequest(filter, caller, peers.get(weights.sample(random)).address());
       }
     }
     rotateOnGrowth();
     table.entry(caller.label()).ifPresent(own -> announce(own.value(), entrypoints, nowMs));
+  }
+
+  private void scanPeers(long nowMs) {
+    peers = peerVerifier.verifiedPeers(nowMs);
+    pullWeights = peers.isEmpty() ? Optional.empty() : Optional.of(weights());
+    nextScanMs =
+        nowMs
+            + Math.min(peers.size() * SCAN_INTERVAL_MS_PER_PEER, GossipTimers.REFRESH_INTERVAL_MS);
   }
 
   /// Pushes this node's contact info to each verified entrypoint once per refresh period, even if
@@ -190,7 +207,7 @@ final class Rounds {
     activeSet.rotate(peers.stream().map(Peer::identity).toList(), table.stakes());
   }
 
-  /// Returns the number of verified peers as of the last pull round.
+  /// Returns the number of verified peers as of the last scan.
   int peerCount() {
     return peers.size();
   }
