@@ -37,7 +37,7 @@ final class MembershipService extends ReportingService {
             localAddresses,
             node.stakes()::current,
             node.log().named("gossip"),
-            why -> node.supervisor().fail(new NodeFailure(why, null)),
+            why -> node.supervisor().fail(new NodeFailure(why, null, isRestartable())),
             node.subscribe().gossipVotes);
     membership = Optional.of(gossip);
     node.membership = membership;
@@ -50,6 +50,10 @@ final class MembershipService extends ReportingService {
             });
     node.watch().hearing().joined(new GossipVisibility(gossip));
     rows.add(new GossipRow(gossip));
+  }
+
+  private boolean isRestartable() {
+    return membership.filter(Membership::hasDuplicateInstance).isEmpty();
   }
 
   /// Returns the address to advertise for a socket. If a proxy is required, its address replaces a

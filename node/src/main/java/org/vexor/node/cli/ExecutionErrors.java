@@ -32,13 +32,13 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       err.flush();
       return CommandLine.ExitCode.SOFTWARE;
     }
-    if (error instanceof NodeFailure) {
+    if (error instanceof NodeFailure failure) {
       err.println(
           "vexor: "
               + error.getMessage()
               + (error.getCause() == null ? "" : "; details " + saveStackTrace(error)));
       err.flush();
-      return CommandLine.ExitCode.SOFTWARE;
+      return failure.isRestartable() ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.USAGE;
     }
     if (error instanceof UserException || error instanceof ConfigException) {
       err.println(

@@ -368,6 +368,11 @@ public final class Membership implements AutoCloseable {
     return listener.mustExit();
   }
 
+  /// Whether a newer process has this node's identity. A restart would make that process exit.
+  public boolean hasDuplicateInstance() {
+    return listener.hasDuplicateInstance();
+  }
+
   /// Stops gossip and logs its packet counters.
   @Override
   public void close() {

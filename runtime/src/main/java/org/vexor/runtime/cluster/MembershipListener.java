@@ -12,6 +12,7 @@ final class MembershipListener implements GossipListener {
   private final Consumer<String> onExit;
   private final Consumer<CrdsData.Vote> votes;
   private volatile boolean mustExit;
+  private volatile boolean hasDuplicateInstance;
 
   MembershipListener(Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
     this.onExit = onExit;
@@ -30,6 +31,10 @@ final class MembershipListener implements GossipListener {
     return mustExit;
   }
 
+  boolean hasDuplicateInstance() {
+    return hasDuplicateInstance;
+  }
+
   @Override
   public void vote(CrdsData.Vote vote) {
     votes.accept(vote);
@@ -37,9 +42,10 @@ final class MembershipListener implements GossipListener {
 
   @Override
   public void duplicateInstance(ContactInfo other) {
+    hasDuplicateInstance = true;
     requestExit(
         "gossip: duplicate instance: a newer node at "
             + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
-            + " uses the same identity; exiting");
+            + " uses the same identity; give this node its own --identity (see 'vexor keygen'), since a restart with this one would stop that node");
   }
 }

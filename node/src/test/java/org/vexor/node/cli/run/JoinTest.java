@@ -26,6 +26,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.testkit.rpc.StubRpc;
 
 /// Tests `vexor run` as a member of a gossip cluster of three nodes.
@@ -93,6 +94,32 @@ final class JoinTest {
         restarted.awaitErr(line -> line.endsWith("continuing with the configured values"));
         restarted.awaitErr("gossip: 1 peers"::equals);
         assertEquals(0, restarted.terminate());
+      }
+    }
+  }
+
+  /// After status 1, systemd would restart the node, and the other one would be the older instance.
+  @Test
+  void exitsWithStatus2WhenANewerNodeHasItsIdentity() throws Exception {
+    Path keypair = tempDirectory.resolve("identity.json");
+    Keypair identity = KeypairFile.generate(keypair, false);
+    try (var entrypoint = startGossipNode(Keypair.generate(), List.of());
+        var _ = IpEchoServer.start(gossipAddress(entrypoint), SHRED_VERSION);
+        var rpc = new StubRpc(identity.publicKey().toString());
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--backend=udp",
+                "--tvu-bind=127.0.0.1:0",
+                "--gossip-bind=127.0.0.1:0",
+                "--identity=" + keypair,
+                "--entrypoint=" + gossipAddress(entrypoint),
+                "--rpc=" + rpc.url())) {
+      node.awaitErr("gossip: 1 peers"::equals);
+      try (var _ = startGossipNode(identity, List.of(gossipAddress(entrypoint)))) {
+        String error = node.awaitErr(line -> line.startsWith("vexor: gossip: duplicate instance"));
+        assertTrue(error.contains("its own --identity"), error);
+        assertEquals(2, node.awaitExit());
       }
     }
   }
