@@ -11,6 +11,7 @@ import org.vexor.runtime.cluster.GossipRow;
 import org.vexor.runtime.cluster.GossipVisibility;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 
@@ -39,6 +40,9 @@ final class MembershipService extends ReportingService {
             node.log().named("gossip"),
             why -> node.supervisor().fail(new NodeFailure(why, null, isRestartable())),
             node.subscribe().gossipVotes);
+    if (host.proxyUsage().equals(ProxyUsage.NONE)) {
+      gossip.enableFastRestart();
+    }
     membership = Optional.of(gossip);
     node.membership = membership;
     gossip.workers().forEach(node.supervisor()::add);

@@ -14,10 +14,18 @@ final class GossipMonitor {
   /// every 7.5 s.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
 
+  /// Peers drop an unstaked node 15 s after its last contact info, which is up to 7.5 s old when an
+  /// outage begins.
+  private static final long OUTAGE_NS = TimeUnit.SECONDS.toNanos(8);
+
+  /// The first push after an outage may reach nobody, since the push peers have expired here too.
+  private static final int PUSHES_AFTER_OUTAGE = 3;
+
   private final GossipNode node;
   private final NodeLog log;
   private long valuesReceived = -1;
   private long valueReceivedNs;
+  private int pushesDue;
   private int loggedPeers = -1;
   private boolean hasLoggedStep;
   private volatile boolean isSilent;
@@ -27,11 +35,16 @@ final class GossipMonitor {
     this.log = log;
   }
 
-  void tick(long nowNs) {
+  /// Returns whether the contact info must be pushed now, because an outage has just ended. Agave
+  /// does not store the one in a pull request, and sends no shreds until it has one.
+  boolean tick(long nowNs) {
     GossipCounters counters = node.counters();
     long values =
         counters.get(GossipCount.VALUES_INSERTED) + counters.get(GossipCount.VALUES_REPLACED);
     if (values != valuesReceived) {
+      if (valuesReceived > 0 && nowNs - valueReceivedNs > OUTAGE_NS) {
+        pushesDue = PUSHES_AFTER_OUTAGE;
+      }
       valuesReceived = values;
       valueReceivedNs = nowNs;
     }
@@ -49,6 +62,20 @@ final class GossipMonitor {
           why -> log.warn(why + ": " + ClockSkew.FIX),
           () -> log.info("gossip: this host's clock agrees with its peers again"));
     }
+    boolean isPushDue = pushesDue > 0;
+    pushesDue = Math.max(0, pushesDue - 1);
+    return isPushDue;
+  }
+
+  void logCounters() {
+    GossipCounters counters = node.counters();
+    log.info(
+        "gossip datagrams %d, malformed %d, bad signatures %d, values rejected %d"
+            .formatted(
+                counters.get(GossipCount.DATAGRAMS),
+                counters.get(GossipCount.UNREADABLE),
+                counters.get(GossipCount.BAD_SIGNATURES),
+                counters.get(GossipCount.VALUES_REFUSED)));
   }
 
   boolean isSilent() {

@@ -15,8 +15,6 @@ import java.util.random.RandomGenerator;
 import org.vexor.base.ForwardOnlyClock;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.gossip.node.GossipCount;
-import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.node.KnownContact;
@@ -48,12 +46,10 @@ public final class Membership implements AutoCloseable {
   private volatile Optional<String> versionMismatch = Optional.empty();
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> publishedStakes = Map.of();
-  private final SharedAddressCheck sharedAddressCheck;
+  private final TvuAdvertising tvuAdvertising;
 
   /// The TVU's public address, whether or not it is advertised.
   private volatile Optional<Endpoint> tvu;
-
-  private boolean hasNeighbor;
 
   private Membership(
       JoinPlan plan,
@@ -63,11 +59,11 @@ public final class Membership implements AutoCloseable {
       MembershipListener listener,
       Map<SocketKey, Endpoint> sockets,
       Optional<Endpoint> tvu,
+      TvuRecord tvuRecord,
       Host host) {
     this.background = host.background();
     this.tvu = tvu;
-    sharedAddressCheck =
-        new SharedAddressCheck(plan.identity().publicKey(), service.node()::startUnixMs);
+    tvuAdvertising = new TvuAdvertising(plan, service.node(), tvuRecord, log);
     gossipMonitor = new GossipMonitor(service.node(), log);
     this.plan = plan;
     this.sockets = Map.copyOf(sockets);
@@ -172,9 +168,10 @@ public final class Membership implements AutoCloseable {
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.publicAddress(local)));
     Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
-    boolean withholdsTvu =
-        !plan.sharesAddress() && tvu.filter(SharedAddressCheck::appliesTo).isPresent();
-    if (withholdsTvu) {
+    var tvuRecord = new TvuRecord(plan, host.unixMs(), host.background(), log);
+    if (!plan.sharesAddress()
+        && tvu.filter(SharedAddressCheck::appliesTo).isPresent()
+        && !tvuRecord.wasAlone(tvu.get(), host.unixMs().getAsLong())) {
       sockets.remove(SocketKey.TVU);
     }
     Endpoint bind = GossipStartup.bindAddress(plan, log);
@@ -200,7 +197,14 @@ public final class Membership implements AutoCloseable {
       boolean _ = service.node().sockets(sockets);
     }
     GossipStartup.announce(plan, sockets, tvu, log);
-    return new Membership(plan, service, stakes, log, listener, sockets, tvu, host);
+    return new Membership(plan, service, stakes, log, listener, sockets, tvu, tvuRecord, host);
+  }
+
+  /// Records beside the contacts file that the TVU's IP address has no other TVU, so that the next
+  /// start advertises it at once. Not for a proxy's address, which can pass to another client while
+  /// this node is down. Call it before the first [#tick].
+  public void enableFastRestart() {
+    tvuAdvertising.enableRecord();
   }
 
   /// Updates the local address of a service, and advertises it if it has changed. A public TVU
@@ -226,7 +230,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private void checkSharedAddress(Endpoint ownTvu, long nowNs) {
-    if (sharedAddressCheck.update(ownTvu, node().contacts(), nowNs) || plan.sharesAddress()) {
+    if (tvuAdvertising.update(ownTvu, !isSilent() && diagnosis().isEmpty(), nowNs)) {
       advertise(SocketKey.TVU, ownTvu);
     } else if (sockets.containsKey(SocketKey.TVU)) {
       var rest = new EnumMap<>(sockets);
@@ -234,15 +238,11 @@ public final class Membership implements AutoCloseable {
       sockets = Map.copyOf(rest);
       boolean _ = node().sockets(rest);
     }
-    if (sharedAddressCheck.neighbor().isPresent() != hasNeighbor) {
-      hasNeighbor = !hasNeighbor;
-      sharedAddress().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
-    }
   }
 
   /// Names another node whose TVU is on this node's public IP address. Thread-safe.
   public Optional<ReceiveHealth.Trouble> sharedAddress() {
-    return sharedAddressCheck.neighbor().map(neighbor -> neighbor.describe(plan.sharesAddress()));
+    return tvuAdvertising.trouble();
   }
 
   /// Sets whether the cluster runs Tower consensus, which needs additional gossip values.
@@ -269,7 +269,9 @@ public final class Membership implements AutoCloseable {
   }
 
   private void supervise(long nowNs) {
-    gossipMonitor.tick(nowNs);
+    if (gossipMonitor.tick(nowNs)) {
+      boolean _ = node().sockets(sockets);
+    }
     if (monitor.isEmpty()) {
       monitor =
           plan.supervision().map(given -> new EntrypointMonitor(given.query(), background, nowNs));
@@ -377,13 +379,7 @@ public final class Membership implements AutoCloseable {
   @Override
   public void close() {
     service.close();
-    GossipCounters counters = service.node().counters();
-    log.info(
-        "gossip datagrams %d, malformed %d, bad signatures %d, values rejected %d"
-            .formatted(
-                counters.get(GossipCount.DATAGRAMS),
-                counters.get(GossipCount.UNREADABLE),
-                counters.get(GossipCount.BAD_SIGNATURES),
-                counters.get(GossipCount.VALUES_REFUSED)));
+    tvuAdvertising.close();
+    gossipMonitor.logCounters();
   }
 }

@@ -2,8 +2,10 @@ package org.vexor.runtime.cluster;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
@@ -15,7 +17,7 @@ import org.vexor.solana.cluster.AddressSpace;
 /// Decides whether the TVU may be advertised. Agave's turbine serves one node per IP address
 /// (`dedup_tvu_addrs` in turbine/src/cluster_nodes.rs), so a second TVU could cut off the first.
 /// The rule does not apply to private addresses, nor to a cluster that runs on one host. One thread
-/// calls [#update]; the accessors are thread-safe.
+/// calls [#update]; [#neighbor] is thread-safe.
 final class SharedAddressCheck {
   /// The minimum time for peer discovery. It exceeds the 7.5 s in which every node refreshes its
   /// contact info.
@@ -25,6 +27,10 @@ final class SharedAddressCheck {
 
   /// Discovery ends when the peer table has not grown by 1 % for this long.
   private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(4);
+
+  /// How long the previous process's result stands in for discovery, which a node without
+  /// connectivity never completes.
+  private static final long RESTART_GRACE_NS = TimeUnit.SECONDS.toNanos(60);
 
   private static final int MIN_HOLD_SECONDS = 10;
   private static final int HOLD_JITTER_SECONDS = 30;
@@ -45,11 +51,14 @@ final class SharedAddressCheck {
   }
 
   private final LongSupplier startMs;
+  private final Predicate<Endpoint> wasAlone;
 
   /// The delay before advertising again after a neighbor has left. It differs by identity, so that
   /// two nodes that both withdrew their TVU do not advertise again at the same time.
   private final long holdNs;
 
+  private OptionalLong firstUpdateNs = OptionalLong.empty();
+  private boolean isAlone;
   private int peers;
   private long firstPeerNs;
   private long grownNs;
@@ -60,7 +69,9 @@ final class SharedAddressCheck {
 
   /// @param startMs the Unix time at which this node started; it changes when the wall clock is
   ///   corrected
-  SharedAddressCheck(Pubkey identity, LongSupplier startMs) {
+  /// @param wasAlone whether the previous process recently had the only TVU on an address
+  SharedAddressCheck(Pubkey identity, LongSupplier startMs, Predicate<Endpoint> wasAlone) {
+    this.wasAlone = wasAlone;
     this.startMs = startMs;
     holdNs =
         TimeUnit.SECONDS.toNanos(
@@ -73,7 +84,9 @@ final class SharedAddressCheck {
 
   /// Looks for a neighbor among the peers, and returns whether `tvu` may be advertised.
   boolean update(Endpoint tvu, List<KnownContact> contacts, long nowNs) {
+    firstUpdateNs = OptionalLong.of(firstUpdateNs.orElse(nowNs));
     if (!appliesTo(tvu)) {
+      isAlone = false;
       neighbor = Optional.empty();
       return true;
     }
@@ -86,7 +99,17 @@ final class SharedAddressCheck {
       hadNeighbor = true;
       neighborSeenNs = nowNs;
     }
-    return isDiscovered && (!hadNeighbor || nowNs - neighborSeenNs >= holdNs);
+    isAlone = isDiscovered && (!hadNeighbor || nowNs - neighborSeenNs >= holdNs);
+    return isAlone
+        || (!hadNeighbor
+            && nowNs - firstUpdateNs.getAsLong() < RESTART_GRACE_NS
+            && wasAlone.test(tvu));
+  }
+
+  /// Whether this process has itself established that its public address has no other TVU. Call it
+  /// on the thread that calls [#update].
+  boolean isAlone() {
+    return isAlone;
   }
 
   private void discover(int count, long nowNs) {

@@ -21,7 +21,8 @@ final class SharedAddressCheckTest {
   private static final long START_MS = 1_000_000;
 
   private long startMs = START_MS;
-  private final SharedAddressCheck check = new SharedAddressCheck(Pubkey.ZERO, () -> startMs);
+  private final SharedAddressCheck check =
+      new SharedAddressCheck(Pubkey.ZERO, () -> startMs, _ -> false);
   private final List<KnownContact> contacts = new ArrayList<>();
   private Endpoint ownTvu = Endpoint.parse("203.0.113.1:9004");
   private long nowNs;

@@ -138,6 +138,27 @@ final class RunClusterOptionsTest {
     }
   }
 
+  /// The peer is on loopback, so nothing is sent to the public address.
+  @Test
+  void advertisesAPublicTvuAtOnceAfterARestart() throws Exception {
+    Path keypair = directory.resolve("identity.json");
+    KeypairFile.generate(keypair, false);
+    try (var peer = new GossipEntrypoint(Keypair.generate(), Map.of(), GossipListener.NONE)) {
+      String[] options = {
+        "--entrypoint=" + peer.address(),
+        "--identity=" + keypair,
+        "--contacts=" + directory.resolve("contacts.bin"),
+        "--public-tvu-address=203.0.113.1:9004"
+      };
+      try (var node = RunningNode.start(options)) {
+        node.await(() -> Files.exists(directory.resolve("contacts.bin.tvu")));
+      }
+      try (var node = RunningNode.start(options)) {
+        assertTrue(gossip(node).sockets().containsKey(SocketKey.TVU));
+      }
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"--no-repair, false, true", "--no-serve-repair, true, false"})
   @EffectOf({"run --no-repair", "run --no-serve-repair"})

@@ -1,0 +1,65 @@
+package org.vexor.runtime.cluster;
+
+import java.util.Optional;
+import org.vexor.gossip.node.GossipNode;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.ReceiveHealth;
+
+/// Runs the [SharedAddressCheck] on a node's peers, logs a neighbor, and keeps the [TvuRecord] up
+/// to date. Not thread-safe, except for [#trouble].
+final class TvuAdvertising implements AutoCloseable {
+  private final boolean sharesAddress;
+  private final GossipNode node;
+  private final TvuRecord tvuRecord;
+  private final NodeLog log;
+  private final SharedAddressCheck check;
+  private boolean isRecordEnabled;
+  private boolean hasNeighbor;
+
+  TvuAdvertising(JoinPlan plan, GossipNode node, TvuRecord tvuRecord, NodeLog log) {
+    sharesAddress = plan.sharesAddress();
+    this.node = node;
+    this.tvuRecord = tvuRecord;
+    this.log = log;
+    // The start time follows corrections of the wall clock, which can expose the record as stale.
+    check =
+        new SharedAddressCheck(
+            plan.identity().publicKey(),
+            node::startUnixMs,
+            tvu -> tvuRecord.wasAlone(tvu, node.startUnixMs()));
+  }
+
+  void enableRecord() {
+    isRecordEnabled = true;
+  }
+
+  /// Returns whether to advertise `tvu`.
+  ///
+  /// @param isGossipHealthy false if a neighbor could go unnoticed, or the wall clock is wrong
+  boolean update(Endpoint tvu, boolean isGossipHealthy, long nowNs) {
+    boolean mayAdvertise = check.update(tvu, node.contacts(), nowNs);
+    if (check.neighbor().isPresent() != hasNeighbor) {
+      hasNeighbor = !hasNeighbor;
+      trouble().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
+    }
+    if (!check.isAlone()) {
+      tvuRecord.revoke();
+    } else if (!isGossipHealthy) {
+      tvuRecord.postpone(nowNs);
+    } else if (isRecordEnabled) {
+      tvuRecord.confirm(tvu, nowNs);
+    }
+    return mayAdvertise || sharesAddress;
+  }
+
+  /// Describes the neighbor, if there is one.
+  Optional<ReceiveHealth.Trouble> trouble() {
+    return check.neighbor().map(neighbor -> neighbor.describe(sharesAddress));
+  }
+
+  @Override
+  public void close() {
+    tvuRecord.close();
+  }
+}

@@ -1,0 +1,269 @@
+package org.vexor.runtime.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.memory.Impairment;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.crypto.Keypair;
+
+/// When a node with a public address advertises its TVU, on a simulated network and clock.
+final class FastRestartTest {
+  private static final long START_MS = 1_800_000_000_000L;
+  private static final Endpoint ENTRYPOINT = Endpoint.parse("203.0.113.2:8001");
+  private static final Endpoint GOSSIP = Endpoint.parse("203.0.113.1:9001");
+  private static final Keypair IDENTITY = Keypair.fromSeed(new byte[Keypair.SEED_LENGTH]);
+
+  /// A record of format version 1, saved at [#START_MS].
+  private static final String SAMPLE =
+      "1 4zvwRjXUKGfvwnParsHAS3HuSVzV5cA4McphgmoCtajS 77 203.0.113.1 1800000000000\n";
+
+  private long elapsedMs;
+  private long clockErrorMs;
+  private final MemoryNetwork network = new MemoryNetwork(1, () -> elapsedMs * 1_000_000);
+  private final List<Membership> members = new ArrayList<>();
+  private final List<String> log = new ArrayList<>();
+  private Executor background = Runnable::run;
+  private final Path directory;
+  private final Path file;
+
+  FastRestartTest(@TempDir Path directory) {
+    this.directory = directory;
+    file = directory.resolve("contacts.tvu");
+  }
+
+  @BeforeEach
+  void startEntrypoint() {
+    open(Keypair.generate(), ENTRYPOINT, Optional.empty());
+  }
+
+  @AfterEach
+  void close() {
+    members.forEach(Membership::close);
+  }
+
+  /// All members but the node under test advertise their TVU unconditionally, like Agave.
+  private Membership open(Keypair identity, Endpoint gossip, Optional<Path> contacts) {
+    boolean isNode = contacts.isPresent();
+    Membership member =
+        Membership.open(
+            new JoinPlan(identity, 77, gossip, gossip, List.of(ENTRYPOINT), contacts)
+                .withSharedAddress(!isNode),
+            new Membership.Host(
+                network.engine(EngineOptions.DEFAULT),
+                () -> START_MS + elapsedMs + (isNode ? clockErrorMs : 0),
+                new SplittableRandom(gossip.port()),
+                background),
+            () -> elapsedMs * 1_000_000,
+            Map.of(SocketKey.TVU, gossip.withPort(gossip.port() + 1)),
+            Map::of,
+            (_, message) -> log.add(message),
+            log::add,
+            _ -> {});
+    members.add(member);
+    return member;
+  }
+
+  private Membership start() {
+    Membership node = open(IDENTITY, GOSSIP, Optional.of(directory.resolve("contacts")));
+    node.enableFastRestart();
+    return node;
+  }
+
+  private void startNeighbor() {
+    open(Keypair.generate(), GOSSIP.withPort(8001), Optional.empty());
+  }
+
+  private Membership restart(Membership node) {
+    members.remove(node);
+    node.close();
+    elapsedMs += 2_000;
+    return start();
+  }
+
+  private void run(int seconds) throws Exception {
+    for (int step = 1; step <= seconds * 10; step++) {
+      elapsedMs += 100;
+      for (Membership member : members) {
+        for (Worker worker : member.workers()) {
+          worker.agent().doWork();
+        }
+        if (step % 10 == 0) {
+          member.tick(elapsedMs * 1_000_000);
+        }
+      }
+    }
+  }
+
+  private static boolean advertises(Membership node) {
+    return node.sockets().containsKey(SocketKey.TVU);
+  }
+
+  private ContactInfo seenByEntrypoint() {
+    return members.getFirst().node().contacts().stream()
+        .map(KnownContact::info)
+        .filter(info -> info.owner().equals(IDENTITY.publicKey()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void advertisesWithoutInterruptionAfterARestart() throws Exception {
+    Membership node = start();
+    run(5);
+    assertFalse(advertises(node));
+    assertFalse(Files.exists(file));
+    run(330);
+    assertTrue(Files.exists(file), "the record must not depend on a clean shutdown");
+    node = restart(node);
+    for (int second = 0; second < 70; second++) {
+      assertTrue(advertises(node));
+      assertTrue(seenByEntrypoint().socket(SocketKey.TVU).isPresent());
+      run(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', true",
+    "1800000000000, 1799999700000, true",
+    "1800000000000, 1799999699999, false",
+    "1800000000000, 1800000000001, false",
+    "1800000000000, 99999999999999999999, false",
+    "203.0.113.1, 203.0.113.11, false",
+    "' 77 ', ' 78 ', false",
+    "4zvw, 5zvw, false",
+    "1 4zvw, 2 4zvw, false",
+    "' 1800000000000', '', false"
+  })
+  void trustsOnlyARecentRecordOfTheSameNode(String text, String replacement, boolean isTrusted)
+      throws Exception {
+    Files.writeString(file, SAMPLE.replace(text, replacement));
+    Membership node = start();
+    assertEquals(isTrusted, advertises(node));
+    run(2);
+    assertEquals(isTrusted, advertises(node));
+  }
+
+  @Test
+  void withdrawsForANeighborThatStartedWhileItWasDown() throws Exception {
+    Files.writeString(file, SAMPLE);
+    startNeighbor();
+    run(5);
+    Membership node = start();
+    run(7);
+    assertFalse(advertises(node));
+    assertFalse(advertises(restart(node)));
+  }
+
+  @Test
+  void aNeighborRevokesTheRecordEvenDuringAWrite() throws Exception {
+    Queue<Runnable> slowDisk = new ArrayDeque<>();
+    background = slowDisk::add;
+    Membership node = start();
+    run(15);
+    startNeighbor();
+    run(15);
+    assertFalse(advertises(node));
+    slowDisk.remove().run();
+    assertTrue(Files.exists(file));
+    run(1);
+    slowDisk.remove().run();
+    assertFalse(Files.exists(file));
+  }
+
+  @Test
+  void aCrashLoopUsesTheRecordOnce() throws Exception {
+    Files.writeString(file, SAMPLE);
+    Membership node = start();
+    run(3);
+    assertFalse(advertises(restart(node)));
+  }
+
+  /// A host without a hardware clock boots with the time of its shutdown.
+  @Test
+  void withdrawsWhenACorrectedClockShowsThatTheRecordIsStale() throws Exception {
+    Files.writeString(file, SAMPLE);
+    elapsedMs = 3_600_000;
+    clockErrorMs = -elapsedMs;
+    Membership node = start();
+    run(2);
+    clockErrorMs = 0;
+    run(4);
+    assertFalse(advertises(node));
+  }
+
+  @Test
+  void withdrawsIfNoPeerAnswersForAMinute() throws Exception {
+    Files.writeString(file, SAMPLE);
+    network.impair(Impairment.NONE.withLoss(1));
+    Membership node = start();
+    run(62);
+    assertFalse(advertises(node));
+  }
+
+  @Test
+  void doesNotRenewTheRecordDuringAnOutage() throws Exception {
+    Membership node = start();
+    run(15);
+    network.impair(Impairment.NONE.withLoss(1));
+    run(310);
+    assertFalse(advertises(restart(node)));
+  }
+
+  @Test
+  void runsWithOneWarningIfTheRecordCannotBeWritten() throws Exception {
+    Files.createDirectories(file.resolve("occupied"));
+    Membership node = start();
+    run(140);
+    assertTrue(advertises(node));
+    assertEquals(1, log.stream().filter(line -> line.contains(file.toString())).count());
+  }
+
+  @Test
+  void trustsOnlyARecordThatItCanDelete() throws IOException {
+    Files.writeString(file, SAMPLE);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-x------"));
+    // Root can write regardless.
+    assertEquals(Files.isWritable(directory), advertises(start()));
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /// The periodic refreshes nearest to the end of the outage are at about 45 s and 52 s.
+  @Test
+  void pushesItsContactInfoWhenAnOutageEnds() throws Exception {
+    Membership node = start();
+    run(16);
+    network.impair(Impairment.NONE.withLoss(1));
+    run(30);
+    network.impair(Impairment.NONE);
+    long endMs = START_MS + elapsedMs;
+    run(4);
+    assertTrue(node.node().contact(IDENTITY.publicKey()).orElseThrow().wallclockMs() > endMs);
+  }
+}
