@@ -22,10 +22,12 @@ import org.vexor.gossip.message.Ping;
 import org.vexor.gossip.message.Pong;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.packet.Endpoint;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
-/// The cluster's peers as gossip shows them: each answers pings and refreshes its contact info
-/// every 7.5 s. The node under test is discovered from its pull requests. Not thread-safe.
+/// The cluster's peers as gossip shows them: each pings the node, answers pings and refreshes its
+/// contact info every 7.5 s. [NodeContact] holds what they know of the node. Not thread-safe.
 final class GossipPeers {
   static final int PEERS = 3_700;
   private static final int REFRESH_MS = 7_500;
@@ -33,17 +35,30 @@ final class GossipPeers {
   private static final int PUSHING_PEERS = 12;
   private static final int PULL_INTERVAL_MS = 100;
 
+  private static final int PULL_REQUEST_TAG = 0;
+  private static final int PUSH_TAG = 2;
+
   private record Peer(
       GossipSigner signer, DatagramChannel socket, ContactInfo contact, int roundTripMs) {
     CrdsValue refresh() {
       return CrdsValue.sign(contact.at(System.currentTimeMillis()), signer);
+    }
+
+    Hash pingToken() {
+      return Hash.of(signer.publicKey().bytes());
     }
   }
 
   private final Network network;
   private final List<Peer> peers = new ArrayList<>();
   private final MessageReader reader = new MessageReader();
-  private Optional<ContactInfo> node = Optional.empty();
+  private final NodeContact node = new NodeContact();
+
+  /// The contact info in the node's latest pull request, which identifies its process.
+  private Optional<ContactInfo> caller = Optional.empty();
+
+  private long joinedMs;
+  private int nextPinger;
   private long nextPullMs = Long.MIN_VALUE;
   private long nextPushMs = Long.MIN_VALUE;
   private int pushes;
@@ -65,7 +80,7 @@ final class GossipPeers {
       DatagramChannel socket =
           network.bind(
               i == 0 ? entrypoint : host,
-              (_, datagram, sender) -> receive(peers.get(index), datagram, sender));
+              (_, datagram, sender) -> receive(index, datagram, sender));
       Map<SocketKey, Endpoint> sockets = new HashMap<>();
       sockets.put(SocketKey.GOSSIP, address(socket));
       // As on mainnet, about 600 peers advertise no repair port and about 200 never respond.
@@ -98,9 +113,21 @@ final class GossipPeers {
     return peers.stream().map(Peer::contact).toList();
   }
 
-  /// An address that the node advertises; empty until it has joined.
+  /// An address that the node advertises; empty until it has joined, and after it has expired.
   Optional<InetSocketAddress> nodeAddress(SocketKey key) {
-    return node.flatMap(contact -> contact.socket(key)).map(Endpoint::toSocketAddress);
+    return node.address(key, Timeline.monotonicMs()).map(Endpoint::toSocketAddress);
+  }
+
+  /// Where a validator sends the node's shreds, if it does.
+  Optional<InetSocketAddress> tvu(int validator) {
+    return node.tvu(validator, Timeline.monotonicMs())
+        .map(tvu -> tvu.equals(NodeUnderTest.PUBLIC_TVU) ? NodeUnderTest.TVU : tvu)
+        .map(Endpoint::toSocketAddress);
+  }
+
+  /// The time since the first pull request of the node's latest process.
+  long sinceJoinMs() {
+    return Timeline.monotonicMs() - joinedMs;
   }
 
   DatagramChannel socket(int peer) {
@@ -121,6 +148,18 @@ final class GossipPeers {
         relay,
         new GossipMessage.Push(relay.signer().publicKey(), values(pushes++ * VALUES_PER_PUSH)),
         to);
+    // The node's contact info reaches each peer once per refresh period, the staked ones first.
+    for (int i = 0; i < VALUES_PER_PUSH; i++) {
+      pingIfDue(nextPinger, to);
+      nextPinger = (nextPinger + 1) % PEERS;
+    }
+  }
+
+  private void pingIfDue(int index, InetSocketAddress to) {
+    if (node.takePing(index, Timeline.monotonicMs())) {
+      Peer peer = peers.get(index);
+      send(peer, Ping.sign(peer.signer(), peer.pingToken()), to);
+    }
   }
 
   private List<CrdsValue> values(int first) {
@@ -129,10 +168,16 @@ final class GossipPeers {
         .toList();
   }
 
-  private void receive(Peer peer, ByteBuffer datagram, InetSocketAddress sender) {
-    // Parsing only pings and a sample of the pull requests keeps the simulator cheap.
-    boolean sampledPull = datagram.getInt(0) == 0 && Timeline.monotonicMs() >= nextPullMs;
-    if (!sampledPull && datagram.limit() != Ping.MESSAGE_BYTES) {
+  private void receive(int index, ByteBuffer datagram, InetSocketAddress sender) {
+    long nowMs = Timeline.monotonicMs();
+    // Skipping relayed values and most pull requests keeps the simulator cheap.
+    boolean isNeeded =
+        switch (datagram.getInt(0)) {
+          case PULL_REQUEST_TAG -> nowMs >= nextPullMs;
+          case PUSH_TAG -> mayHaveOwnValue(datagram);
+          default -> datagram.limit() == Ping.MESSAGE_BYTES;
+        };
+    if (!isNeeded) {
       return;
     }
     byte[] bytes = new byte[datagram.limit()];
@@ -141,16 +186,57 @@ final class GossipPeers {
         instanceof MessageReader.Reading.Read(GossipMessage message))) {
       return;
     }
-    if (message instanceof Ping ping) {
-      send(peer, Pong.answer(peer.signer(), ping), sender);
-    } else if (message instanceof GossipMessage.PullRequest pull
-        && pull.caller().data() instanceof ContactInfo caller
-        && caller.shredVersion() == Validators.SHRED_VERSION) {
-      if (node.isEmpty() || node.get().outsetUs() != caller.outsetUs()) {
-        pushes = 0; // Agave serves a new node the staked peers first.
+    Peer peer = peers.get(index);
+    switch (message) {
+      case Ping ping -> send(peer, Pong.answer(peer.signer(), ping), sender);
+      case Pong pong
+          when isNode(pong.from()) && pong.hash().equals(Pong.hashOf(peer.pingToken())) ->
+          node.onPong(index, nowMs);
+      case GossipMessage.PullRequest pull
+          when pull.caller().data() instanceof ContactInfo info
+              && info.shredVersion() == Validators.SHRED_VERSION ->
+          onPullRequest(index, info, sender);
+      case GossipMessage.Push push -> {
+        for (CrdsValue value : push.values()) {
+          if (value.data() instanceof ContactInfo info && isNode(info.owner())) {
+            pingIfDue(index, sender);
+            node.onPush(index, info, System.currentTimeMillis() - info.wallclockMs(), nowMs);
+          }
+        }
       }
-      node = Optional.of(caller);
-      nextPullMs = Timeline.monotonicMs() + PULL_INTERVAL_MS;
+      default -> {}
+    }
+  }
+
+  /// Whether the start of the sender's identity, which follows the tag, recurs in a push message.
+  private static boolean mayHaveOwnValue(ByteBuffer push) {
+    for (int i = Integer.BYTES + Pubkey.LENGTH; i + Long.BYTES <= push.limit(); i++) {
+      if (push.getLong(i) == push.getLong(Integer.BYTES)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isNode(Pubkey identity) {
+    return caller.filter(info -> info.owner().equals(identity)).isPresent();
+  }
+
+  private void onPullRequest(int index, ContactInfo info, InetSocketAddress sender) {
+    long nowMs = Timeline.monotonicMs();
+    if (!isNode(info.owner())
+        || !caller.orElseThrow().socket(SocketKey.GOSSIP).equals(info.socket(SocketKey.GOSSIP))) {
+      node.forgetPongs();
+    }
+    if (caller.isEmpty() || caller.get().outsetUs() != info.outsetUs()) {
+      joinedMs = nowMs;
+      pushes = 0; // Agave serves a new node the staked peers first.
+    }
+    caller = Optional.of(info);
+    pingIfDue(index, sender);
+    if (node.isVerified(index, nowMs)) {
+      nextPullMs = nowMs + PULL_INTERVAL_MS;
+      Peer peer = peers.get(index);
       send(
           peer,
           new GossipMessage.PullResponse(peer.signer().publicKey(), List.of(peer.refresh())),

@@ -12,7 +12,8 @@ import picocli.CommandLine;
 public final class MainnetBench {
   private static final int JOIN_TIMEOUT_MS = 180_000;
 
-  /// Between the node's first pull request and the first slot: one round of contact infos.
+  /// Between the node's advertising its TVU and the first slot: one round of contact infos, in
+  /// which the validators also add the node to turbine.
   private static final int DISCOVERY_MS = 8_000;
 
   private static final int PROGRESS_MS = 10_000;
@@ -93,7 +94,8 @@ public final class MainnetBench {
         }
         var report = new RepairReport(chain, timeline, events, verdict);
         report.latency(turbine);
-        report.catchUp(repair);
+        report.catchUp(repair, turbine);
+        report.restart(turbine, timeline.nowMs() - gossip.sinceJoinMs());
         report.leaderLoad(repair);
       }
       return verdict.conclude();
@@ -104,10 +106,12 @@ public final class MainnetBench {
     long deadlineMs = Timeline.monotonicMs() + JOIN_TIMEOUT_MS;
     while (poll(node)) {
       if (gossip.nodeAddress(SocketKey.TVU).isPresent() && (node == null || node.isReady())) {
+        Verdict.line("first start", "ready %d ms after joining".formatted(gossip.sinceJoinMs()));
         return true;
       }
       if (Timeline.monotonicMs() > deadlineMs) {
-        verdict.fail("node did not join gossip or open its gRPC port", JOIN_TIMEOUT_MS + " ms");
+        verdict.fail(
+            "node did not advertise its TVU or open its gRPC port", JOIN_TIMEOUT_MS + " ms");
         break;
       }
     }

@@ -20,6 +20,12 @@ import org.vexor.turbine.store.StoreContent;
 /// The `vexor run` process with its subscriber and ledger: starts, kills, restarts and measures it.
 /// Not thread-safe.
 final class NodeUnderTest implements AutoCloseable {
+  static final Endpoint TVU = Endpoint.loopback(9004);
+
+  /// A public address (RFC 5737) makes the node search for other TVUs before it advertises its own.
+  /// The simulator forwards it to [#TVU], like a NAT.
+  static final Endpoint PUBLIC_TVU = Endpoint.parse("203.0.113.1:9004");
+
   private static final Endpoint GRPC = Endpoint.loopback(10_000);
   private static final int STOP_TIMEOUT_SECONDS = 30;
 
@@ -54,7 +60,9 @@ final class NodeUnderTest implements AutoCloseable {
                 "--entrypoint=" + options.entrypoint(),
                 "--rpc=http://" + options.rpc(),
                 "--identity=" + writeIdentity(options.work),
-                "--tvu-bind=127.0.0.1:9004",
+                "--contacts=" + options.work.resolve("contacts"),
+                "--tvu-bind=" + TVU,
+                "--public-tvu-address=" + PUBLIC_TVU,
                 "--gossip-bind=127.0.0.1:9001",
                 "--grpc=" + GRPC,
                 "--ledger=" + ledger,

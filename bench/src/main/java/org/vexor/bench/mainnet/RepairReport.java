@@ -2,7 +2,7 @@ package org.vexor.bench.mainnet;
 
 import java.util.List;
 
-/// Compares repair latency, catch-up rate and request efficiency with their targets.
+/// Compares repair latency, catch-up rate, request efficiency and restart time with their targets.
 record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict verdict) {
   void latency(Turbine turbine) {
     long[] ms =
@@ -27,8 +27,34 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
         p99 <= 500);
   }
 
-  /// Counts only blocks of which the outage dropped every shred; live blocks come on top.
-  void catchUp(RepairPeers repair) {
+  /// @param joinedMs when the node's latest process sent its first pull request
+  void restart(Turbine turbine, long joinedMs) {
+    if (!timeline.nodeDown.isScheduled()) {
+      Verdict.line("restart", "not measured: needs --faults kill");
+      return;
+    }
+    long elapsedMs =
+        joinedMs < timeline.nodeDown.toMs() ? Timeline.NEVER : untilTurbineMs(turbine, joinedMs);
+    verdict.target(
+        "restart",
+        "from joining to the first block by turbine: " + duration(elapsedMs),
+        "<= 5000 ms",
+        elapsedMs <= 5_000);
+  }
+
+  /// The time from `fromMs` until the node completed a later block that needed no repair.
+  private long untilTurbineMs(Turbine turbine, long fromMs) {
+    return turbine.recoverableSlots().stream()
+            .filter(slot -> timeline.startOf(slot) >= fromMs)
+            .mapToLong(events::completedMs)
+            .min()
+            .orElse(Timeline.NEVER)
+        - fromMs;
+  }
+
+  /// Counts only blocks of which the outage dropped every shred. The time runs from the end of the
+  /// outage, so it includes the node's return to turbine; live blocks come on top.
+  void catchUp(RepairPeers repair, Turbine turbine) {
     Timeline.Interval outage = timeline.outage;
     List<Block> missed =
         chain.finalized().values().stream()
@@ -43,6 +69,13 @@ record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict v
       Verdict.line("catch-up", "not measured: needs --faults outage");
       return;
     }
+    // Repair cannot begin earlier: it learns from turbine how far the cluster has advanced.
+    long rejoinMs = turbine.resumedMs() - outage.toMs();
+    verdict.target(
+        "rejoin",
+        "from the end of the outage to the first shred by turbine: " + duration(rejoinMs),
+        "<= 3000 ms",
+        rejoinMs <= 3_000);
     long first = missed.getFirst().slot();
     long last = missed.getLast().slot();
     long elapsedMs =
