@@ -3,7 +3,6 @@ package org.vexor.runtime.cluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -16,6 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.base.DurableFile;
+import org.vexor.base.text.UserFile;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.NodeLog;
@@ -31,7 +31,6 @@ final class TvuRecord implements AutoCloseable {
   private static final long MAX_AGE_MS = TimeUnit.MINUTES.toMillis(5);
   private static final long SAVE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
   private static final long CLOSE_TIMEOUT_SECONDS = 2;
-  private static final int MAX_BYTES = 256;
   private static final Pattern LINE = Pattern.compile("1 (\\S+ \\d+ \\S+) (\\d{1,18})\n");
 
   private record Entry(String key, long savedMs) {}
@@ -64,13 +63,7 @@ final class TvuRecord implements AutoCloseable {
   }
 
   private Optional<Entry> take(Path path) {
-    Matcher line;
-    try (InputStream in = Files.newInputStream(path)) {
-      line = LINE.matcher(new String(in.readNBytes(MAX_BYTES), US_ASCII));
-    } catch (IOException e) {
-      warn("read", path, e);
-      line = LINE.matcher("");
-    }
+    Matcher line = LINE.matcher(read(path));
     if (!delete(path)) {
       return Optional.empty();
     }
@@ -79,6 +72,18 @@ final class TvuRecord implements AutoCloseable {
       return Optional.empty();
     }
     return Optional.of(new Entry(line.group(1), Long.parseLong(line.group(2))));
+  }
+
+  /// Returns an empty string if the file is unreadable or not text.
+  private String read(Path path) {
+    try {
+      return UserFile.SETTINGS.read(path);
+    } catch (IOException e) {
+      warn("read", path, e);
+      return "";
+    } catch (IllegalArgumentException _) {
+      return ""; // The caller reports the file as corrupt.
+    }
   }
 
   /// Whether this identity had the only TVU on the IP address, in this cluster, at most five

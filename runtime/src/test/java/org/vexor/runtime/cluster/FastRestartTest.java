@@ -198,6 +198,13 @@ final class FastRestartTest {
   }
 
   @Test
+  void ignoresABinaryRecordWithAWarning() throws IOException {
+    Files.write(file, new byte[] {0, (byte) 0xc3, 0, 0});
+    assertFalse(advertises(start()));
+    assertTrue(log.stream().anyMatch(line -> line.startsWith("ignoring " + file)), log::toString);
+  }
+
+  @Test
   void aCrashLoopUsesTheRecordOnce() throws Exception {
     Files.writeString(file, SAMPLE);
     Membership node = start();
