@@ -11,6 +11,7 @@ import org.vexor.runtime.cluster.GossipRow;
 import org.vexor.runtime.cluster.GossipVisibility;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 
@@ -37,8 +38,11 @@ final class MembershipService extends ReportingService {
             localAddresses,
             node.stakes()::current,
             node.log().named("gossip"),
-            why -> node.supervisor().fail(new NodeFailure(why, null)),
+            why -> node.supervisor().fail(new NodeFailure(why, null, isRestartable())),
             node.subscribe().gossipVotes);
+    if (host.proxyUsage().equals(ProxyUsage.NONE)) {
+      gossip.enableFastRestart();
+    }
     membership = Optional.of(gossip);
     node.membership = membership;
     gossip.workers().forEach(node.supervisor()::add);
@@ -50,6 +54,10 @@ final class MembershipService extends ReportingService {
             });
     node.watch().hearing().joined(new GossipVisibility(gossip));
     rows.add(new GossipRow(gossip));
+  }
+
+  private boolean isRestartable() {
+    return membership.filter(Membership::hasDuplicateInstance).isEmpty();
   }
 
   /// Returns the address to advertise for a socket. If a proxy is required, its address replaces a
