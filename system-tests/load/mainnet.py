@@ -164,7 +164,7 @@ async def repair_rates(node):
 async def gossip_table(node):
     """More peers than the table holds, one of which exceeds its rate limit, and clients that do not read the list of all peers."""
     async def counter(name):
-        return await node.metric("gossip_events_total.*" + name, default=0)  # a counter is absent while it is zero
+        return await node.metric("gossip_events_total.*" + name)
 
     removed = await counter("values_removed")
     with contextlib.ExitStack() as stack:

@@ -107,6 +107,9 @@ public final class GossipCounters {
     for (InsertOutcome outcome : InsertOutcome.values()) {
       byName.put("value_" + outcome.name().toLowerCase(Locale.ROOT), get(outcome));
     }
+    // Neither of these is ever counted.
+    byName.remove("unreadable_none");
+    byName.remove("value_unreachable");
     return byName;
   }
 }

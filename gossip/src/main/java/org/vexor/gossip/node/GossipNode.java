@@ -124,7 +124,8 @@ public final class GossipNode implements AutoCloseable {
             dispatcher);
     this.receivedCache = new ReceivedCache(identity);
     this.inboundHandler =
-        new InboundHandler(identity, table, receivedCache, queue, counters, clock);
+        new InboundHandler(
+            identity, table, receivedCache, queue, this::isEntrypoint, counters, clock);
     this.port = engine.open(portOptions, inboundHandler);
     this.options = requestedOptions.withBoundPort(port.localEndpoint().port());
     this.sockets = options.sockets();
@@ -203,6 +204,10 @@ public final class GossipNode implements AutoCloseable {
     return firedCount;
   }
 
+  private boolean isEntrypoint(Endpoint address) {
+    return destinations.entrypoints().contains(address);
+  }
+
   /// Replaces the entrypoints, for example after a new DNS lookup of their host names. Thread-safe.
   public void entrypoints(List<Endpoint> resolved) {
     destinations.entrypoints(resolved);
@@ -260,7 +265,7 @@ public final class GossipNode implements AutoCloseable {
   public void offer(List<CrdsValue> values) {
     for (CrdsValue value : values) {
       var message = new GossipMessage.PullResponse(Pubkey.ZERO, List.of(value));
-      queue.offer(new Unverified(message, List.of(value), Endpoint.loopback(0)), true);
+      queue.offer(new Unverified(message, List.of(value), Endpoint.loopback(0)), false);
     }
   }
 

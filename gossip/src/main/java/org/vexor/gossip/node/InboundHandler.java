@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.DecodedValues;
 import org.vexor.gossip.message.GossipMessage;
@@ -50,6 +51,7 @@ final class InboundHandler implements DatagramHandler {
   private final CrdsTable table;
   private final ReceivedCache receivedCache;
   private final VerifyQueue queue;
+  private final Predicate<Endpoint> isEntrypoint;
   private final GossipCounters counters;
   private final GossipClock clock;
   private final VerificationBudget verificationBudget;
@@ -63,12 +65,14 @@ final class InboundHandler implements DatagramHandler {
       CrdsTable table,
       ReceivedCache receivedCache,
       VerifyQueue queue,
+      Predicate<Endpoint> isEntrypoint,
       GossipCounters counters,
       GossipClock clock) {
     this.self = self;
     this.table = table;
     this.receivedCache = receivedCache;
     this.queue = queue;
+    this.isEntrypoint = isEntrypoint;
     this.counters = counters;
     this.clock = clock;
     verificationBudget =
@@ -129,7 +133,9 @@ final class InboundHandler implements DatagramHandler {
       counters.recordRejectedSource(source);
       return;
     }
-    boolean isQueued = queue.offer(new Unverified(message, newValues, source), isStaked);
+    // At a start, an entrypoint's ping must not wait behind thousands of saved contacts.
+    boolean hasPriority = isStaked || (message instanceof Ping && isEntrypoint.test(source));
+    boolean isQueued = queue.offer(new Unverified(message, newValues, source), hasPriority);
     counters.count(isQueued ? counterFor(message) : GossipCount.VERIFIER_FULL);
   }
 

@@ -37,6 +37,9 @@ final class Rounds {
   /// every pull round up to 250 peers, and at most one refresh period.
   private static final long SCAN_INTERVAL_MS_PER_PEER = 2;
 
+  /// The maximum time until the next scan after a listed peer turns out to be gone.
+  private static final long STALE_SCAN_DELAY_MS = 1_000;
+
   private final Pubkey self;
   private final GossipOptions options;
   private final CrdsTable table;
@@ -124,7 +127,14 @@ final class Rounds {
     if (pullWeights.isPresent()) {
       WeightedIndex weights = pullWeights.get();
       for (CrdsFilter filter : round) {
-        sendPullRequest(filter, caller, peers.get(weights.sample(random)).address());
+        // The list may be seconds old, so its addresses may no longer be verified.
+        Optional<Endpoint> to =
+            peerVerifier.address(peers.get(weights.sample(random)).identity(), nowMs);
+        if (to.isPresent()) {
+          sendPullRequest(filter, caller, to.get());
+        } else {
+          nextScanMs = Math.min(nextScanMs, nowMs + STALE_SCAN_DELAY_MS);
+        }
       }
     }
     rotateOnGrowth();
@@ -141,7 +151,9 @@ final class Rounds {
 
   /// Pushes this node's contact info to each verified entrypoint once per refresh period, even if
   /// the entrypoint is not in the active set. Other nodes pull only from nodes that they know, and
-  /// in a large cluster this node's few peers may be slow to relay the contact info.
+  /// in a large cluster this node's few peers may be slow to relay the contact info. Until an
+  /// entrypoint is verified, as after a start or an outage, it gets the push in every round, since
+  /// it accepts one only after this node has answered its ping.
   ///
   /// Also queues the contact info for push once more when the active set gets its first peers.
   ///
@@ -154,7 +166,7 @@ final class Rounds {
               .flatMap(owner -> peerVerifier.address(owner, nowMs))
               .filter(entrypoint::equals)
               .isPresent();
-      if (isVerified && announcedTo.add(entrypoint)) {
+      if (isVerified ? announcedTo.add(entrypoint) : !entrypoint.equals(options.gossip())) {
         outbox.push(List.of(self), entrypoint);
       }
     }

@@ -6,25 +6,29 @@ import org.jspecify.annotations.Nullable;
 
 /// The single-producer, single-consumer queues between a node and its signature verifier.
 public final class VerifyQueue {
-  private final SpscAtomicArrayQueue<Unverified> staked;
-  private final SpscAtomicArrayQueue<Unverified> unstaked;
+  /// Below this backlog, messages keep their order, by which the node chooses the peers to prune.
+  private static final int MAX_ORDERED = 64;
+
+  private final SpscAtomicArrayQueue<Unverified> priority;
+  private final SpscAtomicArrayQueue<Unverified> ordinary;
   private final SpscAtomicArrayQueue<Verified> results;
 
   /// Creates empty queues.
   ///
-  /// @param capacity the capacity of each of the three queues: staked, unstaked and results
+  /// @param capacity the capacity of each of the three queues: priority, ordinary and results
   public VerifyQueue(int capacity) {
-    staked = new SpscAtomicArrayQueue<>(capacity);
-    unstaked = new SpscAtomicArrayQueue<>(capacity);
+    priority = new SpscAtomicArrayQueue<>(capacity);
+    ordinary = new SpscAtomicArrayQueue<>(capacity);
     results = new SpscAtomicArrayQueue<>(capacity);
   }
 
   /// Submits a message for verification. Call on the node's thread.
   ///
-  /// @param isStaked whether the source address belongs to a staked node, which gives it priority
+  /// @param isStaked whether the message has priority over a backlog, as one from a staked node has
   /// @return false if the queue is full
   public boolean offer(Unverified message, boolean isStaked) {
-    return (isStaked ? staked : unstaked).offer(message);
+    boolean hasBacklog = ordinary.size() >= Math.min(MAX_ORDERED, ordinary.capacity());
+    return (isStaked && hasBacklog ? priority : ordinary).offer(message);
   }
 
   /// Passes up to `limit` results to `consumer`. Call on the node's thread.
@@ -36,14 +40,13 @@ public final class VerifyQueue {
 
   /// Returns the number of messages awaiting verification.
   public int waiting() {
-    return staked.size() + unstaked.size();
+    return priority.size() + ordinary.size();
   }
 
-  /// Removes and returns the next message to verify, from staked sources first, or null if there is
-  /// none.
+  /// Removes and returns the next message to verify, or null if there is none.
   @Nullable Unverified next() {
-    Unverified first = staked.poll();
-    return first != null ? first : unstaked.poll();
+    Unverified first = priority.poll();
+    return first != null ? first : ordinary.poll();
   }
 
   /// Returns the free space in the result queue.

@@ -23,6 +23,7 @@ final class PeerScanTest {
   private static final int MANY_PEERS = 400;
 
   private final NodeFixture fixture = new NodeFixture();
+  private boolean answersPings = true;
 
   @AfterEach
   void close() {
@@ -74,13 +75,26 @@ final class PeerScanTest {
     assertEquals(1, fixture.node.peerCount());
   }
 
+  @Test
+  void aListedPeerWhosePongHasExpiredGetsNoPullRequest() {
+    for (int i = 0; i < MANY_PEERS; i++) {
+      join(2 + i);
+    }
+    answersPings = false;
+    advance(PingCache.VALID_MS);
+    assertEquals(MANY_PEERS, fixture.node.peerCount());
+    long pullRequests = fixture.count(GossipCount.SENT_PULL_REQUESTS);
+    advance(PULL_INTERVAL_MS);
+    assertEquals(pullRequests, fixture.count(GossipCount.SENT_PULL_REQUESTS));
+  }
+
   /// Adds a peer that answers pings.
   private PacketPort join(int number) {
     PacketPort port =
         fixture.open(
             address(number),
             (own, bytes) -> {
-              if (Datagrams.read(bytes) instanceof Ping ping) {
+              if (Datagrams.read(bytes) instanceof Ping ping && answersPings) {
                 fixture.send(own, Pong.answer(signer(number), ping));
               }
             });
