@@ -3,17 +3,24 @@ package org.vexor.runtime;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// Degrades a sender's status while it drops more than 1 % of its packets, over periods of 5 s.
+/// Degrades a component's status while it drops more than 1 % of its work, over periods of 5 s.
 final class RecentDrops {
   private static final int PERIOD_SAMPLES = 5;
   private final LongSupplier dropped;
   private final LongSupplier sent;
+  private final String unit;
   private long samples;
   private long droppedBefore;
   private long sentBefore;
   private volatile long percent;
 
   RecentDrops(LongSupplier dropped, LongSupplier sent) {
+    this(dropped, sent, "packets");
+  }
+
+  /// @param unit what the suppliers count, in the plural
+  RecentDrops(LongSupplier dropped, LongSupplier sent, String unit) {
+    this.unit = unit;
     this.dropped = dropped;
     this.sent = sent;
   }
@@ -43,7 +50,7 @@ final class RecentDrops {
         : new ComponentStatus(
             row.component(),
             ComponentStatus.State.DEGRADED,
-            row.why() + "; dropping " + now + " % of packets",
+            row.why() + "; dropping " + now + " % of " + unit,
             row.performance(),
             action,
             row.figures());

@@ -9,8 +9,10 @@ import java.util.stream.Stream;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.block.TransactionVisitor;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.source.ShredSource;
@@ -19,6 +21,9 @@ import org.vexor.turbine.store.ChainEntry;
 /// Where a service subscribes to a node's data, in [Service#prepare]. Consumers run on the node's
 /// threads and must not block.
 public final class Subscriptions {
+  /// If nothing else needs the entries, one block in this many is decoded to check its format.
+  private static final int FORMAT_SAMPLE_INTERVAL = 16;
+
   ShredSink shreds = ShredSink.NONE;
   ShredSink forward = ShredSink.NONE;
   ShredSink retransmit = ShredSink.NONE;
@@ -28,6 +33,7 @@ public final class Subscriptions {
   final List<ChainListener> chain = new ArrayList<>();
   Consumer<CrdsData.Vote> gossipVotes = _ -> {};
   private final List<BlockListener> blocks = new ArrayList<>();
+  private final List<BlockListener> decodedBlocks = new ArrayList<>();
   private final List<BooleanSupplier> congestion = new ArrayList<>();
 
   Subscriptions() {}
@@ -43,12 +49,19 @@ public final class Subscriptions {
   }
 
   /// The outcome of every slot, before the finalized chain sees it. The last subscriber is called
-  /// first.
+  /// first, on the thread that delivers [#shreds].
   public void blocks(BlockListener listener) {
     blocks.addFirst(listener);
   }
 
-  /// The transactions of every block as it is decoded.
+  /// Like [#blocks], but earlier, on the thread that decoded the block. Calls never overlap.
+  public void decodedBlocks(BlockListener listener) {
+    decodedBlocks.addFirst(listener);
+  }
+
+  /// The transactions of every block as it is decoded. Unless the same object subscribes to
+  /// [#decodedBlocks], blocks are then decoded on the thread that delivers [#shreds], which slows
+  /// reception.
   ///
   /// @throws IllegalStateException if another service has subscribed to them
   public void transactions(TransactionVisitor value) {
@@ -93,9 +106,25 @@ public final class Subscriptions {
     return false;
   }
 
-  /// All subscribers to blocks, followed by `last`.
-  BlockListener blocksThen(BlockListener last) {
-    List<BlockListener> all = Stream.concat(blocks.stream(), Stream.of(last)).toList();
+  /// Returns the assembler's listener, which is a [DecodeQueue] unless the transaction visitor
+  /// needs the assembler's thread.
+  ///
+  /// @param formats precedes all subscribers, and needs the entries of only a sample of blocks
+  /// @param last follows all subscribers, and needs no entries
+  BlockListener blockListener(BlockChecks checks, BlockListener formats, BlockListener last) {
+    BlockListener onDecoder = fanOut(Stream.concat(Stream.of(formats), decodedBlocks.stream()));
+    BlockListener onAssembler = fanOut(Stream.concat(blocks.stream(), Stream.of(last)));
+    if (visitor.isPresent()
+        && !(visitor.get() instanceof BlockListener listener && decodedBlocks.contains(listener))) {
+      return fanOut(Stream.of(onDecoder, onAssembler));
+    }
+    boolean isSampled =
+        blocks.isEmpty() && decodedBlocks.isEmpty() && checks.equals(BlockChecks.NONE);
+    return new DecodeQueue(checks, onDecoder, onAssembler, isSampled ? FORMAT_SAMPLE_INTERVAL : 1);
+  }
+
+  private static BlockListener fanOut(Stream<BlockListener> listeners) {
+    List<BlockListener> all = listeners.toList();
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {

@@ -24,6 +24,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.DecodeQueue;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.Parallelism;
@@ -36,18 +38,22 @@ final class TvuService extends ReportingService {
   /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
 
+  private static final String OVERLOAD_ADVICE =
+      "verification is overloaded; add CPU: --threads dedicated or --verify-threads N";
+
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
+  private Optional<FormatWatch> formats = Optional.empty();
   private Supplier<Optional<String>> notReadyReason = Optional::empty;
 
   @Override
   public void prepare(NodeContext node) {
-    var formats =
+    var watch =
         new FormatWatch(
             () -> node.receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
-    node.subscribe().blocks(formats);
-    node.supervisor().everySecond(formats::tick);
-    rows.add(formats);
+    formats = Optional.of(watch);
+    node.supervisor().everySecond(watch::tick);
+    rows.add(watch);
   }
 
   @Override
@@ -94,7 +100,11 @@ final class TvuService extends ReportingService {
     }
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));
-    rows.add(row);
+    var shedding =
+        new RecentDrops(receiver.counters()::shedSlots, receiver::finishedBlocks, "slots");
+    node.supervisor().everySecond(shedding::sample);
+    rows.add(
+        () -> row.status().stream().map(each -> shedding.apply(each, OVERLOAD_ADVICE)).toList());
     notReadyReason =
         () ->
             watch
@@ -126,17 +136,22 @@ final class TvuService extends ReportingService {
     return engines;
   }
 
-  private static TvuReceiver open(NodeContext node, List<PacketEngine> engines) {
+  private TvuReceiver open(NodeContext node, List<PacketEngine> engines) {
     NodeConfig config = node.config;
     Subscriptions outputs = node.subscribe();
-    SignatureVerifier verifier = node.environment().verifier();
     var checks =
         new BlockChecks(
             config.digests,
             config.checkPoh ? Long.MAX_VALUE : 0,
             Optional.empty(),
             outputs.visitor,
-            config.checkTransactions ? Optional.of(verifier) : Optional.empty());
+            config.checkTransactions
+                ? Optional.of(node.environment().verifier())
+                : Optional.empty());
+    BlockListener blocks = outputs.blockListener(checks, formats.orElseThrow(), node.finality());
+    if (blocks instanceof DecodeQueue queue) {
+      node.supervisor().add(decoder(node, queue));
+    }
     var sources = new ShredSources(outputs.sources, outputs.forward, outputs.retransmit);
     int workers = Math.max(config.tvuThreads.verify(), engines.size() > 1 ? 1 : 0);
     var parallelism =
@@ -155,10 +170,10 @@ final class TvuService extends ReportingService {
                   .withReceiveBufferBytes(RECEIVE_BUFFER_BYTES),
               node.shredVersion(),
               node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
-              node.leaders().isPresent() ? verifier : ACCEPT_ALL,
+              node.leaders().isPresent() ? node.environment().verifier() : ACCEPT_ALL,
               AssemblerOptions.live(checks),
               node.environment()::nanoTime,
-              outputs.blocksThen(node.finality()),
+              blocks,
               outputs.shreds.and(sources.rebuilt()),
               outputs.shreds,
               node.repair,
@@ -170,6 +185,21 @@ final class TvuService extends ReportingService {
       engines.forEach(PacketEngine::close);
       throw e;
     }
+  }
+
+  private static Worker decoder(NodeContext node, DecodeQueue queue) {
+    Agent agent =
+        Worker.agent(
+            "tvu-decode",
+            () -> {
+              int work = queue.doWork();
+              if (work > 0) {
+                node.receiver().wakeup();
+              }
+              return work;
+            });
+    return Worker.parking(agent, () -> queue.await(Worker.MAX_IDLE_NS))
+        .with(Worker.Policy.CRITICAL);
   }
 
   @Override

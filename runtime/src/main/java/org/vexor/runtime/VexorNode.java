@@ -83,7 +83,7 @@ public final class VexorNode implements AutoCloseable {
     config.warmUp.filter(_ -> hasThreads).map(WarmUpService::new).ifPresent(services::add);
 
     context.cluster.connect(context);
-    config.listeners.forEach(context.subscribe()::blocks);
+    config.listeners.forEach(context.subscribe()::decodedBlocks);
     // Listeners come before the ledger, so that a crash repeats an event instead of losing it.
     context.subscribe().chain.addAll(config.listeners);
     for (Service service : services) {

@@ -64,6 +64,7 @@ final class VexorNodeTest {
           "forward",
           "finality",
           "tvu",
+          "tvu-decode",
           "serve-repair",
           "gossip",
           "gossip-verify",

@@ -50,7 +50,7 @@ public final class NodeFeed implements Service, ClusterFeed {
   public void prepare(NodeContext node) {
     var collector = new Collector();
     node.subscribe().transactions(collector);
-    node.subscribe().blocks(collector);
+    node.subscribe().decodedBlocks(collector);
   }
 
   @Override
@@ -76,7 +76,7 @@ public final class NodeFeed implements Service, ClusterFeed {
     return block.parentSlot().orElse(block.slot() - 1);
   }
 
-  /// Sets the listener of complete blocks, which runs on the TVU thread.
+  /// Sets the listener of complete blocks, which runs on one of the TVU's threads.
   void onBlock(BiConsumer<BlockSummary, List<Signature>> value) {
     listener = value;
   }

@@ -97,6 +97,7 @@ public final class TvuRow implements ComponentSource {
     }
     counters.drops().forEach((name, count) -> metrics.put("dropped_" + name, count));
     metrics.put("blocks_complete", receiver.finishedBlocks());
+    metrics.put("slots_shed", counters.shedSlots());
     metrics.put("slots_abandoned", receiver.abandonedSlots());
     return metrics;
   }

@@ -73,7 +73,7 @@ public final class MonitoringService implements Service {
   @Override
   public void prepare(NodeContext node) {
     streams = node.service(StreamService.class);
-    node.subscribe().blocks(chainJson);
+    node.subscribe().decodedBlocks(chainJson);
     node.subscribe().chain(gapsJson::onChainEntry);
     node.subscribe().unverifiedChain(gapsJson::onChainEntry);
     node.ledger().ifPresent(opened -> loadStoredGaps(node, opened.content().finality()));

@@ -303,8 +303,9 @@ public final class MetricCatalog {
                   counter("shed_REASON", "Packets dropped under load"),
                   counter(
                       "dropped_REASON",
-                      "Packets dropped by the shred filter or signature verification"),
+                      "Packets dropped by the shred filter, by signature verification or under load"),
                   counter("blocks_complete", "Blocks completed"),
+                  counter("slots_shed", "Slots left to repair under overload"),
                   counter("slots_abandoned", "Slots abandoned"))),
           entry(
               "votor",

@@ -8,6 +8,9 @@ import org.vexor.turbine.fec.FecSet;
 
 /// Splits the data shreds of a slot into entry batches. Reusable; not thread-safe.
 final class BatchSplitter {
+  /// The length that is reported for a batch of entries that was not copied.
+  static final int SKIPPED = -1;
+
   private final Deshredder deshredder = new Deshredder();
 
   /// Receives each complete batch.
@@ -23,15 +26,9 @@ final class BatchSplitter {
   /// Passes each complete batch to `sink`, in order.
   ///
   /// @param onGap called at each position where data shreds are missing
-  void forEachBatch(List<FecSet> sets, Runnable onGap, Sink sink) {
-    forEachBatch(sets, onGap, sink, false);
-  }
-
-  /// Passes each complete batch to `sink`, in order.
-  ///
   /// @param skipsEntries if true, a batch that visibly starts with a nonzero entry count is
-  ///   reported with length 0, which saves copying it when the caller looks only for block markers
-  private void forEachBatch(List<FecSet> sets, Runnable onGap, Sink sink, boolean skipsEntries) {
+  ///   reported as [#SKIPPED], which saves copying it when the caller looks only for block markers
+  void forEachBatch(List<FecSet> sets, Runnable onGap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int nextIndex = 0;
     boolean isContiguous = true; // whether the current batch has no gap so far
@@ -59,7 +56,7 @@ final class BatchSplitter {
             isSkipped ? Deshredder.endsBatch(bytes, base) : deshredder.add(bytes, base);
         if (endsBatch) {
           if (isContiguous) {
-            sink.batch(index, deshredder.bytes(), isSkipped ? 0 : deshredder.length());
+            sink.batch(index, deshredder.bytes(), isSkipped ? SKIPPED : deshredder.length());
           }
           isContiguous = true;
         }

@@ -34,6 +34,7 @@ public final class BlockAssembler {
   private final AssemblerOptions options;
   private final LongSupplier clockNs;
   private final BlockListener listener;
+  private final Optional<DecodeQueue> decodeQueue;
   private final FecSets sets;
   private final Summarizer summarizer;
   private final ClosedSlots closed = new ClosedSlots();
@@ -68,7 +69,8 @@ public final class BlockAssembler {
     this.clockNs = clockNs;
     this.listener = listener;
     sets = new FecSets(options.geometry(), options.codeRebuild(), recovered);
-    summarizer = new Summarizer(options.checks());
+    decodeQueue = listener instanceof DecodeQueue queue ? Optional.of(queue) : Optional.empty();
+    summarizer = decodeQueue.isEmpty() ? new Summarizer(options.checks()) : Summarizer.ofOutlines();
     nextExpiryNs = clockNs.getAsLong();
   }
 
@@ -150,7 +152,7 @@ public final class BlockAssembler {
       return closedFate;
     }
     boolean isFull = slots.size() >= options.maxSlots();
-    if (isFull && isOlderThanAll(shred.slot())) {
+    if (isFull && slots.isOlderThanAll(shred.slot(), head)) {
       return ShredFate.SLOT_TOO_OLD;
     }
     SlotAssembler slot = new SlotAssembler(sets, shred.slot(), clockNs);
@@ -178,7 +180,9 @@ public final class BlockAssembler {
       }
     }
     while (sets.heldBytes() > options.maxBytes()) {
-      abandon(slots.evictionCandidate(head), AbandonReason.TOO_MUCH_MEMORY);
+      if (decodeQueue.isEmpty() || !decodeQueue.get().flush()) {
+        abandon(slots.evictionCandidate(head), AbandonReason.TOO_MUCH_MEMORY);
+      }
     }
   }
 
@@ -194,24 +198,17 @@ public final class BlockAssembler {
     listener.replaced(block);
   }
 
-  private boolean isOlderThanAll(long slot) {
-    long victim = slots.evictionCandidate(head).slot();
-    return victim <= head && slot < victim;
-  }
-
   /// Abandons the slots that have exceeded the maximum age. Call it periodically.
   ///
   /// @return the number of slots abandoned
   public int expire() {
+    decodeQueue.ifPresent(DecodeQueue::collect);
     long now = clockNs.getAsLong();
     if (now - nextExpiryNs < 0) {
       return 0;
     }
     nextExpiryNs = now + options.maxAgeNs() / EXPIRY_CHECKS_PER_MAX_AGE;
-    List<SlotAssembler> expired =
-        slots.inOrder().stream()
-            .filter(slot -> now - slot.firstSeenNs() > options.maxAgeNs())
-            .toList();
+    List<SlotAssembler> expired = slots.olderThan(options.maxAgeNs(), now);
     expired.forEach(slot -> abandon(slot, AbandonReason.TOO_OLD));
     return expired.size();
   }
@@ -309,11 +306,11 @@ public final class BlockAssembler {
       if (slot.isComplete()) {
         finish(slot);
       } else {
-        abandon(
-            slot,
-            slot.isContradictory() ? AbandonReason.CONTRADICTORY : AbandonReason.END_OF_INPUT);
+        boolean isInvalid = slot.isContradictory();
+        abandon(slot, isInvalid ? AbandonReason.CONTRADICTORY : AbandonReason.END_OF_INPUT);
       }
     }
+    decodeQueue.ifPresent(DecodeQueue::flush);
   }
 
   private void finish(SlotAssembler slot) {
@@ -344,9 +341,9 @@ public final class BlockAssembler {
   }
 
   private BlockSummary close(SlotAssembler slot) {
-    long nowNs = clockNs.getAsLong();
     BlockSummary summary = summarizer.summarize(slot, closed);
-    progress.close(slot, summary, nowNs);
+    decodeQueue.ifPresent(queue -> queue.onClosing(slot));
+    progress.close(slot, summary, clockNs.getAsLong());
     slots.remove(slot.slot());
     missingParents.remove(slot.slot());
     return summary;

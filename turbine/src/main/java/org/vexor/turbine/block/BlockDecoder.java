@@ -135,6 +135,13 @@ public final class BlockDecoder {
     return new BatchSummary(lastIndex, length, consumed, newEntries, newTransactions, refusal);
   }
 
+  /// Records a batch of entries without decoding it.
+  BatchSummary skip(int lastIndex) {
+    components.add(new BlockComponent.Entries(0, 0));
+    gap();
+    return new BatchSummary(lastIndex, 0, 0, 0, 0, EntryRefusal.NONE);
+  }
+
   private void onMarker(BlockComponent marker) {
     components.add(marker);
     if (marker instanceof BlockComponent.Header(long slot, Hash blockId)) {

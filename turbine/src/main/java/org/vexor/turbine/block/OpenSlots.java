@@ -48,6 +48,17 @@ final class OpenSlots {
     return highest;
   }
 
+  /// Returns the slots whose first shred arrived more than `ageNs` ago, in ascending order.
+  List<SlotAssembler> olderThan(long ageNs, long nowNs) {
+    return inOrder().stream().filter(slot -> nowNs - slot.firstSeenNs() > ageNs).toList();
+  }
+
+  /// Returns whether a slot that is not open would be the next to be evicted, as the lowest.
+  boolean isOlderThanAll(long slot, long head) {
+    long victim = evictionCandidate(head).slot();
+    return victim <= head && slot < victim;
+  }
+
   /// Returns the slot to evict next. This is the highest slot if it is above `head`, so that a
   /// leader cannot displace current slots by sending shreds for its future ones. Otherwise it is
   /// the lowest slot.

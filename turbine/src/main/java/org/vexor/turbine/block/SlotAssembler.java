@@ -49,6 +49,9 @@ final class SlotAssembler {
 
   private int expectedSets;
 
+  private boolean isPinned;
+  private boolean isReleased;
+
   SlotAssembler(FecSets sets, long slot, LongSupplier clockNs) {
     this.sets = sets;
     this.slot = slot;
@@ -315,12 +318,31 @@ final class SlotAssembler {
 
   /// Frees the shred bytes of a finished slot, but keeps the record of which shreds were received.
   void releaseShreds() {
-    setsByIndex.values().forEach(sets::releaseShreds);
+    if (!isPinned) {
+      setsByIndex.values().forEach(sets::releaseShreds);
+    }
   }
 
   /// Releases all FEC sets. The object must not be used afterwards.
   void release() {
-    setsByIndex.values().forEach(sets::release);
-    setsByIndex.clear();
+    isReleased = true;
+    if (!isPinned) {
+      setsByIndex.values().forEach(sets::release);
+      setsByIndex.clear();
+    }
+  }
+
+  /// Postpones [#releaseShreds] and [#release] of a closed slot, while another thread decodes it.
+  void pin() {
+    isPinned = true;
+  }
+
+  /// Frees the shreds, and completes a postponed [#release].
+  void unpin() {
+    isPinned = false;
+    releaseShreds();
+    if (isReleased) {
+      release();
+    }
   }
 }

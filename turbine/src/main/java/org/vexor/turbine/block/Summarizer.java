@@ -17,9 +17,20 @@ final class Summarizer {
   private final BatchSplitter splitter = new BatchSplitter();
   private final BlockIdentity identity = new BlockIdentity();
   private final BlockDecoder decoder;
+  private final boolean skipsEntries;
 
   Summarizer(BlockChecks checks) {
+    this(checks, false);
+  }
+
+  private Summarizer(BlockChecks checks, boolean skipsEntries) {
     decoder = new BlockDecoder(checks);
+    this.skipsEntries = skipsEntries;
+  }
+
+  /// Returns a summarizer that decodes only block markers; see [DecodeQueue].
+  static Summarizer ofOutlines() {
+    return new Summarizer(BlockChecks.NONE, true);
   }
 
   /// Decodes the slot's batches and returns its summary.
@@ -57,17 +68,47 @@ final class Summarizer {
         parent.blockId());
   }
 
+  /// Completes an outline with the decoded batches. Reads only what no longer changes in a closed
+  /// slot, so another thread may call it while the slot is pinned.
+  BlockSummary decode(
+      BlockSummary outline, SlotAssembler slot, List<FecSet> sets, ClosedSlots closed) {
+    List<BatchSummary> summaries = new ArrayList<>();
+    Content content = decode(slot, sets, closed, summaries);
+    return new BlockSummary(
+        outline.slot(),
+        outline.shredVersion(),
+        outline.complete(),
+        outline.shreds(),
+        outline.fecSets(),
+        outline.chained(),
+        outline.parentSlot(),
+        outline.lastInSlot(),
+        List.copyOf(summaries),
+        content,
+        outline.recovered(),
+        outline.duplicates(),
+        outline.rejected(),
+        outline.blockId(),
+        outline.parentBlockId());
+  }
+
   private Content decode(
       SlotAssembler slot, List<FecSet> sets, ClosedSlots closed, List<BatchSummary> summaries) {
     Optional<Hash> parentLastHash =
         slot.parentOffset() > 0
             ? closed.lastHash(slot.slot() - slot.parentOffset())
             : Optional.empty();
-    decoder.begin(parentLastHash, closed, splitter.countBeforeUpdateParent(sets));
+    decoder.begin(
+        parentLastHash, closed, skipsEntries ? 0 : splitter.countBeforeUpdateParent(sets));
     splitter.forEachBatch(
         sets,
         decoder::gap,
-        (index, bytes, length) -> summaries.add(decoder.batch(index, bytes, length)));
+        (index, bytes, length) ->
+            summaries.add(
+                length == BatchSplitter.SKIPPED
+                    ? decoder.skip(index)
+                    : decoder.batch(index, bytes, length)),
+        skipsEntries);
     return decoder.finish(slot.isComplete());
   }
 

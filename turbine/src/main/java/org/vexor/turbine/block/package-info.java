@@ -10,8 +10,9 @@
 /// ```
 ///
 /// Every offered shred is counted under exactly one [org.vexor.turbine.fec.ShredFate]. Apart from
-/// reception counts, a complete block's summary depends only on the block. The package is
-/// single-threaded, does no I/O, and does not verify shred signatures.
+/// reception counts, a complete block's summary depends only on the block. Except for
+/// [DecodeQueue], the package is single-threaded. It does no I/O, and does not verify shred
+/// signatures.
 @NullMarked
 @API(status = API.Status.STABLE)
 package org.vexor.turbine.block;

@@ -26,7 +26,10 @@ public final class IntakeCounters {
   private static final int RECEIVED = 0;
   private static final int REPAIRED = 1;
   private static final int FROM_ADDITIONAL_SOURCE = 2;
-  private static final int REFUSED = 3;
+  private static final int SHED_SURPLUS = 3;
+  private static final int SHREDS_OF_SHED_SLOTS = 4;
+  private static final int SHED_SLOTS = 5;
+  private static final int REFUSED = 6;
   private static final int SHED = REFUSED + REFUSALS.length;
   private static final int UNVERIFIED = SHED + SHED_REASONS.length;
 
@@ -71,6 +74,18 @@ public final class IntakeCounters {
 
   void shed(ShedReason reason) {
     increment(SHED + reason.ordinal());
+  }
+
+  void countShedSurplus() {
+    increment(SHED_SURPLUS);
+  }
+
+  void countShredOfShedSlot() {
+    increment(SHREDS_OF_SHED_SLOTS);
+  }
+
+  void countShedSlot() {
+    increment(SHED_SLOTS);
   }
 
   void countUnverified(VerifyOutcome outcome) {
@@ -159,6 +174,12 @@ public final class IntakeCounters {
     return sum(SHED + reason.ordinal());
   }
 
+  /// Returns the number of slots that were left to repair under overload. [#drops] counts their
+  /// shreds as `overload_slot`.
+  public long shedSlots() {
+    return sum(SHED_SLOTS);
+  }
+
   /// Returns the non-zero drop counts by lower-case reason, in the order of the checks. Duplicates
   /// and shreds of finished slots are not included.
   public Map<String, Long> drops() {
@@ -166,6 +187,8 @@ public final class IntakeCounters {
     for (ShredRefusal refusal : REFUSALS) {
       put(drops, refusal.name(), refused(refusal));
     }
+    put(drops, "overload_surplus", sum(SHED_SURPLUS));
+    put(drops, "overload_slot", sum(SHREDS_OF_SHED_SLOTS));
     for (ShedReason reason : SHED_REASONS) {
       put(drops, reason.name(), shedCount(reason));
     }

@@ -34,10 +34,10 @@ final class Pipeline {
   }
 
   /// Returns a single stage that receives, verifies and assembles.
-  List<Stage> shared() {
+  List<Stage> shared(LoadShedder shedder) {
     ReceiveAgent.Next next =
         (datagram, headers) ->
-            verification.onShred(
+            shedder.offer(
                 headers,
                 datagram.segment(),
                 datagram.offset(),
@@ -45,11 +45,13 @@ final class Pipeline {
                 datagram.receivedNs());
     return List.of(
         new SharedAgent(
-            openReceiveAgent(wiring.engine(), wiring.port(), counters, next), verification));
+            openReceiveAgent(wiring.engine(), wiring.port(), counters, next),
+            shedder,
+            verification));
   }
 
   /// Returns a receive stage and a stage that verifies and assembles, connected by a queue.
-  List<Stage> dedicated() {
+  List<Stage> dedicated(LoadShedder shedder) {
     var queue = new FrameQueue(wiring.engine(), QUEUE_CAPACITY);
     IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
@@ -62,7 +64,7 @@ final class Pipeline {
         };
     return List.of(
         openReceiveAgent(wiring.engine(), wiring.port(), stageCounters, next),
-        new VerifyAgent(queue, window, verification, counters));
+        new VerifyAgent(queue, window, shedder, verification, counters));
   }
 
   /// Returns one receive stage per engine, one stage per verifier, and an assembly stage.

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
+import org.vexor.base.MemoryBudget;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
@@ -29,7 +30,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// engine.
 public final class TvuReceiver implements Agent {
   /// The number of receive buffers. With AF_XDP, half of them can hold unprocessed packets. That is
-  /// 80 ms of a mainnet burst of 100,000 shreds per second, which is longer than a GC pause.
+  /// 55 ms at 150,000 shreds per second, which must cover a GC pause. The [Backlog] covers longer
+  /// periods in which the thread runs but verifies too slowly.
   private static final int RECEIVE_FRAMES = 16_384;
 
   private final PacketEngine engine;
@@ -171,6 +173,10 @@ public final class TvuReceiver implements Agent {
   /// @param threading applies only if `parallelism` has no verifiers
   /// @throws org.vexor.packet.PortException if the port cannot be bound
   public TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism) {
+    this(wiring, threading, parallelism, MemoryBudget.SHRED_BACKLOG.bytes());
+  }
+
+  TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism, long backlogBytes) {
     engine = wiring.engine();
     sources = wiring.sources();
     assembler =
@@ -184,7 +190,13 @@ public final class TvuReceiver implements Agent {
     if (!parallelism.verifiers().isEmpty()) {
       stages = pipeline.parallel(parallelism);
     } else {
-      stages = threading == ThreadingMode.SHARED ? pipeline.shared() : pipeline.dedicated();
+      var shedder =
+          new LoadShedder(
+              verification, assembler, window, counters, wiring.clockNs(), backlogBytes);
+      stages =
+          threading == ThreadingMode.SHARED
+              ? pipeline.shared(shedder)
+              : pipeline.dedicated(shedder);
     }
     port = pipeline.port();
     wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));

@@ -40,6 +40,7 @@ final class VerifyStage {
   private final FrameQueue.Taker onAdditionalSourceShred = this::onAdditionalSourceShred;
   private int currentSourceIndex;
   private long nextPlanNs;
+  private long newShreds;
 
   VerifyStage(
       SlotWindow window,
@@ -67,12 +68,30 @@ final class VerifyStage {
   /// @param sender the [org.vexor.packet.overload.SourceKey] of the sender's address
   void onShred(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
-    // A shred that was already recovered can be discarded unverified, unless there are additional
-    // sources. Then it counts in the source statistics, and may release a withheld copy for
-    // forwarding, so it must be verified.
-    if (sources.size() == 0 && assembler.discardIfLate(headers)) {
-      return;
+    if (verifiesLateShreds() || !assembler.discardIfLate(headers)) {
+      verify(headers, datagram, offset, sender, receivedNs);
     }
+  }
+
+  /// Returns whether shreds that were already recovered are verified too. With additional sources
+  /// they count in the source statistics, and may release a withheld copy for forwarding.
+  boolean verifiesLateShreds() {
+    return sources.size() > 0;
+  }
+
+  /// Returns the number of verified shreds that were neither received nor recovered before.
+  long newShreds() {
+    return newShreds;
+  }
+
+  /// Returns the number of shreds that failed verification or were dropped unverified.
+  long failures() {
+    return verifier.failures();
+  }
+
+  /// Like [#onShred], without the check for a late shred.
+  void verify(
+      ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
     ShredRefusal _ = turbineShred.parse(datagram, offset, headers.datagramBytes());
     verifier.offer(turbineShred, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
@@ -91,6 +110,7 @@ final class VerifyStage {
     }
     sources.offering(forbidsForwarding);
     boolean isNew = assembler.add(shred, root, leaf, kept);
+    newShreds += isNew ? 1 : 0;
     Standing sourceStats =
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();

@@ -37,7 +37,10 @@ public final class WarmUp {
 
   /// The packet engines have few buffers, because every round opens two, and zeroing larger ones
   /// would take longer than processing the shreds.
-  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(256, 128);
+  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(384, 128);
+
+  /// Small enough that a burst sheds surplus shreds, and large enough that it sheds no slot.
+  private static final long BACKLOG_BYTES = 1 << 20;
 
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;
@@ -75,12 +78,15 @@ public final class WarmUp {
     var warmUp = new WarmUp();
     long blocks = 0;
     for (int round = 0; round < ROUNDS && !stop.getAsBoolean(); round++) {
-      blocks += warmUp.round(threading);
+      blocks += warmUp.round(threading, round % 2 == 1);
     }
     return blocks;
   }
 
-  private long round(ThreadingMode threading) {
+  /// Runs one receiver.
+  ///
+  /// @param isBurst whether all shreds arrive at once, which exercises the [Backlog]
+  private long round(ThreadingMode threading, boolean isBurst) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
     try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
@@ -93,7 +99,7 @@ public final class WarmUp {
         }
         if (i % 64 == 0) {
           int _ = sender.doWork();
-          int _ = receiver.doWork();
+          int _ = isBurst ? 0 : receiver.doWork();
         }
       }
       int _ = sender.doWork();
@@ -124,6 +130,8 @@ public final class WarmUp {
               public void abandoned(BlockSummary partial, AbandonReason reason) {}
             },
             ShredSink.NONE),
-        threading);
+        threading,
+        Parallelism.NONE,
+        BACKLOG_BYTES);
   }
 }
