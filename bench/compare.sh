@@ -30,11 +30,11 @@ cpu_us() {
   echo $((ticks * 10000)) # USER_HZ is 100
 }
 
-machine() {
-  printf '\nMachine: %s, %s cores; Linux %s; JDK %s; commit %s.\n\n' "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | sed 1q)" \
-    "$(nproc --all)" "$(uname -r)" "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release")" \
-    "$(git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)"
+host() {
+  printf '%s, %s cores; Linux %s; JDK %s' "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | sed 1q)" \
+    "$(nproc --all)" "$(uname -r)" "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release")"
 }
+machine() { printf '\nMachine: %s; commit %s.\n\n' "$(host)" "$(git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)"; }
 
 # record COLUMN ROW FILTER [ROW FILTER]...: applies jq filters to the JSON on standard input and prints lines for bench/table.py.
 record() {

@@ -57,10 +57,10 @@ def measure(direct_port, proxy_port, warm_up, seconds, rounds):
     for _ in range(rounds):
         times = sample(connections, seconds)
         for method in CALLS:
-            for label, percentile in ("median", 50), ("99th percentile", 99):
+            for label, percentile in ("p50", 50), ("p99", 99):
                 direct, proxy = (statistics.quantiles(times[method, name], n=100)[percentile - 1] for name in connections)
                 for column, value in ("Direct", direct), ("Through the proxy", proxy), ("Added", proxy - direct):
-                    print("`%s`, %s, µs\t%s\t%f" % (method, label, column, value))
+                    print("`%s`: %s µs\t%s\t%f" % (method, label, column, value))
 
 
 {"await": await_server, "measure": measure}[sys.argv[1]](*map(int, sys.argv[2:]))

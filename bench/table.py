@@ -1,15 +1,18 @@
 """Reads lines of ROW, COLUMN and VALUE, separated by tabs, and prints a Markdown table of median [minimum..maximum].
 
-The first column is divided, round by round, by each column that is named as an argument."""
+The first column is divided, round by round, by each column that is named as an argument. If BENCH_RAW names a file, the
+input is copied to it, for bench/all."""
+import os
 import statistics
 import sys
+from pathlib import Path
 
 
 def spread(values):
     if not values:
         return ""
     median = statistics.median(values)
-    form = ",.0f" if median >= 100 else ".1f" if median >= 10 else ".2f"
+    form = ",.0f" if median >= 100 or all(value % 1 == 0 for value in values) else ".1f" if median >= 10 else ".2f"
     return f"{median:{form}} [{min(values):{form}}..{max(values):{form}}]"
 
 
@@ -18,16 +21,34 @@ def ratio(dividends, divisors):
     return f"{statistics.median(ratios):.2f}" if ratios else ""
 
 
-rows = {}
-for line in sys.stdin:
-    row, column, value = line.split("\t")
-    rows.setdefault(row, {}).setdefault(column, []).append(float(value))
-columns = list(dict.fromkeys(column for cells in rows.values() for column in cells))
-compared = [column for column in columns[1:] if column in sys.argv[1:]]
+def parse(text):
+    """Returns a list of samples: (row, column, value)."""
+    return [(row, column, float(value)) for row, column, value in (line.split("\t") for line in text.splitlines())]
 
-print("| |", " | ".join(columns + [f"{columns[0]} / {column}" for column in compared]), "|")
-print("|---" * (1 + len(columns) + len(compared)) + "|")
-for row, cells in rows.items():
-    values = [spread(cells.get(column)) for column in columns]
-    ratios = [ratio(cells.get(columns[0], []), cells.get(column, [])) for column in compared]
-    print("|", " | ".join([row] + values + ratios), "|")
+
+def group(samples):
+    """Returns {row: {column: values}}."""
+    rows = {}
+    for row, column, value in samples:
+        rows.setdefault(row, {}).setdefault(column, []).append(value)
+    return rows
+
+
+def table(samples, references):
+    rows = group(samples)
+    columns = list(dict.fromkeys(column for cells in rows.values() for column in cells))
+    compared = [column for column in columns[1:] if column in references]
+    lines = ["| | " + " | ".join(columns + [f"{columns[0]} / {column}" for column in compared]) + " |",
+             "|---" * (1 + len(columns) + len(compared)) + "|"]
+    for row, cells in rows.items():
+        values = [spread(cells.get(column)) for column in columns]
+        ratios = [ratio(cells.get(columns[0], []), cells.get(column, [])) for column in compared]
+        lines.append("| " + " | ".join([row] + values + ratios) + " |")
+    return "\n".join(lines)
+
+
+if __name__ == "__main__":
+    text = sys.stdin.read()
+    if "BENCH_RAW" in os.environ:
+        Path(os.environ["BENCH_RAW"]).write_text(text, "utf-8")
+    print(table(parse(text), sys.argv[1:]))

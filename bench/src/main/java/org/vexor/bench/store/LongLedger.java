@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
@@ -105,8 +106,13 @@ public final class LongLedger {
                 store.commit();
               });
       System.out.printf(
-          "%,10d slots  heap %4.1f MB  open %.2f s (CPU %.2f s)  lookup %5.1f us  commit %4.1f us%n",
-          slots, (heapBytes() - heapBefore) / 1e6, openSeconds, cpuSeconds, lookupUs, commitUs);
+          Locale.ROOT,
+          "{\"heap_mb\":%.1f,\"open_s\":%.2f,\"open_cpu_s\":%.2f,\"lookup_us\":%.1f,\"commit_us\":%.1f}%n",
+          (heapBytes() - heapBefore) / 1e6,
+          openSeconds,
+          cpuSeconds,
+          lookupUs,
+          commitUs);
     }
   }
 

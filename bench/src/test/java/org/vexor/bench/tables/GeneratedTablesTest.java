@@ -1,0 +1,120 @@
+package org.vexor.bench.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the tables that `bench/all` generates from `bench/results.jsonl`.
+final class GeneratedTablesTest {
+  private static final Path ROOT = Path.of("..");
+  private static final String MANUAL = "docs/benchmarks.md";
+  private static final String README = "README.md";
+
+  @TempDir Path copy;
+
+  @Test
+  void committedTablesMatchTheResults() throws Exception {
+    assertExit(0, ROOT, "--check");
+  }
+
+  @Test
+  void reportsTheRangeAndFailedRuns() throws Exception {
+    generate(mainnet(0.4), record("mainnet", "aaaa", "\"failed\": \"timeout\""), mainnet(0.2));
+
+    assertContains(MANUAL, "`run mainnet`, 3 runs. **1 of 3 runs failed.**");
+    assertContains(MANUAL, "| CPU, cores | 0.30 [0.20..0.40] |");
+    assertContains(README, "| 0.30 [0.20..0.40] cores, 300 [300..300] MB **1 of 3 runs failed.**");
+  }
+
+  @Test
+  void reportsAnInterruptedBenchmark() throws Exception {
+    generate(mainnet(0.4));
+
+    assertContains(MANUAL, "**2 of 3 runs not done yet.**");
+    assertContains(README, "**2 of 3 runs not done yet.**");
+  }
+
+  @Test
+  void namesOnlyCommitsThatDifferFromTheNewest() throws Exception {
+    String samples = "\"samples\": [[\"x\", \"Vexor\", 1]]";
+    generate(record("streams", "bbbb", samples), record("fec-set", "aaaa", samples), mainnet(0.4));
+
+    assertContains(MANUAL, "results are from commit `aaaa`");
+    assertContains(MANUAL, "`run streams`, commit `bbbb`");
+    assertFalse(Files.readString(copy.resolve(MANUAL)).contains(", commit `aaaa`"));
+  }
+
+  @Test
+  void keepsTablesWithoutResults() throws Exception {
+    generate(mainnet(0.4));
+
+    String before = Files.readString(ROOT.resolve(MANUAL));
+    assertContains(MANUAL, before.substring(before.indexOf("<!-- bench/all: tvu -->")));
+    for (String line : Files.readAllLines(ROOT.resolve(README))) {
+      if (!line.startsWith("| A node on a simulated mainnet")) {
+        assertContains(README, line);
+      }
+    }
+  }
+
+  private static String mainnet(double cores) {
+    return record(
+        "mainnet",
+        "aaaa",
+        "\"samples\": [[\"CPU, cores\", \"Vexor\", %s], [\"RSS, MB\", \"Vexor\", 300]]"
+            .formatted(cores));
+  }
+
+  private static String record(String name, String commit, String outcome) {
+    return """
+    {"benchmark": "%s", "commit": "%s", "machine": "m", "baseline": null, "runs": 3, "command": "run %s", %s}\
+    """
+        .formatted(name, commit, name, outcome);
+  }
+
+  /// Also asserts that `--check` fails before the tables are generated, and passes afterwards.
+  private void generate(String... records) throws IOException, InterruptedException {
+    for (String file : List.of("bench/all", "bench/suite.py", "bench/table.py", MANUAL, README)) {
+      Files.createDirectories(copy.resolve(file).getParent());
+      Files.copy(ROOT.resolve(file), copy.resolve(file));
+    }
+    Files.write(copy.resolve("bench/results.jsonl"), List.of(records));
+    assertExit(1, copy, "--check");
+    assertExit(0, copy, "--tables");
+    assertExit(0, copy, "--check");
+  }
+
+  private void assertContains(String page, String text) throws IOException {
+    assertTrue(Files.readString(copy.resolve(page)).contains(text), page + " lacks " + text);
+  }
+
+  private void assertExit(int expected, Path root, String option)
+      throws IOException, InterruptedException {
+    Path log = copy.resolve("log");
+    Process process;
+    try {
+      process =
+          new ProcessBuilder("python3", root.resolve("bench/all").toString(), option)
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+    } catch (IOException e) {
+      process = abort("needs python3: " + e.getMessage());
+    }
+    try {
+      assertTrue(process.waitFor(1, TimeUnit.MINUTES), "bench/all did not exit");
+      assertEquals(expected, process.exitValue(), Files.readString(log));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,134 @@
+"""The benchmarks of bench/all, and how to read their output."""
+import re
+from typing import NamedTuple
+
+from table import parse
+
+
+class Failed(Exception):
+    """A run has no valid result."""
+
+
+def find(pattern, output):
+    match = re.search(pattern, output, re.M)
+    if not match:
+        raise Failed(f"no match for {pattern}")
+    return [float(number) for number in match.groups()]
+
+
+# A reader takes a function that executes the command with additional arguments, and the baseline's launcher or None.
+# It returns samples: (row, column, value).
+
+def script(execute, baseline):
+    """Any script that ends with bench/table.py."""
+    return parse(execute(["--baseline", baseline] if baseline else []).raw)
+
+
+def tvu(execute, baseline):
+    """Exit status 1 reports incomplete blocks, which are a result here."""
+    columns = ["Vexor", "baseline"] if baseline else ["Vexor"]
+    lines = re.findall(r"af_xdp: \d+ valid/s.*", execute(["--baseline", baseline] if baseline else [], (0, 1)).log)
+    if len(lines) != len(columns):
+        raise Failed(f"{len(lines)} of {len(columns)} result lines")
+    samples = []
+    for column, line in zip(columns, lines):
+        valid, junk, complete, blocks, cores = find(r"(\d+) valid/s, (\d+) junk/s: (\d+) of (\d+) blocks, ([\d.]+) cores", line)
+        rows = {"offered packets/s": valid + junk, "incomplete blocks, %": 100 * (blocks - complete) / blocks, "cores": cores,
+                "packets dropped by the kernel": find(r"dropped by the kernel (\d+)", line)[0],
+                "packets unaccounted for": find(r"unaccounted (-?\d+)", line)[0]}
+        samples += [(row, column, value) for row, value in rows.items()]
+    return samples
+
+
+def mainnet(rows):
+    """Exit status 3 reports a missed target, which is a result here. Wrong output is a failure."""
+    def read(execute, baseline):
+        samples = []
+        for column, arguments in [("Vexor", [])] + ([("baseline", ["--vexor", baseline])] if baseline else []):
+            log = execute(arguments, (0, 3)).log
+            samples += [(row, column, *find(pattern, log)) for row, pattern in rows.items()]
+        return samples
+    return read
+
+
+COST = {"CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB"}
+ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks", **COST,
+              "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
+              "Gap requests": r"^gap requests +([\d.]+) per"}
+
+
+class Run(NamedTuple):
+    command: str  # {A|B} is A, or B with --quick
+    times: int = 1  # scripts that have --rounds repeat by themselves
+    label: str = ""  # prefix of its rows
+
+
+class Benchmark(NamedTuple):
+    minutes: int  # without a baseline
+    needs: str  # "root", a tool, LANGUAGE/PEER, or an option of bench/all that is passed on
+    runs: list
+    read: object = script
+    baseline: bool = False  # whether it also measures --baseline
+
+
+ROUNDS = "--rounds {3|1}"
+CACHE = "--cache target/bench/blocks"
+LOAD = "bench/tvu --warm-up {12|1} --seconds"
+STREAMS = "bench/streams --warm-up {50|2} --seconds {12|1} " + ROUNDS
+PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/udp-tx c/udp-echo c/uring-rx c/ping"
+TPU = "rust/tpu-server rust/tpu-client"
+
+BENCHMARKS = {
+    "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], mainnet(ACCEPTANCE)),
+    # The steady state lasts from a quarter of the run until the outage at half time, which makes it the second minute.
+    "mainnet-cost": Benchmark(14, "ip unshare", [Run("bench/mainnet --faults outage --seconds {240|30} " + CACHE, 3)], mainnet(COST), True),
+    "tvu": Benchmark(8, "root ip", [
+        Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
+        Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu, True),
+    "tvu-junk": Benchmark(4, "root ip", [
+        Run(LOAD + " {6|1} --junk 80000 --addresses 5000", 3, "Junk from 5,000 addresses"),
+        Run(LOAD + " {6|1} --junk 10000000", 3, "Junk at the sender's maximum")], tvu),
+    "fec-set": Benchmark(2, "", [Run("bench/fec-set " + ROUNDS)], baseline=True),
+    "retransmit": Benchmark(2, "root ip c/xsk-tx", [Run("bench/retransmit --seconds {3|1} " + ROUNDS)]),
+    "streams": Benchmark(14, "curl", [
+        Run(STREAMS, label="One subscriber"),
+        Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),
+        Run(STREAMS + " --replays 10", label="Replays")]),
+    "first-to-tell": Benchmark(9, "--proxy --geyserbench", [Run("bench/first-to-tell --warm-up {120|1} --transactions {200000|5000} " + ROUNDS)]),
+    "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
+    "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
+    "send-echo": Benchmark(2, PACKETS, [Run("bench/packets --only send,echo --seconds 1 " + ROUNDS)]),
+    "masque": Benchmark(3, "go/masque-proxy go/masque-echo go/udp-echo go/h3-origin go/h3-fetch", [Run("bench/masque " + ROUNDS)]),
+    "ip-tunnels": Benchmark(2, "root ip iperf3 ping go/connect-ip-proxy go/connect-ip-client", [Run("bench/ip-tunnels " + ROUNDS)]),
+    "quic": Benchmark(2, "rust/quinn-rates", [Run("bench/quic " + ROUNDS)]),
+    "tpu-delivery": Benchmark(4, TPU, [Run("bench/tpu --only burst,paced " + ROUNDS)]),
+    "tpu": Benchmark(5, TPU, [Run("bench/tpu --only server,connections,handshakes,client " + ROUNDS)]),
+    "rpc-proxy": Benchmark(2, "", [Run("bench/rpc-proxy --warm-up {40|1} --seconds {3|1} " + ROUNDS)]),
+}
+
+# Columns that get a ratio.
+REFERENCES = ["baseline", "C", "masque-go", "connect-ip-go", "quinn", "Agave"]
+
+# The README's table: {first cell: (benchmark, Vexor, compared with)}. {ROW@COLUMN} is a cell of the benchmark's table.
+HEADLINES = {
+    "Last arrival of 100 transactions over a 100 ms round trip": (
+        "tpu-delivery",
+        "{Burst of 100, 100 ms round trip: last arrival, ms@Vexor} ms; {The same through 10 Mbit/s: last arrival, ms@Vexor} ms through 10 Mbit/s",
+        "Agave: {Burst of 100, 100 ms round trip: last arrival, ms@Agave} and {The same through 10 Mbit/s: last arrival, ms@Agave}"),
+    "A whole node on one core": (
+        "tvu", "150,000 shreds/s at {150,000 shreds/s: cores@Vexor} cores, {150,000 shreds/s: incomplete blocks, %@Vexor} % of blocks incomplete",
+        "mainnet: about 5,400, at most 150,000"),
+    "A node on a simulated mainnet with 37 % shred loss": ("mainnet", "{CPU, cores@Vexor} cores, {RSS, MB@Vexor} MB", ""),
+    "AF_XDP receive capacity per core": (
+        "drain", "{AF_XDP drain, 22 B: million packets/s@Vexor} million packets/s", "C: {AF_XDP drain, 22 B: million packets/s@C}"),
+    "io_uring receive capacity per core": (
+        "drain", "{io_uring drain, 22 B: million packets/s@Vexor} million packets/s", "C: {io_uring drain, 22 B: million packets/s@C}"),
+    "MASQUE proxy, 32 and 512 datagrams in flight": (
+        "masque", "{1200 B, 32 in flight: echoes/s@Vexor} and {1200 B, 512 in flight: echoes/s@Vexor} echoes/s",
+        "masque-go: {1200 B, 32 in flight: echoes/s@masque-go} and {1200 B, 512 in flight: echoes/s@masque-go}"),
+    "TCP upload through an IP tunnel": ("ip-tunnels", "{TCP upload: Mbit/s@Vexor} Mbit/s", "connect-ip-go: {TCP upload: Mbit/s@connect-ip-go}"),
+    "QUIC, one stream and datagrams": (
+        "quic", "{One stream: MB/s@Vexor udp} MB/s and {1200 B datagrams/s@Vexor udp}/s", "quinn: {One stream: MB/s@quinn} and {1200 B datagrams/s@quinn}"),
+    "TPU server on one core, mainnet's sizes": (
+        "tpu", "{Server, Agave's client: tx/s@Vexor} transactions/s", "Agave: {Server, Agave's client: tx/s@Agave}"),
+}
