@@ -40,21 +40,27 @@ def tvu(execute, baseline):
     return samples
 
 
-def mainnet(rows):
-    """Exit status 3 reports a missed target, which is a result here. Wrong output is a failure."""
-    def read(execute, baseline):
-        samples = []
-        for column, arguments in [("Vexor", [])] + ([("baseline", ["--vexor", baseline])] if baseline else []):
-            log = execute(arguments, (0, 3)).log
-            samples += [(row, column, *find(pattern, log)) for row, pattern in rows.items()]
-        return samples
-    return read
-
-
+# Exit status 3 of bench/mainnet reports a missed target, which is a result here. Wrong output is a failure.
+CORRECT = (0, 3)
 COST = {"CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB"}
 ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks", **COST,
               "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
-              "Gap requests": r"^gap requests +([\d.]+) per"}
+              "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)"}
+
+
+def extract(rows, column, log):
+    return [(row, column, *find(pattern, log)) for row, pattern in rows.items()]
+
+
+def acceptance(execute, _):
+    log = execute([], CORRECT).log
+    restart = {"Restart to the first block by turbine, ms": r"^restart .*turbine: (\d+) ms"} if "\nrestart " in log else {}
+    return extract({**ACCEPTANCE, **restart}, "Vexor", log) + [("Missed targets", "Vexor", log.count(": MISSED)"))]
+
+
+def cost(execute, baseline):
+    ours = extract(COST, "Vexor", execute([], CORRECT).log)
+    return ours + (extract(COST, "baseline", execute(["--vexor", baseline], CORRECT).log) if baseline else [])
 
 
 class Run(NamedTuple):
@@ -79,9 +85,9 @@ PACKETS = "root ip ethtool c/netns-lab c/xsk-rx c/xsk-tx c/xsk-echo c/udp-rx c/u
 TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
-    "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], mainnet(ACCEPTANCE)),
+    "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
     # The steady state lasts from a quarter of the run until the outage at half time, which makes it the second minute.
-    "mainnet-cost": Benchmark(14, "ip unshare", [Run("bench/mainnet --faults outage --seconds {240|30} " + CACHE, 3)], mainnet(COST), True),
+    "mainnet-cost": Benchmark(14, "ip unshare", [Run("bench/mainnet --faults outage --outage-seconds 1 --seconds {240|30} " + CACHE, 3)], cost, True),
     "tvu": Benchmark(8, "root ip", [
         Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
         Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu, True),
@@ -93,7 +99,7 @@ BENCHMARKS = {
     "streams": Benchmark(14, "curl", [
         Run(STREAMS, label="One subscriber"),
         Run(STREAMS + " --gzip 50 --stalled 200", label="50 gzip, 200 stalled"),
-        Run(STREAMS + " --replays 10", label="Replays")]),
+        Run(STREAMS + " --replays 10", label="Replay run")]),
     "first-to-tell": Benchmark(9, "--proxy --geyserbench", [Run("bench/first-to-tell --warm-up {120|1} --transactions {200000|5000} " + ROUNDS)]),
     "long-ledger": Benchmark(4, "", [Run("bench/long-ledger --slots {3000000|40000} " + ROUNDS)]),
     "drain": Benchmark(4, PACKETS, [Run("bench/packets --only drain --payloads 22 " + ROUNDS)]),
