@@ -54,8 +54,7 @@ def extract(rows, column, log):
 
 def acceptance(execute, _):
     log = execute([], CORRECT).log
-    restart = {"Restart to the first block by turbine, ms": r"^restart .*turbine: (\d+) ms"} if "\nrestart " in log else {}
-    return extract({**ACCEPTANCE, **restart}, "Vexor", log) + [("Missed targets", "Vexor", log.count(": MISSED)"))]
+    return extract(ACCEPTANCE, "Vexor", log) + [("Missed targets", "Vexor", log.count(": MISSED)"))]
 
 
 def cost(execute, baseline):

@@ -164,7 +164,7 @@ public final class Membership implements AutoCloseable {
       NodeLog log,
       Consumer<String> ousted,
       Consumer<CrdsData.Vote> votes) {
-    var listener = new MembershipListener(ousted, votes);
+    var listener = new MembershipListener(plan.seen(), ousted, votes);
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.publicAddress(local)));
     Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
@@ -230,7 +230,8 @@ public final class Membership implements AutoCloseable {
   }
 
   private void checkSharedAddress(Endpoint ownTvu, long nowNs) {
-    if (tvuAdvertising.update(ownTvu, !isSilent() && diagnosis().isEmpty(), nowNs)) {
+    boolean isStaked = publishedStakes.getOrDefault(plan.identity().publicKey(), 0L) > 0;
+    if (tvuAdvertising.update(ownTvu, isStaked, !isSilent() && diagnosis().isEmpty(), nowNs)) {
       advertise(SocketKey.TVU, ownTvu);
     } else if (sockets.containsKey(SocketKey.TVU)) {
       var rest = new EnumMap<>(sockets);

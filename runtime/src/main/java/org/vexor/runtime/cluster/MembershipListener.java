@@ -9,12 +9,14 @@ import org.vexor.packet.Endpoint;
 
 /// Passes on votes, and detects a newer instance with the same identity.
 final class MembershipListener implements GossipListener {
+  private final Endpoint ownAddress;
   private final Consumer<String> onExit;
   private final Consumer<CrdsData.Vote> votes;
   private volatile boolean mustExit;
   private volatile boolean hasDuplicateInstance;
 
-  MembershipListener(Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
+  MembershipListener(Endpoint ownAddress, Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
+    this.ownAddress = ownAddress;
     this.onExit = onExit;
     this.votes = votes;
   }
@@ -42,6 +44,12 @@ final class MembershipListener implements GossipListener {
 
   @Override
   public void duplicateInstance(ContactInfo other) {
+    if (other.socket(SocketKey.GOSSIP).filter(ownAddress::equals).isPresent()) {
+      requestExit(
+          "gossip: duplicate instance: an earlier process at this address has a later start time,"
+              + " probably because the clock was set back; restart the node");
+      return;
+    }
     hasDuplicateInstance = true;
     requestExit(
         "gossip: duplicate instance: a newer node at "

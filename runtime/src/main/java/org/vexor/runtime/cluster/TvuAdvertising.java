@@ -36,17 +36,21 @@ final class TvuAdvertising implements AutoCloseable {
 
   /// Returns whether to advertise `tvu`.
   ///
+  /// @param isStaked whether turbine could prefer this node to a staked validator, so that it must
+  ///   always search first
   /// @param isGossipHealthy false if a neighbor could go unnoticed, or the wall clock is wrong
-  boolean update(Endpoint tvu, boolean isGossipHealthy, long nowNs) {
+  boolean update(Endpoint tvu, boolean isStaked, boolean isGossipHealthy, long nowNs) {
     boolean mayAdvertise = check.update(tvu, node.contacts(), nowNs);
     if (check.neighbor().isPresent() != hasNeighbor) {
       hasNeighbor = !hasNeighbor;
       trouble().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
     }
-    if (!check.isAlone()) {
-      tvuRecord.revoke();
-    } else if (!isGossipHealthy) {
+    // A neighbor can expire in an outage that has not been noticed yet.
+    if (hasNeighbor || (check.isAlone() && !isGossipHealthy)) {
       tvuRecord.postpone(nowNs);
+    }
+    if (!check.isAlone() || isStaked) {
+      tvuRecord.revoke();
     } else if (isRecordEnabled) {
       tvuRecord.confirm(tvu, nowNs);
     }

@@ -24,12 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.GossipCount;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
 /// When a node with a public address advertises its TVU, on a simulated network and clock.
@@ -48,6 +50,7 @@ final class FastRestartTest {
   private final MemoryNetwork network = new MemoryNetwork(1, () -> elapsedMs * 1_000_000);
   private final List<Membership> members = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
+  private Map<Pubkey, Long> stakes = Map.of();
   private Executor background = Runnable::run;
   private final Path directory;
   private final Path file;
@@ -81,7 +84,7 @@ final class FastRestartTest {
                 background),
             () -> elapsedMs * 1_000_000,
             Map.of(SocketKey.TVU, gossip.withPort(gossip.port() + 1)),
-            Map::of,
+            () -> stakes,
             (_, message) -> log.add(message),
             log::add,
             _ -> {});
@@ -205,6 +208,29 @@ final class FastRestartTest {
   }
 
   @Test
+  void aStakedIdentityAlwaysSearchesFirst() throws Exception {
+    Membership node = start();
+    run(15);
+    assertTrue(Files.exists(file));
+    stakes = Map.of(IDENTITY.publicKey(), 1L);
+    run(70);
+    assertTrue(advertises(node));
+    assertFalse(advertises(restart(node)));
+  }
+
+  @Test
+  void mayRestartAfterSeeingItsOwnPreviousProcessWithALaterClock() throws Exception {
+    clockErrorMs = 10_000;
+    Membership node = start();
+    run(4);
+    clockErrorMs = 0;
+    node = restart(node);
+    run(12);
+    assertTrue(log.stream().anyMatch(line -> line.contains("clock was set back")), log::toString);
+    assertFalse(node.hasDuplicateInstance());
+  }
+
+  @Test
   void aCrashLoopUsesTheRecordOnce() throws Exception {
     Files.writeString(file, SAMPLE);
     Membership node = start();
@@ -264,13 +290,15 @@ final class FastRestartTest {
   /// The periodic refreshes nearest to the end of the outage are at about 45 s and 52 s.
   @Test
   void pushesItsContactInfoWhenAnOutageEnds() throws Exception {
-    Membership node = start();
+    var _ = start();
     run(16);
     network.impair(Impairment.NONE.withLoss(1));
     run(30);
     network.impair(Impairment.NONE);
     long endMs = START_MS + elapsedMs;
+    long pushes = members.getFirst().node().counters().get(GossipCount.PUSHES);
     run(4);
-    assertTrue(node.node().contact(IDENTITY.publicKey()).orElseThrow().wallclockMs() > endMs);
+    assertTrue(members.getFirst().node().counters().get(GossipCount.PUSHES) > pushes);
+    assertTrue(seenByEntrypoint().wallclockMs() > endMs);
   }
 }
