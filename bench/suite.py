@@ -45,7 +45,8 @@ CORRECT = (0, 3)
 COST = {"CPU, cores": r"^node CPU +([\d.]+) cores", "RSS, MB": r"^node RSS +(\d+) MB"}
 ACCEPTANCE = {"Finalized blocks, all delivered": r"^events +(\d+) of \1 blocks", **COST,
               "Repair latency, p99 ms": r"^repair latency +p99 (\d+) ms", "Catch-up": r"^catch-up +([\d.]+) times",
-              "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)"}
+              "Gap requests": r"^gap requests +([\d.]+) per", "Requests to a leader in its window": r"^leader load +at most (\d+)",
+              "Restart to the first block by turbine, ms": r"^restart .*turbine: (\d+) ms"}
 
 
 def extract(rows, column, log):

@@ -13,7 +13,7 @@ public enum MemoryBudget {
   /// tables and garbage. The packet rings are its direct memory.
   RESERVE(64, 128, Cost.MIB, Cost.MIB),
   /// MiB of received shreds that wait for verification, allocated on demand.
-  SHRED_BACKLOG(16, 64, 0, Cost.MIB),
+  SHRED_BACKLOG(16, 128, 0, Cost.MIB),
   /// MiB of shreds in open slots. The minimum holds a block of the maximum size.
   ASSEMBLER(40, 256, Cost.MIB, 0),
   /// MiB of blocks that are cached for the repair requests of peers.

@@ -22,7 +22,7 @@ public final class NodeFeed implements Service, ClusterFeed {
   private volatile LongSupplier newestSlot = () -> -1;
   private volatile BiConsumer<BlockSummary, List<Signature>> listener = (_, _) -> {};
 
-  /// Collects the signatures of the block being decoded, on the TVU thread.
+  /// Collects the signatures of the block being decoded, on the thread that decodes it.
   private final class Collector implements TransactionVisitor, BlockListener {
     private List<Signature> signatures = new ArrayList<>();
 

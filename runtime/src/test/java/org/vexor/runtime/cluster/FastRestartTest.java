@@ -219,15 +219,16 @@ final class FastRestartTest {
   }
 
   @Test
-  void mayRestartAfterSeeingItsOwnPreviousProcessWithALaterClock() throws Exception {
-    clockErrorMs = 10_000;
-    Membership node = start();
-    run(4);
-    clockErrorMs = 0;
-    node = restart(node);
-    run(12);
-    assertTrue(log.stream().anyMatch(line -> line.contains("clock was set back")), log::toString);
-    assertFalse(node.hasDuplicateInstance());
+  void mayRestartAfterADuplicateInstanceOnlyIfThatHadTheSameAddress() throws Exception {
+    var _ = start();
+    run(2);
+    for (Endpoint ownAddress : List.of(GOSSIP, GOSSIP.withPort(1))) {
+      List<String> reasons = new ArrayList<>();
+      var listener = new MembershipListener(ownAddress, reasons::add, _ -> {});
+      listener.duplicateInstance(seenByEntrypoint());
+      assertEquals(!ownAddress.equals(GOSSIP), listener.hasDuplicateInstance());
+      assertEquals(ownAddress.equals(GOSSIP), reasons.getFirst().contains("clock was set back"));
+    }
   }
 
   @Test

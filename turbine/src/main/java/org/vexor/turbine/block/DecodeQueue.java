@@ -26,7 +26,8 @@ import org.vexor.turbine.fec.FecSet;
 /// or shuts down, its thread decodes the queued blocks itself.
 @API(status = API.Status.INTERNAL)
 public final class DecodeQueue implements BlockListener {
-  static final int CAPACITY = 32;
+  /// Queued blocks pin their buffers, whose growth lengthens GC pauses.
+  static final int CAPACITY = 8;
 
   /// A queued event. `decoder` returns the call to make on each listener.
   private record Task(Optional<SlotAssembler> pinned, Supplier<Consumer<BlockListener>> decoder) {}
@@ -40,8 +41,10 @@ public final class DecodeQueue implements BlockListener {
   private final Queue<Result> results = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Thread sleeper;
 
+  /// Fair, so that the assembler's thread waits for one block rather than for the whole queue.
+  private final ReentrantLock lock = new ReentrantLock(true);
+
   // Guarded by `lock`.
-  private final ReentrantLock lock = new ReentrantLock();
   private final Summarizer summarizer;
   private final ClosedSlots parents = new ClosedSlots();
 

@@ -13,9 +13,8 @@ final class Backlog {
   // Offsets in an entry.
   private static final long SOURCE = 0;
   private static final long RECEIVED_NS = 8;
-  private static final long STAMP = 16;
-  private static final long LENGTH = 24;
-  private static final int SHRED = 32;
+  private static final long LENGTH = 16;
+  private static final int SHRED = 24;
 
   /// A multiple of the cache line size.
   private static final int ENTRY_BYTES = (SHRED + ShredLayout.MAX_SHRED_BYTES + 63) & -64;
@@ -59,10 +58,7 @@ final class Backlog {
   }
 
   /// Appends a copy of a shred. The queue must not be full.
-  ///
-  /// @param stamp the value for [#oldestStamp]
-  void add(
-      MemorySegment datagram, long offset, int length, long source, long receivedNs, long stamp) {
+  void add(MemorySegment datagram, long offset, int length, long source, long receivedNs) {
     if (tail == used.size() * CHUNK_ENTRIES) {
       used.addLast(free.isEmpty() ? Arena.ofAuto().allocate(CHUNK_BYTES, 64) : free.removeLast());
     }
@@ -70,14 +66,8 @@ final class Backlog {
     long entry = offset(tail++);
     chunk.set(JAVA_LONG, entry + SOURCE, source);
     chunk.set(JAVA_LONG, entry + RECEIVED_NS, receivedNs);
-    chunk.set(JAVA_LONG, entry + STAMP, stamp);
     chunk.set(JAVA_LONG, entry + LENGTH, length);
     MemorySegment.copy(datagram, offset, chunk, entry + SHRED, length);
-  }
-
-  /// Returns the stamp of the oldest shred. The queue must not be empty.
-  long oldestStamp() {
-    return used.getFirst().get(JAVA_LONG, offset(head) + STAMP);
   }
 
   /// Removes the oldest shred and passes it to `handler`. The queue must not be empty.

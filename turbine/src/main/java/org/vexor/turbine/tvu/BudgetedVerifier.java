@@ -39,7 +39,6 @@ final class BudgetedVerifier {
   private final DeferredShreds deferred;
   private final DeferredShreds.Handler onReleased = this::onReleased;
   private long nowNs;
-  private long failures;
 
   BudgetedVerifier(ShredVerifier verifier, IntakeCounters counters, Sink sink, long nowNs) {
     this.verifier = verifier;
@@ -92,7 +91,6 @@ final class BudgetedVerifier {
   private boolean verify(ShredView shred, long source, int origin, long receivedNs) {
     VerifyOutcome outcome = verifier.verify(shred);
     if (outcome != VerifyOutcome.VERIFIED) {
-      failures++;
       counters.countUnverified(outcome);
       if (outcome != VerifyOutcome.UNKNOWN_LEADER) {
         recordRejectedSource(source);
@@ -107,7 +105,6 @@ final class BudgetedVerifier {
   }
 
   private void shed(long source) {
-    failures++;
     counters.shed(ShedReason.SIGNATURE_BUDGET);
     recordRejectedSource(source);
   }
@@ -117,11 +114,6 @@ final class BudgetedVerifier {
     if (isAddress) {
       counters.recordRejectedSource(source);
     }
-  }
-
-  /// Returns the number of shreds that failed verification or were dropped unverified.
-  long failures() {
-    return failures;
   }
 
   void tick(long timeNs) {

@@ -134,11 +134,6 @@ final class DeferredShreds {
   }
 
   private long key(ShredView shred) {
-    return setKey(shred, seed);
-  }
-
-  /// Returns a hash of the shred's slot, FEC set index and signature. Reads only the headers.
-  static long setKey(ShredView shred, long seed) {
     long key = mix(mix(seed ^ shred.slot()) ^ shred.fecSetIndex());
     for (int cursor = 0; cursor < ShredLayout.SIGNATURE_BYTES; cursor += Long.BYTES) {
       key = mix(key ^ shred.longAt(cursor));

@@ -26,10 +26,9 @@ public final class IntakeCounters {
   private static final int RECEIVED = 0;
   private static final int REPAIRED = 1;
   private static final int FROM_ADDITIONAL_SOURCE = 2;
-  private static final int SHED_SURPLUS = 3;
-  private static final int SHREDS_OF_SHED_SLOTS = 4;
-  private static final int SHED_SLOTS = 5;
-  private static final int REFUSED = 6;
+  private static final int SHREDS_OF_SHED_SLOTS = 3;
+  private static final int SHED_SLOTS = 4;
+  private static final int REFUSED = 5;
   private static final int SHED = REFUSED + REFUSALS.length;
   private static final int UNVERIFIED = SHED + SHED_REASONS.length;
 
@@ -74,10 +73,6 @@ public final class IntakeCounters {
 
   void shed(ShedReason reason) {
     increment(SHED + reason.ordinal());
-  }
-
-  void countShedSurplus() {
-    increment(SHED_SURPLUS);
   }
 
   void countShredOfShedSlot() {
@@ -187,7 +182,6 @@ public final class IntakeCounters {
     for (ShredRefusal refusal : REFUSALS) {
       put(drops, refusal.name(), refused(refusal));
     }
-    put(drops, "overload_surplus", sum(SHED_SURPLUS));
     put(drops, "overload_slot", sum(SHREDS_OF_SHED_SLOTS));
     for (ShedReason reason : SHED_REASONS) {
       put(drops, reason.name(), shedCount(reason));

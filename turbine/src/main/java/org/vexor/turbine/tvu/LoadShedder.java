@@ -2,21 +2,18 @@ package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.vexor.turbine.block.BlockAssembler;
-import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// Passes Turbine shreds to the [VerifyStage]: directly while verification keeps up, and otherwise
 /// through a [Backlog], so that the receive ring does not overflow. Not thread-safe.
 ///
-/// Overload is measured as the *lag*: the number of queued shreds that proved valid and new while
-/// the oldest one waited. Invalid and replayed shreds do not add to it. As it grows, these are
-/// shed:
+/// Load is shed only while most queued shreds prove valid, so a flood of junk sheds nothing. As the
+/// backlog grows, these are shed:
 ///
-/// 1. Surplus shreds, of FEC sets that are recovered or have enough shreds queued.
+/// 1. Late shreds, of FEC sets that are recovered. Queued shreds never count towards a set, since
+///    they may be forged.
 /// 2. Each slot that begins, except for its first shred. That shred opens the slot, so that it is
 ///    either repaired or reported as abandoned.
 ///
@@ -35,28 +32,20 @@ final class LoadShedder {
   /// Includes the shreds that are discarded, which cost little.
   private static final int MAX_REMOVED_PER_DRAIN = 256;
 
-  /// A forged shred with a genuine signature can make a set appear to have enough shreds queued.
-  /// Queued shreds are therefore not trusted for this long after any shred has failed verification.
-  private static final long DISTRUST_NS = TimeUnit.MINUTES.toNanos(1);
+  /// With less, the excess is mostly junk, and erasure coding repairs what the kernel then drops.
+  private static final double MIN_VALID_SHARE = 0.5;
 
-  private static final int SET_TABLE_BITS = 10;
   private static final int SLOT_TABLE_SIZE = 64;
 
   private final VerifyStage stage;
   private final BlockAssembler assembler;
   private final SlotWindow window;
   private final IntakeCounters counters;
-  private final LongSupplier clockNs;
   private final Backlog backlog;
   private final Backlog.Handler onQueued = this::onQueued;
   private final ShredView queuedHeaders = new ShredView();
-  private final int surplusLag;
-  private final int slotLag;
-  private final long seed;
-
-  // A direct-mapped table of FEC sets, with the Merkle leaf indexes that were queued for each.
-  private final long[] setKeys = new long[1 << SET_TABLE_BITS];
-  private final long[] queuedLeaves = new long[1 << SET_TABLE_BITS];
+  private final int lateThreshold;
+  private final int slotThreshold;
 
   /// A direct-mapped set of the slots that were shed since the backlog was last empty.
   private final long[] shedSlots = new long[SLOT_TABLE_SIZE];
@@ -68,32 +57,23 @@ final class LoadShedder {
   private boolean isQueueing;
   private int remainingChecks;
 
-  /// The total number of queued shreds that proved valid and new.
-  private long useful;
-
-  private long lag;
-  private long failures;
-  private long distrustEndNs;
-  private boolean trustsQueued = true;
+  /// A moving average of the share of queued shreds that were valid and new, or late.
+  private double validShare;
 
   LoadShedder(
       VerifyStage stage,
       BlockAssembler assembler,
       SlotWindow window,
       IntakeCounters counters,
-      LongSupplier clockNs,
       long backlogBytes) {
     this.stage = stage;
     this.assembler = assembler;
     this.window = window;
     this.counters = counters;
-    this.clockNs = clockNs;
     backlog = new Backlog(backlogBytes);
-    surplusLag = backlog.capacity() / 16;
-    // The lag trails the backlog's length, so much of the capacity must remain at this point.
-    slotLag = backlog.capacity() * 3 / 8;
-    seed = clockNs.getAsLong();
-    distrustEndNs = seed;
+    lateThreshold = backlog.capacity() / 8;
+    // The rest must hold what arrives until the next slot begins.
+    slotThreshold = backlog.capacity() * 3 / 4;
     Arrays.fill(shedSlots, -1);
   }
 
@@ -104,34 +84,30 @@ final class LoadShedder {
     polled++;
     if (!isQueueing) {
       stage.onShred(headers, datagram, offset, source, receivedNs);
-    } else if (discard(headers)) {
+    } else if (discardIfShed(headers) || discardIfLate(headers)) {
       return;
-    } else if (hasEnoughQueued(headers) && lag >= surplusLag && trustsQueued) {
-      counters.countShedSurplus();
     } else if (backlog.isFull()) {
       verify(headers, datagram, offset, source, receivedNs);
     } else {
-      backlog.add(datagram, offset, headers.length(), source, receivedNs, useful);
+      backlog.add(datagram, offset, headers.length(), source, receivedNs);
     }
   }
 
-  /// Counts and discards a shred if it is late or its slot is shed.
-  private boolean discard(ShredView headers) {
+  private boolean isOverloaded(int threshold) {
+    return backlog.size() >= threshold && validShare >= MIN_VALID_SHARE;
+  }
+
+  private boolean discardIfLate(ShredView headers) {
+    return (isOverloaded(lateThreshold) || !stage.verifiesLateShreds())
+        && assembler.discardIfLate(headers);
+  }
+
+  private boolean discardIfShed(ShredView headers) {
     if (shedSlots[slotIndex(headers.slot())] == headers.slot()) {
       counters.countShredOfShedSlot();
       return true;
     }
-    return (lag >= surplusLag || !stage.verifiesLateShreds()) && assembler.discardIfLate(headers);
-  }
-
-  /// Records a shred, and returns whether enough others preceded it to recover its FEC set.
-  private boolean hasEnoughQueued(ShredView headers) {
-    long key = DeferredShreds.setKey(headers, seed);
-    int index = (int) (key >>> (Long.SIZE - SET_TABLE_BITS));
-    long leaves = setKeys[index] == key ? queuedLeaves[index] : 0;
-    setKeys[index] = key;
-    queuedLeaves[index] = leaves | 1L << headers.leafIndex();
-    return Long.bitCount(leaves) >= ShredLayout.SET_SHREDS;
+    return false;
   }
 
   /// Processes some queued shreds, and returns their number. Call it after each poll for datagrams.
@@ -141,27 +117,13 @@ final class LoadShedder {
     int work = 0;
     remainingChecks = burst > 0 ? DRAIN_LIMIT_BUSY : DRAIN_LIMIT;
     for (; remainingChecks > 0 && work < MAX_REMOVED_PER_DRAIN && !backlog.isEmpty(); work++) {
-      lag = useful - backlog.oldestStamp();
       backlog.remove(onQueued);
     }
-    if (work > 0) {
-      updateTrust();
-      if (backlog.isEmpty()) {
-        lag = 0;
-        Arrays.fill(shedSlots, -1);
-      }
+    if (work > 0 && backlog.isEmpty()) {
+      Arrays.fill(shedSlots, -1);
     }
     isQueueing = burst == MAX_DIRECT_BURST || !backlog.isEmpty();
     return work;
-  }
-
-  private void updateTrust() {
-    long nowNs = clockNs.getAsLong();
-    if (stage.failures() != failures) {
-      failures = stage.failures();
-      distrustEndNs = nowNs + DISTRUST_NS;
-    }
-    trustsQueued = nowNs - distrustEndNs >= 0;
   }
 
   private void onQueued(
@@ -171,19 +133,26 @@ final class LoadShedder {
     ShredRefusal refusal = window.filter().check(queuedHeaders);
     if (refusal != ShredRefusal.NONE) {
       counters.countRefused(refusal);
-    } else if (!discard(queuedHeaders)) {
+    } else if (discardIfShed(queuedHeaders)) {
+      return;
+    } else if (discardIfLate(queuedHeaders)) {
+      sample(true);
+    } else {
       remainingChecks--;
       long before = stage.newShreds();
       verify(queuedHeaders, memory, offset, source, receivedNs);
-      useful += stage.newShreds() - before;
+      sample(stage.newShreds() > before);
     }
+  }
+
+  private void sample(boolean isValid) {
+    validShare += ((isValid ? 1 : 0) - validShare) / lateThreshold;
   }
 
   private void verify(
       ShredView headers, MemorySegment datagram, long offset, long source, long receivedNs) {
     long slot = headers.slot();
-    // A high lag with a short backlog is the end of a pause, not overload.
-    boolean mayShed = lag >= slotLag && backlog.size() >= slotLag && !assembler.hasSeen(slot);
+    boolean mayShed = isOverloaded(slotThreshold) && !assembler.hasSeen(slot);
     stage.verify(headers, datagram, offset, source, receivedNs);
     if (mayShed && assembler.hasSeen(slot)) {
       shedSlots[slotIndex(slot)] = slot;

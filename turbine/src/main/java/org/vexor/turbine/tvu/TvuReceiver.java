@@ -190,9 +190,7 @@ public final class TvuReceiver implements Agent {
     if (!parallelism.verifiers().isEmpty()) {
       stages = pipeline.parallel(parallelism);
     } else {
-      var shedder =
-          new LoadShedder(
-              verification, assembler, window, counters, wiring.clockNs(), backlogBytes);
+      var shedder = new LoadShedder(verification, assembler, window, counters, backlogBytes);
       stages =
           threading == ThreadingMode.SHARED
               ? pipeline.shared(shedder)

@@ -84,11 +84,6 @@ final class VerifyStage {
     return newShreds;
   }
 
-  /// Returns the number of shreds that failed verification or were dropped unverified.
-  long failures() {
-    return verifier.failures();
-  }
-
   /// Like [#onShred], without the check for a late shred.
   void verify(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {

@@ -39,7 +39,7 @@ public final class WarmUp {
   /// would take longer than processing the shreds.
   private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(384, 128);
 
-  /// Small enough that a burst sheds surplus shreds, and large enough that it sheds no slot.
+  /// Large enough that a burst sheds no slot.
   private static final long BACKLOG_BYTES = 1 << 20;
 
   /// Every fifth shred is dropped, to exercise recovery.

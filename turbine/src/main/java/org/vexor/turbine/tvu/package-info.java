@@ -8,7 +8,7 @@
 ///  parallel   N ReceiveAgents ==by FEC set==> M VerifyWorkers ==> AssembleAgent
 /// ```
 ///
-/// In the first two, `LoadShedder` queues shreds while verification is behind, and sheds surplus
+/// In the first two, `LoadShedder` queues shreds while verification is behind, and sheds late
 /// shreds and then whole slots under sustained overload.
 ///
 /// If repair is enabled, the receiver publishes what is missing to a

@@ -45,7 +45,7 @@ final class LoadShedderTest implements BlockListener {
   private static final long FIRST_SLOT = 100;
   private static final int SLOT_SHREDS = 192;
 
-  /// About 3,000 shreds. Slots are shed from a lag of 12 slots.
+  /// About 3,000 shreds. Slots are shed from a backlog of 12 slots.
   private static final long BACKLOG_BYTES = 4 << 20;
 
   private final Random random = new Random(1);
@@ -94,11 +94,11 @@ final class LoadShedderTest implements BlockListener {
   }
 
   @Test
-  void shedsSurplusShredsBeforeAnySlot() {
+  void aShortOverloadDropsNothing() {
     TvuReceiver receiver = receiver(ThreadingMode.SHARED);
     send(receiver, shreds(FIRST_SLOT, 20));
     receiver.onClose();
-    assertEquals(Set.of("overload_surplus"), receiver.counters().drops().keySet());
+    assertEquals(Set.of(), receiver.counters().drops().keySet());
     assertEquals(20, finished.size());
     assertEquals(0, receiver.counters().unaccounted());
   }
@@ -150,9 +150,21 @@ final class LoadShedderTest implements BlockListener {
     }
     receiver.onClose();
     assertEquals(0, receiver.counters().shedSlots());
-    assertFalse(receiver.counters().drops().containsKey("overload_surplus"));
     assertEquals(40, finished.size());
     assertEquals(0, receiver.counters().unaccounted());
+  }
+
+  @Test
+  void queuedForgeriesDoNotDisplaceTheGenuineShreds() {
+    TvuReceiver receiver = receiver(ThreadingMode.SHARED);
+    send(receiver, shreds(FIRST_SLOT, 12));
+    List<byte[]> valid = shreds(FIRST_SLOT + 12, 1);
+    List<byte[]> forged = valid.stream().map(byte[]::clone).toList();
+    forged.forEach(shred -> shred[500] ^= 1);
+    send(receiver, junkPort, forged);
+    send(receiver, valid);
+    receiver.onClose();
+    assertEquals(13, finished.size());
   }
 
   private boolean isFinished(long slot) {
