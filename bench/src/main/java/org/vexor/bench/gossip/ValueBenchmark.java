@@ -2,7 +2,6 @@ package org.vexor.bench.gossip;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -26,7 +25,6 @@ import org.vexor.gossip.verify.VerifiedValues;
 import org.vexor.gossip.verify.VerifierAgent;
 import org.vexor.gossip.verify.VerifyQueue;
 import org.vexor.packet.Endpoint;
-import org.vexor.solana.crypto.Ed25519;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
@@ -44,9 +42,6 @@ public class ValueBenchmark {
   /// The queue capacity of a running node.
   private static final int QUEUE = 8192;
 
-  private static final int CALIBRATION_POLLS = 200;
-  private static final long CALIBRATION_POLL_NS = 100_000_000;
-
   private final GeneratedContacts contacts = new GeneratedContacts(NODES);
   private final List<byte[]> datagrams = contacts.datagrams();
   private final List<SignedMessage> signed =
@@ -54,14 +49,6 @@ public class ValueBenchmark {
   private final SignatureVerifier known = new Ed25519Verifier(NODES);
   private SignatureVerifier fresh = new Ed25519Verifier(NODES);
   private CrdsTable table = GeneratedContacts.emptyTable(NODES);
-
-  /// Lets the verifier finish calibrating batch verification while the core is idle.
-  @Setup(Level.Trial)
-  public void settle() {
-    for (int i = 0; i < CALIBRATION_POLLS && !Ed25519.judgesSeveralAtOnce(); i++) {
-      LockSupport.parkNanos(CALIBRATION_POLL_NS);
-    }
-  }
 
   /// Starts each invocation with an empty table and an empty key cache.
   @Setup(Level.Invocation)
@@ -122,22 +109,11 @@ public class ValueBenchmark {
     require(table.contactCount() == NODES, "not all were stored");
   }
 
-  /// Verifies in batches, with uncached keys.
+  /// Verifies with uncached keys.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void verify() {
     require(fresh.verifyMany(signed).isEmpty(), "not all are signed");
-  }
-
-  /// Verifies one by one, as on a CPU without batch support.
-  @Benchmark
-  @OperationsPerInvocation(NODES)
-  public void verifySingly() {
-    int good = 0;
-    for (SignedMessage each : signed) {
-      good += fresh.verify(each) ? 1 : 0;
-    }
-    require(good == NODES, "not all are signed");
   }
 
   /// Inserts only.

@@ -3,7 +3,7 @@ package org.vexor.gossip.service;
 import java.util.concurrent.TimeUnit;
 
 /// Limits the rate at which the verifier thread is woken, so that it verifies in batches. A wake-up
-/// per packet costs two context switches and leaves SIMD lanes empty. Not thread-safe.
+/// per packet costs two context switches. Not thread-safe.
 final class WakeupLimiter {
   /// The minimum interval between wake-ups for less than a batch. It is short compared with the 100
   /// ms that a value may wait at each hop for the next push round.

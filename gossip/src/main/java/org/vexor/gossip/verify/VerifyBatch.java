@@ -13,8 +13,8 @@ import org.vexor.gossip.message.Pong;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// Collects messages for batch signature verification, which is faster than verifying them singly.
-/// A value that occurs in several messages is verified once.
+/// Collects messages and verifies their signatures as one batch. A value that occurs in several
+/// messages is verified once.
 final class VerifyBatch {
   private static final int NONE = -1;
 

@@ -9,9 +9,12 @@ public final class Ed25519 {
     return Ed25519Provider.best().name();
   }
 
-  /// Returns whether [Ed25519Verifier#verifyMany] currently uses SIMD. That starts a few seconds
-  /// after first use, if at all.
+  /// Returns false.
+  ///
+  /// @deprecated signatures are always verified one at a time
+  @Deprecated(since = "0.3.0")
+  @SuppressWarnings("InlineMeSuggester") // the annotation would be a new dependency
   public static boolean judgesSeveralAtOnce() {
-    return SimdCalibration.instance().isEnabled();
+    return false;
   }
 }

@@ -5,15 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.security.InvalidKeyException;
 import java.security.SignatureException;
-import java.util.BitSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.solana.crypto.lanes.EquationLanes;
 
 /// Verifies Ed25519 signatures like `verify_strict` of ed25519-dalek; see [StrictRules]. Not
 /// thread-safe.
@@ -25,14 +21,9 @@ public final class Ed25519Verifier implements SignatureVerifier {
   /// Enough for all staked nodes of mainnet.
   public static final int DEFAULT_CACHED_KEYS = 2048;
 
-  /// Smaller batches are verified singly, because empty SIMD lanes cost as much as full ones.
-  private static final int MIN_SIMD_BATCH = 6;
-
-  private final SimdCalibration calibration = SimdCalibration.instance();
   private final Ed25519Provider provider;
   private final Map<KeyWords, java.security.Signature> prepared;
   private final KeyWords probe = new KeyWords();
-  private Optional<SignatureLanes> lanes = Optional.empty();
   private final byte[] signatureBytes = new byte[Signature.LENGTH];
   private final byte[] keyBytes = new byte[Pubkey.LENGTH];
 
@@ -94,47 +85,6 @@ public final class Ed25519Verifier implements SignatureVerifier {
     signature.copyTo(signatureBytes, 0);
     signer.copyTo(keyBytes, 0);
     return verify(message, 0, message.length, signatureBytes, 0, keyBytes, 0);
-  }
-
-  /// Uses SIMD where available, at about two thirds of the cost of single verification. That starts
-  /// a few seconds after the first batch; see [SimdCalibration].
-  @Override
-  public BitSet verifyMany(List<SignedMessage> batch) {
-    BitSet failed = new BitSet(batch.size());
-    int next = 0;
-    while (batch.size() - next >= MIN_SIMD_BATCH && calibration.isEnabled()) {
-      next = verifyLanes(batch, next, failed);
-    }
-    for (; next < batch.size(); next++) {
-      failed.set(next, !verify(batch.get(next)));
-    }
-    return failed;
-  }
-
-  /// Verifies one SIMD batch and returns the next index. Failures are rechecked with the provider,
-  /// so that a bug in the SIMD code cannot reject a valid signature unnoticed.
-  private int verifyLanes(List<SignedMessage> batch, int first, BitSet failed) {
-    if (lanes.isEmpty()) {
-      lanes = EquationLanes.open().map(SignatureLanes::new);
-    }
-    SignatureLanes simd = lanes.orElseThrow();
-    int validMask = simd.verify(batch, first);
-    int end = Math.min(batch.size(), first + simd.width());
-    for (int i = first; i < end; i++) {
-      if (((validMask >>> (i - first)) & 1) == 0) {
-        boolean isValid = verify(batch.get(i));
-        failed.set(i, !isValid);
-        if (isValid) {
-          SignedMessage signed = batch.get(i);
-          calibration.disable(
-              "key="
-                  + Pubkey.of(signed.key(), signed.keyOffset())
-                  + " signature="
-                  + Signature.of(signed.signature(), signed.signatureOffset()));
-        }
-      }
-    }
-    return end;
   }
 
   private java.security.Signature prepare(byte[] key, int keyOffset) throws InvalidKeyException {

@@ -3,8 +3,7 @@
 ///
 /// Providers disagree on edge cases such as non-canonical encodings and small-order points, but a
 /// node must accept exactly what the cluster accepts. [StrictRules] decides these cases before
-/// [Ed25519Provider] calls Corretto or the JDK. Batches use SIMD once a self-test has shown it to
-/// be correct and faster.
+/// [Ed25519Provider] calls Corretto or the JDK.
 ///
 /// Private keys never appear in messages or `toString`. Verifiers and signers are not thread-safe.
 @NullMarked

@@ -8,8 +8,8 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Collects the transaction signatures of an entry batch and verifies them together, which is
-/// cheaper than verifying them one at a time. Not thread-safe.
+/// Collects the transaction signatures of an entry batch and verifies them together. Not
+/// thread-safe.
 final class SignatureBatch {
   private final SignatureVerifier verifier;
   private final List<SignedMessage> signed = new ArrayList<>();

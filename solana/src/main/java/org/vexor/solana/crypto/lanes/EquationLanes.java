@@ -1,33 +1,21 @@
 package org.vexor.solana.crypto.lanes;
 
 import java.util.Optional;
-import org.vexor.solana.vector.VectorModule;
 
 /// Checks the Ed25519 equation R = sB - hA for several signatures in SIMD lanes. Each lane's result
 /// is independent of the others. Not thread-safe.
+///
+/// @deprecated no implementation remains; use [org.vexor.solana.crypto.Ed25519Verifier]
+@Deprecated(since = "0.3.0")
 public interface EquationLanes {
-  /// Returns an implementation if the Vector API is usable with eight 64-bit lanes. With the four
-  /// lanes of AVX2, native scalar code is as fast.
+  /// Returns empty.
   static Optional<EquationLanes> open() {
-    return open(8);
+    return Optional.empty();
   }
 
-  /// Returns an implementation with at least `minLanes` lanes, if there is one.
+  /// Returns empty.
   static Optional<EquationLanes> open(int minLanes) {
-    if (!VectorModule.isUsable()) {
-      return Optional.empty();
-    }
-    try {
-      // Loaded by name, so that no other class links against the incubator module.
-      EquationLanes lanes =
-          Class.forName("org.vexor.solana.crypto.lanes.VectorEquation")
-              .asSubclass(EquationLanes.class)
-              .getDeclaredConstructor()
-              .newInstance();
-      return lanes.width() >= minLanes ? Optional.of(lanes) : Optional.empty();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot load the SIMD Ed25519 classes", e);
-    }
+    return Optional.empty();
   }
 
   /// Returns the number of lanes.
