@@ -67,6 +67,7 @@ public final class Membership implements AutoCloseable {
     gossipMonitor = new GossipMonitor(service.node(), log);
     this.plan = plan;
     this.sockets = Map.copyOf(sockets);
+    listener.recognizeOwnAddress(address -> address.equals(this.sockets.get(SocketKey.GOSSIP)));
     this.service = service;
     this.stakes = stakes;
     this.log = log;
@@ -164,7 +165,7 @@ public final class Membership implements AutoCloseable {
       NodeLog log,
       Consumer<String> ousted,
       Consumer<CrdsData.Vote> votes) {
-    var listener = new MembershipListener(plan.seen(), ousted, votes);
+    var listener = new MembershipListener(ousted, votes);
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.publicAddress(local)));
     Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
@@ -230,8 +231,10 @@ public final class Membership implements AutoCloseable {
   }
 
   private void checkSharedAddress(Endpoint ownTvu, long nowNs) {
-    boolean isStaked = publishedStakes.getOrDefault(plan.identity().publicKey(), 0L) > 0;
-    if (tvuAdvertising.update(ownTvu, isStaked, !isSilent() && diagnosis().isEmpty(), nowNs)) {
+    boolean mayHaveStake =
+        publishedStakes.isEmpty()
+            || publishedStakes.getOrDefault(plan.identity().publicKey(), 0L) > 0;
+    if (tvuAdvertising.update(ownTvu, mayHaveStake, !isSilent() && diagnosis().isEmpty(), nowNs)) {
       advertise(SocketKey.TVU, ownTvu);
     } else if (sockets.containsKey(SocketKey.TVU)) {
       var rest = new EnumMap<>(sockets);

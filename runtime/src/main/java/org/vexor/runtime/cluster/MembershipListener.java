@@ -1,6 +1,7 @@
 package org.vexor.runtime.cluster;
 
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
@@ -9,16 +10,20 @@ import org.vexor.packet.Endpoint;
 
 /// Passes on votes, and detects a newer instance with the same identity.
 final class MembershipListener implements GossipListener {
-  private final Endpoint ownAddress;
   private final Consumer<String> onExit;
   private final Consumer<CrdsData.Vote> votes;
+  private volatile Predicate<Endpoint> isOwnAddress = _ -> false;
   private volatile boolean mustExit;
   private volatile boolean hasDuplicateInstance;
 
-  MembershipListener(Endpoint ownAddress, Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
-    this.ownAddress = ownAddress;
+  MembershipListener(Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
     this.onExit = onExit;
     this.votes = votes;
+  }
+
+  /// Sets the test for this node's advertised gossip address, which is known only after binding.
+  void recognizeOwnAddress(Predicate<Endpoint> test) {
+    isOwnAddress = test;
   }
 
   /// Reports, once, why the node must exit.
@@ -44,7 +49,7 @@ final class MembershipListener implements GossipListener {
 
   @Override
   public void duplicateInstance(ContactInfo other) {
-    if (other.socket(SocketKey.GOSSIP).filter(ownAddress::equals).isPresent()) {
+    if (other.socket(SocketKey.GOSSIP).filter(isOwnAddress).isPresent()) {
       requestExit(
           "gossip: duplicate instance: an earlier process at this address has a later start time,"
               + " probably because the clock was set back; restart the node");

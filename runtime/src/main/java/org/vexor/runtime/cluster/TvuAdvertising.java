@@ -36,20 +36,20 @@ final class TvuAdvertising implements AutoCloseable {
 
   /// Returns whether to advertise `tvu`.
   ///
-  /// @param isStaked whether turbine could prefer this node to a staked validator, so that it must
-  ///   always search first
+  /// @param mayHaveStake whether turbine could prefer this node to a staked validator, so that it
+  ///   must always search first
   /// @param isGossipHealthy false if a neighbor could go unnoticed, or the wall clock is wrong
-  boolean update(Endpoint tvu, boolean isStaked, boolean isGossipHealthy, long nowNs) {
+  boolean update(Endpoint tvu, boolean mayHaveStake, boolean isGossipHealthy, long nowNs) {
     boolean mayAdvertise = check.update(tvu, node.contacts(), nowNs);
     if (check.neighbor().isPresent() != hasNeighbor) {
       hasNeighbor = !hasNeighbor;
       trouble().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
     }
-    // A neighbor can expire in an outage that has not been noticed yet.
+    // Write no record soon after seeing a neighbor: an outage also removes it from the table.
     if (hasNeighbor || (check.isAlone() && !isGossipHealthy)) {
       tvuRecord.postpone(nowNs);
     }
-    if (!check.isAlone() || isStaked) {
+    if (!check.isAlone() || mayHaveStake) {
       tvuRecord.revoke();
     } else if (isRecordEnabled) {
       tvuRecord.confirm(tvu, nowNs);

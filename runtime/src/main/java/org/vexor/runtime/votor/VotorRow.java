@@ -43,7 +43,9 @@ public final class VotorRow implements ComponentSource {
     metrics.put(
         "limit_refusals",
         admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS)
-            + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES));
+            + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES)
+            + admission.count(AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS)
+            + admission.count(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS));
     watch
         .refusals()
         .forEach((why, count) -> metrics.put("refused_" + why.toLowerCase(Locale.ROOT), count));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,16 +23,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.message.GossipMessage;
+import org.vexor.gossip.message.MessageReader;
+import org.vexor.gossip.message.MessageWriter;
 import org.vexor.gossip.node.GossipCount;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.Keypair;
 
 /// When a node with a public address advertises its TVU, on a simulated network and clock.
@@ -50,7 +59,7 @@ final class FastRestartTest {
   private final MemoryNetwork network = new MemoryNetwork(1, () -> elapsedMs * 1_000_000);
   private final List<Membership> members = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
-  private Map<Pubkey, Long> stakes = Map.of();
+  private Map<Pubkey, Long> stakes = Map.of(Pubkey.ZERO, 1L);
   private Executor background = Runnable::run;
   private final Path directory;
   private final Path file;
@@ -75,7 +84,7 @@ final class FastRestartTest {
     boolean isNode = contacts.isPresent();
     Membership member =
         Membership.open(
-            new JoinPlan(identity, 77, gossip, gossip, List.of(ENTRYPOINT), contacts)
+            new JoinPlan(identity, 77, gossip, gossip.withPort(0), List.of(ENTRYPOINT), contacts)
                 .withSharedAddress(!isNode),
             new Membership.Host(
                 network.engine(EngineOptions.DEFAULT),
@@ -207,28 +216,39 @@ final class FastRestartTest {
     assertTrue(log.stream().anyMatch(line -> line.startsWith("ignoring " + file)), log::toString);
   }
 
-  @Test
-  void aStakedIdentityAlwaysSearchesFirst() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIdentityWithStakeOrUnknownStakeAlwaysSearchesFirst(boolean isKnown) throws Exception {
     Membership node = start();
     run(15);
     assertTrue(Files.exists(file));
-    stakes = Map.of(IDENTITY.publicKey(), 1L);
+    stakes = isKnown ? Map.of(IDENTITY.publicKey(), 1L) : Map.of();
     run(70);
     assertTrue(advertises(node));
     assertFalse(advertises(restart(node)));
   }
 
-  @Test
-  void mayRestartAfterADuplicateInstanceOnlyIfThatHadTheSameAddress() throws Exception {
-    var _ = start();
+  /// A peer pushes the contact info of an earlier process, whose clock was ahead.
+  @ParameterizedTest
+  @ValueSource(ints = {9001, 9101})
+  void mayRestartAfterADuplicateInstanceOnlyIfThatHadTheSameAddress(int port) throws Exception {
+    clockErrorMs = 10_000;
+    Membership earlier = open(IDENTITY, GOSSIP.withPort(port), Optional.of(directory.resolve("c")));
     run(2);
-    for (Endpoint ownAddress : List.of(GOSSIP, GOSSIP.withPort(1))) {
-      List<String> reasons = new ArrayList<>();
-      var listener = new MembershipListener(ownAddress, reasons::add, _ -> {});
-      listener.duplicateInstance(seenByEntrypoint());
-      assertEquals(!ownAddress.equals(GOSSIP), listener.hasDuplicateInstance());
-      assertEquals(ownAddress.equals(GOSSIP), reasons.getFirst().contains("clock was set back"));
+    List<CrdsValue> values = members.getFirst().node().toSave();
+    clockErrorMs = 0;
+    Membership node = restart(earlier);
+    var out = new WireWriter(new byte[MessageReader.MAXIMUM_BYTES]);
+    MessageWriter.write(new GossipMessage.Push(Pubkey.ZERO, values), out);
+    byte[] push = out.toByteArray();
+    try (PacketEngine peer = network.engine(EngineOptions.DEFAULT)) {
+      var from = peer.open(PortOptions.bind(ENTRYPOINT.withPort(1)), (_, _) -> {});
+      assertTrue(from.send(MemorySegment.ofArray(push), 0, push.length, GOSSIP));
+      int _ = peer.doWork();
+      run(2);
     }
+    assertTrue(log.stream().anyMatch(line -> line.contains("duplicate instance")), log::toString);
+    assertEquals(port != GOSSIP.port(), node.hasDuplicateInstance());
   }
 
   @Test

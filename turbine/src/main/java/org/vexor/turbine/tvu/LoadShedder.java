@@ -9,13 +9,13 @@ import org.vexor.turbine.shred.ShredView;
 /// Passes Turbine shreds to the [VerifyStage]: directly while verification keeps up, and otherwise
 /// through a [Backlog], so that the receive ring does not overflow. Not thread-safe.
 ///
-/// Load is shed only while most queued shreds prove valid, so a flood of junk sheds nothing. As the
-/// backlog grows, these are shed:
+/// As the backlog grows, these are shed:
 ///
 /// 1. Late shreds, of FEC sets that are recovered. Queued shreds never count towards a set, since
 ///    they may be forged.
-/// 2. Each slot that begins, except for its first shred. That shred opens the slot, so that it is
-///    either repaired or reported as abandoned.
+/// 2. Each slot that begins, except for its first data shred. That shred opens the slot, so that it
+///    is either repaired or reported as abandoned. Slots are shed only while most queued shreds
+///    prove valid, so a flood of junk sheds none.
 ///
 /// A full backlog drops nothing: further shreds are verified directly, which slows reception.
 final class LoadShedder {
@@ -35,6 +35,7 @@ final class LoadShedder {
   /// With less, the excess is mostly junk, and erasure coding repairs what the kernel then drops.
   private static final double MIN_VALID_SHARE = 0.5;
 
+  private static final int VALID_SHARE_SAMPLES = 1_024;
   private static final int SLOT_TABLE_SIZE = 64;
 
   private final VerifyStage stage;
@@ -93,12 +94,8 @@ final class LoadShedder {
     }
   }
 
-  private boolean isOverloaded(int threshold) {
-    return backlog.size() >= threshold && validShare >= MIN_VALID_SHARE;
-  }
-
   private boolean discardIfLate(ShredView headers) {
-    return (isOverloaded(lateThreshold) || !stage.verifiesLateShreds())
+    return (backlog.size() >= lateThreshold || !stage.verifiesLateShreds())
         && assembler.discardIfLate(headers);
   }
 
@@ -120,6 +117,7 @@ final class LoadShedder {
       backlog.remove(onQueued);
     }
     if (work > 0 && backlog.isEmpty()) {
+      validShare = 0;
       Arrays.fill(shedSlots, -1);
     }
     isQueueing = burst == MAX_DIRECT_BURST || !backlog.isEmpty();
@@ -146,13 +144,20 @@ final class LoadShedder {
   }
 
   private void sample(boolean isValid) {
-    validShare += ((isValid ? 1 : 0) - validShare) / lateThreshold;
+    validShare += ((isValid ? 1 : 0) - validShare) / Math.min(lateThreshold, VALID_SHARE_SAMPLES);
   }
 
   private void verify(
       ShredView headers, MemorySegment datagram, long offset, long source, long receivedNs) {
     long slot = headers.slot();
-    boolean mayShed = isOverloaded(slotThreshold) && !assembler.hasSeen(slot);
+    boolean mayShed =
+        backlog.size() >= slotThreshold
+            && validShare >= MIN_VALID_SHARE
+            && !assembler.hasSeen(slot);
+    if (mayShed && !headers.isData()) {
+      counters.countShredOfShedSlot(); // a coding shred would not open the slot in the streams
+      return;
+    }
     stage.verify(headers, datagram, offset, source, receivedNs);
     if (mayShed && assembler.hasSeen(slot)) {
       shedSlots[slotIndex(slot)] = slot;

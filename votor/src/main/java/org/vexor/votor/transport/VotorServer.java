@@ -69,7 +69,9 @@ public final class VotorServer implements AutoCloseable {
     int connections = MemoryBudget.VOTOR_CONNECTIONS.limit(heapBytes);
     return ConnectionLimits.DEFAULT
         .withConnections(connections, connections)
-        .withHandshakes(connections / 4, ConnectionLimits.DEFAULT.handshakesPerAddress());
+        .withHandshakes(
+            connections / 4,
+            Math.min(connections / 32, ConnectionLimits.DEFAULT.handshakesPerAddress()));
   }
 
   /// Binds the port and starts accepting connections.
