@@ -24,12 +24,27 @@ user_selects_collector() {
   user_sets UseSerialGC +UseParallelGC +UseG1GC +UseZGC +UseShenandoahGC +UseEpsilonGC +AggressiveHeap
 }
 
+# Tests whether the user's maximum heap may be below 128 MiB.
+user_sets_small_heap() {
+  for word in $user_options; do
+    case $word in
+      *-Xmx* | *:MaxHeapSize=*) word=${word#*-Xmx} ;;
+      *) continue ;;
+    esac
+    case ${word#*=} in
+      [1-9]*[gG] | 1[3-9]?[mM] | [2-9]??[mM] | [1-9]???*[mM] | [1-9]??????*[kK] | [1-9]????????*[0-9]) ;;
+      *) return 0 ;;
+    esac
+  done
+  return 1
+}
+
 # Tests whether the user sets the option $1, or one that it would override or conflict with.
 user_overrides() {
   case $1 in
     -XX:+UseSerialGC) user_selects_collector ;;
-    -XX:*NewSize=*) user_sets NewSize= NewRatio= -Xmn ;;
-    -Xms*) user_sets -Xms -Xmx HeapSize= HeapSizeLimit= RAMPercentage= MaxRAM= ;;
+    -XX:MaxNewSize=*) user_sets NewSize= NewRatio= -Xmn ;;
+    -Xms*) user_sets -Xms InitialHeapSize= MinHeapSize= InitialRAMPercentage= -Xmn :NewSize= || user_sets_small_heap ;;
     -XX:ErgoHeapSizeLimit=* | -XX:MaxRAMPercentage=* | -XX:MinRAMPercentage=*)
       user_sets ErgoHeapSizeLimit= MaxRAMPercentage= MinRAMPercentage=
       ;;
@@ -46,9 +61,9 @@ node_heap='-XX:MaxRAMPercentage=45 -XX:MaxNewSize=48m -XX:ErgoHeapSizeLimit=2g'
 case ${1:-} in
   # The heap grows with live data, not with the host's RAM. JAVA_TOOL_OPTIONS=-Xmx4g raises its limit.
   # The young generation is capped, so a larger heap would only hold more garbage: the three ratios keep G1 from expanding it.
-  # With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. It needs the initial sizes.
+  # With one CPU or less than 2 GiB of RAM the JVM uses the serial collector, which resizes only in a full collection. Its young generation is a third of -Xms.
   # Less inlining halves the compilation time of the shred path at the same throughput.
-  run) options="-XX:InitialRAMPercentage=0 -Xms128m -XX:NewSize=40m $node_heap -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50 -XX:FreqInlineSize=100 -XX:TrimNativeHeapInterval=10000" ;;
+  run) options="-XX:InitialRAMPercentage=0 -Xms128m $node_heap -XX:GCTimeRatio=2 -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=50 -XX:FreqInlineSize=100 -XX:TrimNativeHeapInterval=10000" ;;
   # These check whether a node's heap is large enough, so they get the same limit.
   config | doctor) options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC $node_heap" ;;
   transfer | send | status | keygen | version | help | completion | --*) options='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' ;;

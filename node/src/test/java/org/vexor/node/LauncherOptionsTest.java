@@ -40,6 +40,11 @@ final class LauncherOptionsTest {
     "run, JAVA_TOOL_OPTIONS, -Xmx4g, -XX:MaxNewSize=50331648",
     "run, JAVA_TOOL_OPTIONS, -Xmx1g -Xmn256m, -XX:MaxNewSize=268435456",
     "run, JAVA_TOOL_OPTIONS, -XX:MaxRAM=8g -XX:MaxRAMPercentage=50, -XX:MaxHeapSize=4294967296",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=1 -XX:MaxRAM=512m, -XX:InitialHeapSize=134217728",
+    "run, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=1 -Xmx4g, -XX:InitialHeapSize=134217728",
+    "run, JAVA_TOOL_OPTIONS, -XX:MaxHeapSize=224m, -XX:InitialHeapSize=134217728",
+    "run, JAVA_TOOL_OPTIONS, -Xmx100m, -XX:MaxHeapSize=104857600",
+    "run, JAVA_TOOL_OPTIONS, -Xms32m, -XX:InitialHeapSize=33554432",
     "run, _JAVA_OPTIONS, -XX:MinHeapFreeRatio=60, -XX:MinHeapFreeRatio=60"
   })
   void theUsersOptionsTakeEffect(
