@@ -3,19 +3,20 @@ package org.vexor.turbine.tvu;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.vexor.turbine.block.BlockAssembler;
+import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 /// Passes Turbine shreds to the [VerifyStage]: directly while verification keeps up, and otherwise
 /// through a [Backlog], so that the receive ring does not overflow. Not thread-safe.
 ///
-/// As the backlog grows, these are shed:
+/// Load is shed only while most queued shreds prove valid, so a flood of junk sheds nothing. As the
+/// backlog grows, these are shed:
 ///
 /// 1. Late shreds, of FEC sets that are recovered. Queued shreds never count towards a set, since
 ///    they may be forged.
-/// 2. Each slot that begins, except for its first data shred. That shred opens the slot, so that it
-///    is either repaired or reported as abandoned. Slots are shed only while most queued shreds
-///    prove valid, so a flood of junk sheds none.
+/// 2. Each slot that begins, except for its first shred and first data shred. Those open the slot,
+///    so that it is either repaired or reported as abandoned.
 ///
 /// A full backlog drops nothing: further shreds are verified directly, which slows reception.
 final class LoadShedder {
@@ -51,6 +52,9 @@ final class LoadShedder {
   /// A direct-mapped set of the slots that were shed since the backlog was last empty.
   private final long[] shedSlots = new long[SLOT_TABLE_SIZE];
 
+  /// Whether a data shred of each shed slot was kept. The streams see a slot only from then on.
+  private final boolean[] hasDataShred = new boolean[SLOT_TABLE_SIZE];
+
   /// The number of shreds offered since the last [#drain].
   private int polled;
 
@@ -58,7 +62,7 @@ final class LoadShedder {
   private boolean isQueueing;
   private int remainingChecks;
 
-  /// A moving average of the share of queued shreds that were valid and new, or late.
+  /// A moving average of the share of queued shreds that were valid and not replayed.
   private double validShare;
 
   LoadShedder(
@@ -88,23 +92,29 @@ final class LoadShedder {
     } else if (discardIfShed(headers) || discardIfLate(headers)) {
       return;
     } else if (backlog.isFull()) {
-      verify(headers, datagram, offset, source, receivedNs);
+      boolean _ = verify(headers, datagram, offset, source, receivedNs);
     } else {
       backlog.add(datagram, offset, headers.length(), source, receivedNs);
     }
   }
 
+  private boolean isOverloaded(int threshold) {
+    return backlog.size() >= threshold && validShare >= MIN_VALID_SHARE;
+  }
+
   private boolean discardIfLate(ShredView headers) {
-    return (backlog.size() >= lateThreshold || !stage.verifiesLateShreds())
+    return (isOverloaded(lateThreshold) || !stage.verifiesLateShreds())
         && assembler.discardIfLate(headers);
   }
 
   private boolean discardIfShed(ShredView headers) {
-    if (shedSlots[slotIndex(headers.slot())] == headers.slot()) {
+    int index = slotIndex(headers.slot());
+    boolean isShed =
+        shedSlots[index] == headers.slot() && (hasDataShred[index] || !headers.isData());
+    if (isShed) {
       counters.countShredOfShedSlot();
-      return true;
     }
-    return false;
+    return isShed;
   }
 
   /// Processes some queued shreds, and returns their number. Call it after each poll for datagrams.
@@ -137,9 +147,7 @@ final class LoadShedder {
       sample(true);
     } else {
       remainingChecks--;
-      long before = stage.newShreds();
-      verify(queuedHeaders, memory, offset, source, receivedNs);
-      sample(stage.newShreds() > before);
+      sample(verify(queuedHeaders, memory, offset, source, receivedNs));
     }
   }
 
@@ -147,22 +155,23 @@ final class LoadShedder {
     validShare += ((isValid ? 1 : 0) - validShare) / Math.min(lateThreshold, VALID_SHARE_SAMPLES);
   }
 
-  private void verify(
+  /// Returns whether the shred was valid, and not a copy of one that was received before.
+  private boolean verify(
       ShredView headers, MemorySegment datagram, long offset, long source, long receivedNs) {
     long slot = headers.slot();
-    boolean mayShed =
-        backlog.size() >= slotThreshold
-            && validShare >= MIN_VALID_SHARE
-            && !assembler.hasSeen(slot);
-    if (mayShed && !headers.isData()) {
-      counters.countShredOfShedSlot(); // a coding shred would not open the slot in the streams
-      return;
-    }
+    int index = slotIndex(slot);
+    boolean mayShed = isOverloaded(slotThreshold) && !assembler.hasSeen(slot);
+    long keptBefore = assembler.count(ShredFate.KEPT);
     stage.verify(headers, datagram, offset, source, receivedNs);
-    if (mayShed && assembler.hasSeen(slot)) {
-      shedSlots[slotIndex(slot)] = slot;
+    boolean isKept = assembler.count(ShredFate.KEPT) > keptBefore;
+    if (mayShed && isKept) {
+      shedSlots[index] = slot;
       counters.countShedSlot();
     }
+    if (isKept && shedSlots[index] == slot) {
+      hasDataShred[index] = headers.isData();
+    }
+    return isKept;
   }
 
   private static int slotIndex(long slot) {

@@ -40,7 +40,6 @@ final class VerifyStage {
   private final FrameQueue.Taker onAdditionalSourceShred = this::onAdditionalSourceShred;
   private int currentSourceIndex;
   private long nextPlanNs;
-  private long newShreds;
 
   VerifyStage(
       SlotWindow window,
@@ -79,11 +78,6 @@ final class VerifyStage {
     return sources.size() > 0;
   }
 
-  /// Returns the number of verified shreds that were neither received nor recovered before.
-  long newShreds() {
-    return newShreds;
-  }
-
   /// Like [#onShred], without the check for a late shred.
   void verify(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
@@ -105,7 +99,6 @@ final class VerifyStage {
     }
     sources.offering(forbidsForwarding);
     boolean isNew = assembler.add(shred, root, leaf, kept);
-    newShreds += isNew ? 1 : 0;
     Standing sourceStats =
         switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();

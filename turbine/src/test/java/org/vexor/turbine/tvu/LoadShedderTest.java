@@ -111,7 +111,10 @@ final class LoadShedderTest implements BlockListener {
     receiver.onClose();
     assertFalse(abandoned.isEmpty());
     assertEquals(abandoned.size(), receiver.counters().shedSlots());
-    abandoned.values().forEach(partial -> assertEquals(1, partial.shreds()));
+    for (BlockSummary partial : abandoned.values()) {
+      assertTrue(partial.shreds() <= 2, partial::toString);
+      assertEquals(1, partial.fecSets().stream().mapToInt(set -> set.data()).sum());
+    }
     assertEquals(100, finished.size() + abandoned.size());
     assertTrue(finished.size() >= 50, finished.size() + " blocks at twice the capacity");
     assertEquals(0, receiver.counters().unaccounted());

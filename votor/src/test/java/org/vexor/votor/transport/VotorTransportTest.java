@@ -73,8 +73,12 @@ final class VotorTransportTest {
     ConnectionLimits small =
         VotorServer.limits(MemoryBudget.usableBytes(MemoryBudget.MIN_HEAP_MIB));
     ConnectionLimits full = VotorServer.limits(Long.MAX_VALUE);
-    assertEquals(List.of(256, 64), List.of(small.connections(), small.handshakes()));
-    assertEquals(List.of(4_000, 1_000), List.of(full.connections(), full.handshakes()));
+    assertEquals(
+        List.of(256, 64, 8),
+        List.of(small.connections(), small.handshakes(), small.handshakesPerAddress()));
+    assertEquals(
+        List.of(4_000, 1_000, 32),
+        List.of(full.connections(), full.handshakes(), full.handshakesPerAddress()));
   }
 
   @Test
