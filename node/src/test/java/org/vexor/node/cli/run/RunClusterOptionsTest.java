@@ -143,8 +143,10 @@ final class RunClusterOptionsTest {
   void advertisesAPublicTvuAtOnceAfterARestart() throws Exception {
     Path keypair = directory.resolve("identity.json");
     KeypairFile.generate(keypair, false);
+    Path stakes = Files.writeString(directory.resolve("stakes.csv"), LEADER + ",1000000000\n");
     try (var peer = new GossipEntrypoint(Keypair.generate(), Map.of(), GossipListener.NONE)) {
       String[] options = {
+        "--stakes=" + stakes,
         "--entrypoint=" + peer.address(),
         "--identity=" + keypair,
         "--contacts=" + directory.resolve("contacts.bin"),
