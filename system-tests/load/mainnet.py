@@ -60,27 +60,6 @@ async def stream_log(node):
 
 
 @row
-async def incomplete_blocks(node):
-    """A leader sends large blocks that never complete, for slots that the simulated mainnet will skip."""
-    slot = await node.metric("vexor_newest_slot") + 80
-    slot += (FIRST_SKIPPED - slot) % SKIP_PERIOD
-    schedule = json.loads((await rpc(request("getLeaderSchedule", slot)))[1])["result"]
-    leader = next(key for key, indexes in schedule.items() if slot % SLOTS_PER_EPOCH in indexes)
-    gaps, batches = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("streams_evictions")
-    offset = node.events.stat().st_size
-    process = node.spawn("leader", "-XX:+UseSerialGC", *node.java, Path(__file__).with_name("IncompleteBlocks.java"), TVU, leader, slot, SHRED_VERSION)
-    assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
-
-    async def evictions():
-        return node.events.read_text()[offset:].count("too_much_memory")
-
-    summary = "%d blocks evicted, entry batches %d times" % (await node.poll("an eviction", evictions), await node.increase("streams_evictions", batches))
-    await node.increase("vexor_final_slot", await node.metric("vexor_final_slot") + 16)
-    assert await node.metric("vexor_final_gaps_total|streams_gaps") == gaps, "there are gaps"
-    return summary
-
-
-@row
 async def outage(node):
     """Turbine loses half of the shreds and repair gets no responses, until blocks are evicted. The node must then catch up without a gap."""
     async def evictions():
@@ -104,6 +83,27 @@ async def outage(node):
 
 
 outage.stalls_finality = True
+
+
+@row
+async def incomplete_blocks(node):
+    """A leader sends large blocks that never complete, for slots that the simulated mainnet will skip. They stay in memory, so this follows `outage`."""
+    slot = await node.metric("vexor_newest_slot") + 80
+    slot += (FIRST_SKIPPED - slot) % SKIP_PERIOD
+    schedule = json.loads((await rpc(request("getLeaderSchedule", slot)))[1])["result"]
+    leader = next(key for key, indexes in schedule.items() if slot % SLOTS_PER_EPOCH in indexes)
+    gaps, batches = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("streams_evictions")
+    offset = node.events.stat().st_size
+    process = node.spawn("leader", "-XX:+UseSerialGC", *node.java, Path(__file__).with_name("IncompleteBlocks.java"), TVU, leader, slot, SHRED_VERSION)
+    assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
+
+    async def evictions():
+        return node.events.read_text()[offset:].count("too_much_memory")
+
+    summary = "%d blocks evicted, entry batches %d times" % (await node.poll("an eviction", evictions), await node.increase("streams_evictions", batches))
+    await node.increase("vexor_final_slot", await node.metric("vexor_final_slot") + 16)
+    assert await node.metric("vexor_final_gaps_total|streams_gaps") == gaps, "there are gaps"
+    return summary
 
 
 @row
