@@ -65,6 +65,9 @@ final class LoadShedder {
   /// A moving average of the share of queued shreds that were valid and not replayed.
   private double validShare;
 
+  /// The number of shreds in that average, which restarts when the backlog is empty.
+  private int samples;
+
   LoadShedder(
       VerifyStage stage,
       BlockAssembler assembler,
@@ -128,6 +131,7 @@ final class LoadShedder {
     }
     if (work > 0 && backlog.isEmpty()) {
       validShare = 0;
+      samples = 0;
       Arrays.fill(shedSlots, -1);
     }
     isQueueing = burst == MAX_DIRECT_BURST || !backlog.isEmpty();
@@ -152,7 +156,8 @@ final class LoadShedder {
   }
 
   private void sample(boolean isValid) {
-    validShare += ((isValid ? 1 : 0) - validShare) / Math.min(lateThreshold, VALID_SHARE_SAMPLES);
+    samples = Math.min(samples + 1, VALID_SHARE_SAMPLES);
+    validShare += ((isValid ? 1 : 0) - validShare) / samples;
   }
 
   /// Returns whether the shred was valid, and not a copy of one that was received before.

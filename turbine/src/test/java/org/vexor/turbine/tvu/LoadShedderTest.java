@@ -120,6 +120,23 @@ final class LoadShedderTest implements BlockListener {
     assertEquals(0, receiver.counters().unaccounted());
   }
 
+  /// After a pause, polls are so large that the backlog fills before much of it has been verified.
+  @Test
+  void shedsAfterAPauseAlthoughAThirdOfTheShredsAreDuplicates() {
+    TvuReceiver receiver = receiver(ThreadingMode.SHARED);
+    List<byte[]> valid = shreds(FIRST_SLOT, 16);
+    for (int first = 0; first < valid.size(); first += 160) {
+      List<byte[]> poll = valid.subList(first, Math.min(valid.size(), first + 160));
+      for (int i = 0; i < poll.size() * 3 / 2; i++) {
+        byte[] shred = poll.get(i * 2 / 3);
+        assertTrue(senderPort.send(MemorySegment.ofArray(shred), 0, shred.length, TVU));
+      }
+      int _ = sender.doWork();
+      int _ = receiver.doWork();
+    }
+    assertTrue(receiver.counters().shedSlots() > 0);
+  }
+
   @Test
   void repairCompletesAShedSlotDuringTheOverload() {
     TvuReceiver receiver = receiver(ThreadingMode.SHARED);
