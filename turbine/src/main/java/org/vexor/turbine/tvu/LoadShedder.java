@@ -23,7 +23,7 @@ final class LoadShedder {
   /// A poll that returns this many shreds has probably left more on the ring.
   private static final int FULL_POLL = 64;
 
-  /// Queueing starts after this many shreds in consecutive full polls: a few milliseconds of work.
+  /// Queueing starts after this many shreds in a run of full polls: a few milliseconds of work.
   private static final int MAX_DIRECT_BURST = 512;
 
   // The maximum numbers of queued shreds to verify after a full poll, and after any other.
@@ -59,6 +59,7 @@ final class LoadShedder {
   private int polled;
 
   private int burst;
+  private boolean wasPollFull;
   private boolean isQueueing;
   private int remainingChecks;
 
@@ -122,7 +123,13 @@ final class LoadShedder {
 
   /// Processes some queued shreds, and returns their number. Call it after each poll for datagrams.
   int drain() {
-    burst = polled < FULL_POLL ? 0 : Math.min(burst + polled, MAX_DIRECT_BURST);
+    // Under load, io_uring returns an empty poll whenever it has used up its buffers.
+    if (polled >= FULL_POLL) {
+      burst = Math.min(burst + polled, MAX_DIRECT_BURST);
+    } else if (!wasPollFull) {
+      burst = 0;
+    }
+    wasPollFull = polled >= FULL_POLL;
     polled = 0;
     int work = 0;
     remainingChecks = burst > 0 ? DRAIN_LIMIT_BUSY : DRAIN_LIMIT;

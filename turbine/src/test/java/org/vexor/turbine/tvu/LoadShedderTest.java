@@ -76,7 +76,7 @@ final class LoadShedderTest implements BlockListener {
     for (int slot = 0; slot < 5; slot++) {
       send(receiver, shreds(FIRST_SLOT + slot, 1));
       assertEquals(0, receiver.counters().unaccounted());
-      assertEquals(0, receiver.doWork());
+      assertEquals(0, receiver.doWork() + receiver.doWork());
     }
     assertEquals(5, finished.size());
   }
@@ -91,6 +91,16 @@ final class LoadShedderTest implements BlockListener {
     receiver.onClose();
     assertEquals(12, finished.size());
     assertEquals(0, receiver.counters().unaccounted());
+  }
+
+  @Test
+  void queuesAlthoughEveryOtherPollIsEmpty() {
+    TvuReceiver receiver = receiver(ThreadingMode.SHARED);
+    for (int slot = 0; slot < 8; slot++) {
+      send(receiver, shreds(FIRST_SLOT + slot, 1));
+      int _ = receiver.doWork();
+    }
+    assertTrue(receiver.counters().unaccounted() > 0);
   }
 
   @Test
