@@ -18,7 +18,8 @@ import org.vexor.turbine.shredder.BlockShredder;
 /// Sends three blocks of 500 FEC sets as a leader of `bench/mainnet` to a TVU on loopback. Each set
 /// lacks its first data shred and all coding shreds, so the node must hold the rest.
 ///
-/// Arguments: `PORT LEADER FIRST_SLOT SHRED_VERSION`.
+/// Prints `ready` a second before it sends. Arguments: `PORT LEADER FIRST_SLOT SHRED_VERSION
+/// MS_PER_SET`.
 void main(String[] arguments) throws IOException, InterruptedException {
   var address = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[0]));
   Pubkey leader = Pubkey.fromBase58(arguments[1]);
@@ -33,20 +34,25 @@ void main(String[] arguments) throws IOException, InterruptedException {
           .orElseThrow();
   var shredder =
       new BlockShredder(new Ed25519Signer(identity)::sign, Integer.parseInt(arguments[3]));
+  List<byte[]> shreds = new ArrayList<>();
+  for (long slot = firstSlot; slot < firstSlot + 3; slot++) {
+    shredder.begin(
+        slot, new BlockComponent.Header(slot - 1, Hash.ZERO), Hash.ZERO.bytes(), (_, _, _) -> {});
+    for (int count = 0; count < 500; count++) {
+      List<byte[]> set = new ArrayList<>();
+      shredder.entries(
+          List.of(new Entry(1, Hash.ZERO, List.of())),
+          (bytes, offset, length) -> set.add(Arrays.copyOfRange(bytes, offset, offset + length)));
+      shreds.addAll(set.subList(1, 32));
+    }
+  }
+  IO.println("ready");
+  Thread.sleep(1_000);
   try (var socket = new DatagramSocket(new InetSocketAddress("127.0.0.3", 0))) {
-    for (long slot = firstSlot; slot < firstSlot + 3; slot++) {
-      shredder.begin(
-          slot, new BlockComponent.Header(slot - 1, Hash.ZERO), Hash.ZERO.bytes(), (_, _, _) -> {});
-      for (int set = 0; set < 500; set++) {
-        List<byte[]> shreds = new ArrayList<>();
-        shredder.entries(
-            List.of(new Entry(1, Hash.ZERO, List.of())),
-            (bytes, offset, length) ->
-                shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
-        for (byte[] shred : shreds.subList(1, 32)) {
-          socket.send(new DatagramPacket(shred, shred.length, address));
-        }
-        Thread.sleep(3);
+    for (int i = 0; i < shreds.size(); i++) {
+      socket.send(new DatagramPacket(shreds.get(i), shreds.get(i).length, address));
+      if (i % 31 == 0) {
+        Thread.sleep(Integer.parseInt(arguments[4]));
       }
     }
   }

@@ -8,13 +8,14 @@ import subprocess
 import time
 from pathlib import Path
 
-from clients import MIB, connect, encode, field, post, request
+from clients import MIB, connect, encode, field, post, request, varint
 from peers import GOSSIP_PONG, HIGHEST_SHRED, ORPHAN, REPAIR_PONG, Peer
 from rows import GOSSIP, REPAIR, RPC, TVU, VOTOR, each, expect, named_filters, rpc, subscribe, until_refused
 from wire import SYSTEM, b58, unb58
 
 SHRED_VERSION, VALIDATORS, SLOTS_PER_EPOCH = 50_093, 664, 432_000
 FIRST_SKIPPED, SKIP_PERIOD = 53, 200  # three consecutive slots in each period have no block
+FROM_SLOT = 11  # the field of a SubscribeRequest
 MAINNET_ROWS = {}
 
 
@@ -60,6 +61,15 @@ async def stream_log(node):
 
 
 @row
+async def stream_memory(node):
+    """Subscribers to whole blocks that read nothing, each replaying from another slot."""
+    before, slot = await node.metric("streams_disconnects_memory"), await node.metric("vexor_final_slot")
+    for index in range(28):
+        await subscribe(named_filters(1, b"", kind=4) + varint(FROM_SLOT << 3) + varint(slot - index))
+    return "%d disconnected" % await node.increase("streams_disconnects_memory", before, seconds=30)
+
+
+@row
 async def outage(node):
     """Turbine loses half of the shreds and repair gets no responses, until blocks are evicted. The node must then catch up without a gap."""
     async def evictions():
@@ -85,16 +95,41 @@ async def outage(node):
 outage.stalls_finality = True
 
 
-@row
-async def incomplete_blocks(node):
-    """A leader sends large blocks that never complete, for slots that the simulated mainnet will skip. They stay in memory, so this follows `outage`."""
-    slot = await node.metric("vexor_newest_slot") + 80
+async def start_leader(node, min_slots_ahead, ms_per_set):
+    """Starts a leader that sends large blocks that never complete, for slots that the simulated mainnet will skip."""
+    slot = await node.metric("vexor_newest_slot") + min_slots_ahead
     slot += (FIRST_SKIPPED - slot) % SKIP_PERIOD
     schedule = json.loads((await rpc(request("getLeaderSchedule", slot)))[1])["result"]
     leader = next(key for key, indexes in schedule.items() if slot % SLOTS_PER_EPOCH in indexes)
+    return node.spawn("leader", "-XX:+UseSerialGC", *node.java, Path(__file__).with_name("IncompleteBlocks.java"), TVU, leader, slot, SHRED_VERSION, ms_per_set)
+
+
+@row
+async def shred_backlog(node):
+    """The node is stopped while valid shreds fill its socket buffer, which holds more than the backlog."""
+    async def is_about_to_send():
+        return "ready" in node.log("leader")
+
+    gaps, shed = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("tvu_slots_shed")
+    process = await start_leader(node, 80, 0)
+    await node.poll("the leader", is_about_to_send, 30)
+    node.process.send_signal(signal.SIGSTOP)
+    try:
+        assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
+    finally:
+        node.process.send_signal(signal.SIGCONT)
+    shed = await node.increase("tvu_slots_shed", shed)
+    await node.increase("vexor_final_slot", await node.metric("vexor_final_slot") + 24)
+    assert await node.metric("vexor_final_gaps_total|streams_gaps") == gaps, "there are gaps"
+    return "%d slots shed, no gap" % shed
+
+
+@row
+async def incomplete_blocks(node):
+    """The leader's blocks stay in memory, so this follows the other loads of the assembler."""
     gaps, batches = await node.metric("vexor_final_gaps_total|streams_gaps"), await node.metric("streams_evictions")
     offset = node.events.stat().st_size
-    process = node.spawn("leader", "-XX:+UseSerialGC", *node.java, Path(__file__).with_name("IncompleteBlocks.java"), TVU, leader, slot, SHRED_VERSION)
+    process = await start_leader(node, 80 + SKIP_PERIOD, 3)
     assert await asyncio.to_thread(process.wait) == 0, "the leader failed: %.600s" % node.log("leader")
 
     async def evictions():

@@ -178,6 +178,7 @@ async def rpc_sizes(node):
     expect(await http(RPC, post(b"[" * 33 + b"]" * 33)), "-32700.*32")
     expect(await rpc([request("getIdentity")] * 101), "-32600.*100")
     expect(await rpc(request("sendTransaction", b64(bytes(1233)), {"encoding": "base64"})), "-32602.*1232")
+    expect(await rpc(request("sendTransaction", b64(b"\x81" + bytes(4096)), {"encoding": "base64"})), "-32602.*(4096|5464)")
     expect(await rpc(request("getSlot", [{}] * 340_000)), r"-32600.*limit of \d+ bytes")
     status, text = await rpc(large_call(100 * MIB))
     assert status == 200 and len(text) > 100 * MIB, "a response of 100 MiB has status %d and %d bytes" % (status, len(text))
@@ -218,6 +219,10 @@ async def rpc_calls(node):
 
 @row
 async def rpc_subscriptions(node):
+    client = await WebSocket.open(RPC)
+    for batch in range(11):
+        response = await client.call([request("signatureSubscribe", b58(b"\1" + os.urandom(63))) for _ in range(100 if batch < 10 else 1)])
+        assert ("error" in response) == (batch == 10), "batch %d of one client: %.300s" % (batch, response)
     for method, size, batch in ("signatureSubscribe", 0, 100), ("accountSubscribe", 3800, 10), ("accountSubscribe", 400, 100):
         client = await WebSocket.open(RPC)
 
@@ -235,12 +240,13 @@ async def rpc_subscriptions(node):
 @row
 async def rpc_notifications(node):
     """Clients that do not read their notifications, and then a message beyond the limit."""
-    before = await node.metric("rpc_refusals_total.*_buffer")
-    for _ in range(20):
-        expect(await (await WebSocket.open(RPC)).call(request("accountSubscribe", "shared")), "result")
-    for _ in range(40):
-        await node.upstream.notify(MIB - KIB)
-    closed = await node.increase("rpc_refusals_total.*_buffer", before)
+    for limit, clients in ("client_buffer", 1), ("total_buffer", 20):
+        before = await node.metric("rpc_refusals_total.*" + limit)
+        for _ in range(clients):
+            expect(await (await WebSocket.open(RPC)).call(request("accountSubscribe", "shared")), "result")
+        for _ in range(40):
+            await node.upstream.notify(MIB - KIB)
+        closed = await node.increase("rpc_refusals_total.*" + limit, before)
     before = await node.metric("rpc_subscriptions_upstream_failures")
     await node.upstream.notify(33 * MIB)
     await node.increase("rpc_subscriptions_upstream_failures", before)
@@ -307,7 +313,7 @@ async def stream_requests(node):
 
 @row
 async def stream_queues(node):
-    """Subscribers that read nothing, each with many filters that match every transaction."""
+    """Subscribers that read nothing, each with many filters that match every transaction. Only `stream-memory` exceeds the budget."""
     everything = field(3, b58(SYSTEM).encode())
     for index in range(30):
         filters = named_filters(200, everything) if index % 2 else named_filters(32, b"", kind=4)
