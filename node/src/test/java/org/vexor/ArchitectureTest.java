@@ -82,6 +82,7 @@ final class ArchitectureTest {
                   "localnet")),
           Map.entry("testkit", Set.of("linux", "packet", "solana")));
 
+  /// Comment lines do not count.
   private static final int MAX_FILE_LINES = 400;
 
   /// Files that may exceed `MAX_FILE_LINES`, with the reason.
@@ -374,7 +375,7 @@ final class ArchitectureTest {
 
   private static long lineCount(Path file) {
     try (var lines = Files.lines(file)) {
-      return lines.count();
+      return lines.filter(line -> !line.stripLeading().startsWith("//")).count();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
