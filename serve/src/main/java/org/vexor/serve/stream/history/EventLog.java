@@ -32,6 +32,11 @@ final class EventLog {
     }
   }
 
+  /// Whether the batches take more than half of the byte limit.
+  boolean isHalfFull() {
+    return batchBytes > maxBytes / 2;
+  }
+
   /// Removes the events whose sequence number is below `sequence`.
   void trim(long sequence) {
     for (; first < sequence; first++) {

@@ -190,7 +190,7 @@ public final class Feed<S> {
   private void runTurn() {
     isTurnScheduled.set(false);
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
-      StreamEvent delivered = deliverNext();
+      StreamEvent delivered = deliverNext(0);
       if (delivered == null) {
         return;
       }
@@ -201,16 +201,24 @@ public final class Feed<S> {
     wake();
   }
 
+  /// Delivers up to [#MAX_EVENTS_PER_TURN] events to the consumers that are behind but have lost
+  /// nothing yet. A burst appends events faster than turns deliver them, and without a ledger their
+  /// eviction would disconnect even a consumer that reads promptly.
+  void deliverBeforeEviction() {
+    for (int i = 0; i < MAX_EVENTS_PER_TURN && deliverNext(log.firstInMemory()) != null; i++) {}
+  }
+
   /// Delivers the next event of the least recently served consumer that can receive one, both to
   /// that consumer and to all others with room whose next event is the same.
   ///
+  /// @param minSequence consumers before this sequence number are not served
   /// @return the delivered event; null if none could be delivered
   @SuppressWarnings("ReferenceEquality") // consumers at the same position share one event object
-  private @Nullable StreamEvent deliverNext() {
+  private @Nullable StreamEvent deliverNext(long minSequence) {
     StreamEvent queuedEvent = null;
     StreamEvent event = null;
     for (Position<S> position : List.copyOf(positions.values())) {
-      StreamEvent next = nextDeliverable(position);
+      StreamEvent next = position.sequence < minSequence ? null : nextDeliverable(position);
       if (next == null || (event != null && next != queuedEvent)) {
         continue;
       }
@@ -355,12 +363,12 @@ public final class Feed<S> {
         if (position.sequence != Position.REPLAYING || isShortOfMemory) {
           position.releaseBlock();
         }
+      } else if (output.hasRoom(position.consumer)) {
+        wake();
       } else if (history.stored().isEmpty()
           && position.sequence < log.firstInMemory()
           && output.overrun(position.consumer)) {
         stop(position.consumer);
-      } else if (output.hasRoom(position.consumer)) {
-        wake();
       } else if (++position.stalledTicks % RELEASE_TICKS == 0 || isShortOfMemory) {
         position.releaseMemory();
       }

@@ -100,6 +100,9 @@ public final class History {
     for (Feed<?> feed : feeds) {
       feed.onAppended(event);
     }
+    if (stored.isEmpty() && log.isHalfFull()) {
+      feeds.forEach(Feed::deliverBeforeEviction);
+    }
   }
 
   /// Returns the read error that caused `event`, if it is the gap of a failed refill. Consumers get

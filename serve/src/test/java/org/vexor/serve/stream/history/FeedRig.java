@@ -28,6 +28,7 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
     private final List<String> events = new ArrayList<>();
     int room = Integer.MAX_VALUE;
     int batches;
+    boolean isDisconnectable;
     long resumeSlot = -1;
 
     String trace() {
@@ -203,7 +204,10 @@ public final class FeedRig implements Output<FeedRig.Consumer>, AutoCloseable {
 
   @Override
   public boolean overrun(Consumer consumer) {
-    return false;
+    if (consumer.isDisconnectable) {
+      consumer.events.add("overrun");
+    }
+    return consumer.isDisconnectable;
   }
 
   @Override
