@@ -16,8 +16,8 @@ import org.vexor.turbine.store.ChainEntry;
 ///
 /// A new event is delivered at once to the consumers that are up to date and have room for it. The
 /// others keep their position and catch up in turns. A turn is a task on the stream thread that
-/// delivers at most one batch. If a batch cannot be read back, the consumer receives a gap in its
-/// place.
+/// delivers at most one batch; see also [#deliverBeforeEviction]. If a batch cannot be read back,
+/// the consumer receives a gap in its place.
 public final class Feed<S> {
   /// The interval between two calls of [History#tick], in milliseconds. Timeouts are counted in
   /// these ticks.

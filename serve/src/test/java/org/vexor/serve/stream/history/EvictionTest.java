@@ -75,7 +75,7 @@ final class EvictionTest {
   }
 
   @Test
-  void aLargeBatchAfterManySmallOnesDoesNotDisconnectAConsumer() {
+  void aConsumerCatchesUpCompletelyBeforeLargeBatchesFollow() {
     var consumer = stalled(true);
     rig.history.live().started(9, 8);
     consumer.room = Integer.MAX_VALUE;
