@@ -45,12 +45,17 @@ final class RecentDrops {
   /// dropped. Thread-safe.
   ComponentStatus apply(ComponentStatus row, String action) {
     long now = percent;
-    return now == 0 || row.state() != ComponentStatus.State.READY
+    return now == 0 ? row : degrade(row, "dropping " + now + " % of " + unit, action);
+  }
+
+  /// Returns `row`, changed to degraded if it is ready.
+  static ComponentStatus degrade(ComponentStatus row, String reason, String action) {
+    return row.state() != ComponentStatus.State.READY
         ? row
         : new ComponentStatus(
             row.component(),
             ComponentStatus.State.DEGRADED,
-            row.why() + "; dropping " + now + " % of " + unit,
+            row.why() + "; " + reason,
             row.performance(),
             action,
             row.figures());

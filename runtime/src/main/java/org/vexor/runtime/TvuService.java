@@ -38,9 +38,6 @@ final class TvuService extends ReportingService {
   /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
 
-  private static final String OVERLOAD_ADVICE =
-      "verification is overloaded; add CPU: --threads dedicated or --verify-threads N";
-
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
   private Optional<FormatWatch> formats = Optional.empty();
@@ -100,11 +97,9 @@ final class TvuService extends ReportingService {
     }
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));
-    var shedding =
-        new RecentDrops(receiver.counters()::shedSlots, receiver::finishedBlocks, "slots");
-    node.supervisor().everySecond(shedding::sample);
-    rows.add(
-        () -> row.status().stream().map(each -> shedding.apply(each, OVERLOAD_ADVICE)).toList());
+    var overload = TvuOverload.of(receiver);
+    node.supervisor().everySecond(overload::sample);
+    rows.add(() -> row.status().stream().map(overload::apply).toList());
     notReadyReason =
         () ->
             watch

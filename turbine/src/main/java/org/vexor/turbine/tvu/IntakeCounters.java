@@ -28,7 +28,8 @@ public final class IntakeCounters {
   private static final int FROM_ADDITIONAL_SOURCE = 2;
   private static final int SHREDS_OF_SHED_SLOTS = 3;
   private static final int SHED_SLOTS = 4;
-  private static final int REFUSED = 5;
+  private static final int BACKLOG_DELAY_NS = 5;
+  private static final int REFUSED = 6;
   private static final int SHED = REFUSED + REFUSALS.length;
   private static final int UNVERIFIED = SHED + SHED_REASONS.length;
 
@@ -81,6 +82,10 @@ public final class IntakeCounters {
 
   void countShedSlot() {
     increment(SHED_SLOTS);
+  }
+
+  void setBacklogDelayNs(long delayNs) {
+    counts.setRelease(BACKLOG_DELAY_NS, delayNs);
   }
 
   void countUnverified(VerifyOutcome outcome) {
@@ -173,6 +178,11 @@ public final class IntakeCounters {
   /// shreds as `overload_slot`.
   public long shedSlots() {
     return sum(SHED_SLOTS);
+  }
+
+  /// Returns how far verification is behind the newest received shred; 0 without a backlog.
+  public long backlogDelayNs() {
+    return sum(BACKLOG_DELAY_NS);
   }
 
   /// Returns the non-zero drop counts by lower-case reason, in the order of the checks. Duplicates

@@ -18,7 +18,9 @@ import org.vexor.turbine.shred.ShredView;
 /// 2. Each slot that begins, except for its first shred and first data shred. Those open the slot,
 ///    so that it is either repaired or reported as abandoned.
 ///
-/// A full backlog drops nothing: further shreds are verified directly, which slows reception.
+/// A full backlog drops nothing: each further shred waits for the verification of the oldest, which
+/// slows reception. A backlog of mostly invalid shreds is full at an eighth of its capacity, so
+/// that a flood of junk delays the valid ones little.
 final class LoadShedder {
   /// A poll that returns this many shreds has probably left more on the ring.
   private static final int FULL_POLL = 64;
@@ -66,8 +68,13 @@ final class LoadShedder {
   /// A moving average of the share of queued shreds that were valid and not replayed.
   private double validShare;
 
-  /// The number of shreds in that average, which restarts when the backlog is empty.
+  /// A moving average of the share of queued shreds that were invalid or not verifiable.
+  private double junkShare;
+
+  /// The number of shreds in both averages, which restart when the backlog is empty.
   private int samples;
+
+  private long newestReceivedNs;
 
   LoadShedder(
       VerifyStage stage,
@@ -91,19 +98,25 @@ final class LoadShedder {
   /// @param source the [org.vexor.packet.overload.SourceKey] of the sender's address
   void offer(ShredView headers, MemorySegment datagram, long offset, long source, long receivedNs) {
     polled++;
+    newestReceivedNs = receivedNs;
     if (!isQueueing) {
       stage.onShred(headers, datagram, offset, source, receivedNs);
-    } else if (discardIfShed(headers) || discardIfLate(headers)) {
-      return;
-    } else if (backlog.isFull()) {
-      boolean _ = verify(headers, datagram, offset, source, receivedNs);
-    } else {
+    } else if (!discardIfShed(headers) && !discardIfLate(headers)) {
+      if (backlog.isFull() || isFullOfJunk()) {
+        backlog.remove(onQueued);
+      }
       backlog.add(datagram, offset, headers.length(), source, receivedNs);
     }
   }
 
   private boolean isOverloaded(int threshold) {
     return backlog.size() >= threshold && validShare >= MIN_VALID_SHARE;
+  }
+
+  private boolean isFullOfJunk() {
+    return backlog.size() >= lateThreshold
+        && samples == VALID_SHARE_SAMPLES
+        && junkShare > 1 - MIN_VALID_SHARE;
   }
 
   private boolean discardIfLate(ShredView headers) {
@@ -137,7 +150,9 @@ final class LoadShedder {
       backlog.remove(onQueued);
     }
     if (work > 0 && backlog.isEmpty()) {
+      counters.setBacklogDelayNs(0);
       validShare = 0;
+      junkShare = 0;
       samples = 0;
       Arrays.fill(shedSlots, -1);
     }
@@ -147,6 +162,7 @@ final class LoadShedder {
 
   private void onQueued(
       MemorySegment memory, long offset, int length, long source, long receivedNs) {
+    counters.setBacklogDelayNs(newestReceivedNs - receivedNs);
     ShredRefusal _ = queuedHeaders.parseHeaders(memory, offset, length);
     // The range of accepted slots may have moved while the shred was queued.
     ShredRefusal refusal = window.filter().check(queuedHeaders);
@@ -155,16 +171,27 @@ final class LoadShedder {
     } else if (discardIfShed(queuedHeaders)) {
       return;
     } else if (discardIfLate(queuedHeaders)) {
-      sample(true);
+      sample(true, false);
     } else {
       remainingChecks--;
-      sample(verify(queuedHeaders, memory, offset, source, receivedNs));
+      long unneededBefore = unneededShreds();
+      boolean isValid = verify(queuedHeaders, memory, offset, source, receivedNs);
+      sample(isValid, !isValid && unneededShreds() == unneededBefore);
     }
   }
 
-  private void sample(boolean isValid) {
+  /// The number of shreds that were not kept although they may be genuine.
+  private long unneededShreds() {
+    return counters.duplicates()
+        + counters.surplus()
+        + assembler.count(ShredFate.SLOT_ABANDONED)
+        + assembler.count(ShredFate.SLOT_TOO_OLD);
+  }
+
+  private void sample(boolean isValid, boolean isJunk) {
     samples = Math.min(samples + 1, VALID_SHARE_SAMPLES);
     validShare += ((isValid ? 1 : 0) - validShare) / samples;
+    junkShare += ((isJunk ? 1 : 0) - junkShare) / samples;
   }
 
   /// Returns whether the shred was valid, and not a copy of one that was received before.

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -88,7 +89,9 @@ final class LoadShedderTest implements BlockListener {
     send(receiver, shreds(FIRST_SLOT, 12));
     assertEquals(12 * SLOT_SHREDS, receiver.counters().datagrams());
     assertTrue(receiver.counters().unaccounted() > 500, "most shreds are still queued");
+    assertTrue(receiver.counters().backlogDelayNs() > 500_000_000);
     receiver.onClose();
+    assertEquals(0, receiver.counters().backlogDelayNs());
     assertEquals(12, finished.size());
     assertEquals(0, receiver.counters().unaccounted());
   }
@@ -182,6 +185,42 @@ final class LoadShedderTest implements BlockListener {
     assertEquals(0, receiver.counters().shedSlots());
     assertEquals(40, finished.size());
     assertEquals(0, receiver.counters().unaccounted());
+  }
+
+  /// The backlog holds four slots with their junk, and an eighth of it less than one.
+  @Test
+  void aSustainedFloodNeitherReordersBlocksNorKeepsThemQueued() {
+    TvuReceiver receiver = receiver(ThreadingMode.SHARED);
+    for (int slot = 0; slot < 30; slot++) {
+      int sent = 0;
+      for (byte[] shred : shreds(FIRST_SLOT + slot, 1)) {
+        for (int copy = 0; copy < 4; copy++) {
+          byte[] datagram = shred.clone();
+          datagram[500] ^= (byte) copy;
+          assertTrue(
+              (copy == 0 ? senderPort : junkPort)
+                  .send(MemorySegment.ofArray(datagram), 0, datagram.length, TVU));
+          if (++sent % 128 == 0) {
+            nowNs += 50_000_000;
+            int _ = sender.doWork() + receiver.doWork();
+          }
+        }
+      }
+    }
+    assertEquals(
+        LongStream.range(FIRST_SLOT, FIRST_SLOT + 29).boxed().toList(),
+        finished.stream().map(BlockSummary::slot).limit(29).toList());
+  }
+
+  @Test
+  void duplicatesMayFillTheWholeBacklog() {
+    TvuReceiver receiver = receiver(ThreadingMode.SHARED);
+    List<byte[]> tripled = new ArrayList<>();
+    shreds(FIRST_SLOT, 30).forEach(shred -> tripled.addAll(Collections.nCopies(3, shred)));
+    send(receiver, tripled);
+    assertTrue(receiver.counters().unaccounted() > 2_500);
+    receiver.onClose();
+    assertEquals(30, finished.size());
   }
 
   @Test
