@@ -44,6 +44,16 @@ final class GeneratedTablesTest {
   }
 
   @Test
+  void reportsTheHighestStealTimeAboveTwoPercent() throws Exception {
+    generate(
+        mainnet(0.4),
+        mainnet(0.4).replace("\"steal_percent\": 2", "\"steal_percent\": 12.3"),
+        mainnet(0.4));
+
+    assertContains(MANUAL, "3 runs. The hypervisor took up to 12 % of the CPU time.");
+  }
+
+  @Test
   void namesOnlyCommitsThatDifferFromTheNewest() throws Exception {
     String samples = "\"samples\": [[\"x\", \"Vexor\", 1]]";
     generate(record("streams", "bbbb", samples), record("fec-set", "aaaa", samples), mainnet(0.4));
@@ -76,7 +86,7 @@ final class GeneratedTablesTest {
 
   private static String record(String name, String commit, String outcome) {
     return """
-    {"benchmark": "%s", "commit": "%s", "machine": "m", "baseline": null, "runs": 3, "command": "run %s", %s}\
+    {"benchmark": "%s", "commit": "%s", "machine": "m", "baseline": null, "runs": 3, "steal_percent": 2, "command": "run %s", %s}\
     """
         .formatted(name, commit, name, outcome);
   }
