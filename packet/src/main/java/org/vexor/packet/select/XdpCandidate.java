@@ -3,6 +3,7 @@ package org.vexor.packet.select;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
@@ -26,18 +27,6 @@ import org.vexor.packet.xdp.device.NicLayout;
 /// traffic that AF_XDP cannot. It can also predict the result as a [Prospect]: `Open` if AF_XDP is
 /// available, and `Closed` if it is not.
 final class XdpCandidate implements Candidate {
-  /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
-  /// a burst from one peer is a single flow and arrives on a single queue.
-  private static final int MIN_RING_ENTRIES = 2048;
-
-  /// The maximum size of a receive ring, chosen to match the largest hardware rings of NICs.
-  private static final int MAX_RING_ENTRIES = 8192;
-
-  /// The limit up to which [#engineOptions] raises the number of receive frames (packet buffers).
-  /// With 2 KiB frames, this is 512 MiB of UMEM, the packet memory of AF_XDP. The limit is reached
-  /// at 128 active queues.
-  private static final int MAX_FRAMES = 1 << 18;
-
   private static final int TRANSMIT_RING_ENTRIES = 2048;
 
   private final List<SocketCandidate> socketCandidates;
@@ -111,9 +100,7 @@ final class XdpCandidate implements Candidate {
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String interfaceName = device.link().name();
     List<Integer> queues = queueIds(selection.queues(), device, interfaceName);
-    int ringEntries =
-        ringEntries(
-            engineOptions(selection, queues, device).receiveFrames() / activeCount(queues, device));
+    int ringEntries = sizes(selection, queues, device).ringEntries();
     return XdpOptions.on(interfaceName)
         .withMode(selection.xdpMode())
         .withQueues(queues)
@@ -121,22 +108,23 @@ final class XdpCandidate implements Candidate {
         .withConfirmation(selection.confirmSeconds());
   }
 
-  /// Returns how many of these queues are active once the XDP program is attached, but at least 1.
-  private static int activeCount(List<Integer> queues, DeviceFacts device) {
+  private static XdpSizes sizes(Selection selection, List<Integer> queues, DeviceFacts device) {
     NicLayout nic = NicLayout.read(device.link().name());
-    return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
-        .inUse(queues);
+    int activeQueues =
+        new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
+            .inUse(queues);
+    return XdpSizes.of(
+        selection.engine().receiveFrames(),
+        activeQueues,
+        XdpSizes.allowsLongRings(Surroundings.here().privileges(), MemoryBudget.HEAP_BYTES));
   }
 
-  /// Returns the requested engine options, with the number of receive frames raised, if necessary,
-  /// to [#MIN_RING_ENTRIES] per active queue. It is not raised beyond [#MAX_FRAMES].
+  /// Returns the requested engine options, with the receive frames that the queues need.
   private static EngineOptions engineOptions(
       Selection selection, List<Integer> queueIds, DeviceFacts device) {
-    int activeQueues = activeCount(queueIds, device);
     EngineOptions requested = selection.engine();
-    int frames = Math.min(activeQueues * MIN_RING_ENTRIES, MAX_FRAMES);
     return requested.withFrames(
-        Math.max(requested.receiveFrames(), frames), requested.sendFrames());
+        sizes(selection, queueIds, device).receiveFrames(), requested.sendFrames());
   }
 
   /// Divides the selected queues that are currently active among at most `engineCount` selections,
@@ -224,14 +212,6 @@ final class XdpCandidate implements Candidate {
       }
     }
     throw lastFailure;
-  }
-
-  /// Returns the size of a receive ring: half of `framesPerQueue`, rounded down to a power of two,
-  /// so that the remaining frames can wait in the fill ring. The result is clamped between
-  /// [#MIN_RING_ENTRIES] and [#MAX_RING_ENTRIES].
-  static int ringEntries(int framesPerQueue) {
-    return Math.clamp(
-        Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);
   }
 
   private static List<Integer> queueIds(

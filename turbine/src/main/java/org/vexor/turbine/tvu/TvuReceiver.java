@@ -29,8 +29,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// The receiver owns its packet engine, so it also polls any other port that is open on that
 /// engine.
 public final class TvuReceiver implements Agent {
-  /// The number of receive buffers. With AF_XDP, half of them can hold unprocessed packets. That is
-  /// 55 ms at 150,000 shreds per second, which must cover a GC pause. The [Backlog] covers longer
+  /// The number of receive buffers. With AF_XDP, half of them hold the packets that arrive during a
+  /// GC pause, and the engine adds more if the host has the memory. The [Backlog] covers longer
   /// periods in which the thread runs but verifies too slowly.
   private static final int RECEIVE_FRAMES = 16_384;
 

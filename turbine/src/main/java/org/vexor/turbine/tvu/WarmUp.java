@@ -1,9 +1,11 @@
 package org.vexor.turbine.tvu;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -19,6 +21,7 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -27,8 +30,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 ///
 /// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
 public final class WarmUp {
-  /// The rounds process about 10,000 shreds in total, which is enough for HotSpot's optimizing
-  /// compiler to compile the hot path.
+  /// The rounds process about 10,000 valid shreds in total, which is enough for HotSpot's
+  /// optimizing compiler to compile the hot path.
   private static final int ROUNDS = 16;
 
   private static final int SLOTS = 4;
@@ -45,12 +48,18 @@ public final class WarmUp {
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;
 
+  /// Enough for a flood to exhaust the signature budget and to fill the [DeferredShreds].
+  private static final int FORGED_PER_SHRED = 16;
+
+  private static final Endpoint FLOODER_ADDRESS = Endpoint.parse("192.0.2.3:1");
   private static final Endpoint SENDER_ADDRESS = Endpoint.parse("192.0.2.1:1");
   private static final Endpoint RECEIVER_ADDRESS = Endpoint.parse("192.0.2.2:1");
 
   private final Keypair leader = Keypair.fromSeed(new byte[Keypair.SEED_LENGTH]);
   private final Ed25519Verifier signatures = new Ed25519Verifier();
   private final List<MemorySegment> shreds = new ArrayList<>();
+  private final MemorySegment forged = MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
+  private final SplittableRandom random = new SplittableRandom(1);
 
   private WarmUp() {
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, SHRED_VERSION);
@@ -78,7 +87,7 @@ public final class WarmUp {
     var warmUp = new WarmUp();
     long blocks = 0;
     for (int round = 0; round < ROUNDS && !stop.getAsBoolean(); round++) {
-      blocks += warmUp.round(threading, round % 2 == 1);
+      blocks += warmUp.round(threading, round % 2 == 1, round % 8 == 2);
     }
     return blocks;
   }
@@ -86,18 +95,22 @@ public final class WarmUp {
   /// Runs one receiver.
   ///
   /// @param isBurst whether all shreds arrive at once, which exercises the [Backlog]
-  private long round(ThreadingMode threading, boolean isBurst) {
+  /// @param isFlood whether forged shreds arrive too. Otherwise the first real flood would discard
+  ///   the compiled code, and shreds would be lost during the half second of its recompilation
+  private long round(ThreadingMode threading, boolean isBurst, boolean isFlood) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
     try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
       PacketPort senderPort = sender.open(PortOptions.bind(SENDER_ADDRESS), (_, _) -> {});
+      PacketPort flooderPort = sender.open(PortOptions.bind(FLOODER_ADDRESS), (_, _) -> {});
       for (int i = 0; i < shreds.size(); i++) {
-        MemorySegment shred = shreds.get(i);
-        if (i % DROP_EVERY != 0
-            && !senderPort.send(shred, 0, (int) shred.byteSize(), RECEIVER_ADDRESS)) {
-          throw new IllegalStateException("the warm-up send queue is full");
+        if (i % DROP_EVERY != 0) {
+          send(senderPort, shreds.get(i));
         }
-        if (i % 64 == 0) {
+        for (int copy = 0; isFlood && copy < FORGED_PER_SHRED; copy++) {
+          send(flooderPort, forge(shreds.get(random.nextInt(shreds.size()))));
+        }
+        if (i % (isFlood ? 5 : 64) == 0) {
           int _ = sender.doWork();
           int _ = isBurst ? 0 : receiver.doWork();
         }
@@ -110,6 +123,18 @@ public final class WarmUp {
       receiver.onClose();
     }
     return receiver.finishedBlocks();
+  }
+
+  private static void send(PacketPort port, MemorySegment shred) {
+    if (!port.send(shred, 0, (int) shred.byteSize(), RECEIVER_ADDRESS)) {
+      throw new IllegalStateException("the warm-up send queue is full");
+    }
+  }
+
+  /// Returns a copy of a shred with a wrong signature, which is valid until the next call.
+  private MemorySegment forge(MemorySegment shred) {
+    forged.copyFrom(shred).set(ValueLayout.JAVA_LONG_UNALIGNED, 0, random.nextLong());
+    return forged.asSlice(0, shred.byteSize());
   }
 
   private TvuReceiver receiver(MemoryNetwork network, ThreadingMode threading) {

@@ -11,7 +11,8 @@ final class WarmUpTest {
   @EnumSource(ThreadingMode.class)
   void completesBlocksAndStopsOnRequest(ThreadingMode threading) {
     var polls = new AtomicInteger();
-    assertEquals(8, WarmUp.run(threading, () -> polls.incrementAndGet() > 2));
+    // The third round is a flood.
+    assertEquals(12, WarmUp.run(threading, () -> polls.incrementAndGet() > 3));
     assertEquals(0, WarmUp.run(threading, () -> true));
   }
 }

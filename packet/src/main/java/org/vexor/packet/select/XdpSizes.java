@@ -1,0 +1,48 @@
+package org.vexor.packet.select;
+
+import org.vexor.base.MemoryBudget;
+import org.vexor.packet.probe.Privileges;
+
+/// The number of receive frames (packet buffers) of an AF_XDP engine, and the size of each queue's
+/// receive ring. AF_XDP has no socket buffer, so the rings alone hold what arrives during a pause.
+record XdpSizes(int receiveFrames, int ringEntries) {
+  /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
+  /// a burst from one peer is a single flow and arrives on a single queue.
+  private static final int MIN_RING_ENTRIES = 2048;
+
+  /// 218 ms at 150,000 packets per second, which is mainnet's limit for shreds.
+  private static final int LONG_RING_ENTRIES = 32_768;
+
+  private static final int SHORT_RING_ENTRIES = 8192;
+
+  /// An engine that requests this many frames expects a high packet rate.
+  private static final int HIGH_RATE_FRAMES = 16_384;
+
+  /// The limit up to which frames are added for queues. With 2 KiB frames, this is 512 MiB of UMEM,
+  /// the packet memory of AF_XDP. The limit is reached at 128 active queues.
+  private static final int MAX_FRAMES = 1 << 18;
+
+  /// Returns the sizes for an engine that requests `requestedFrames`.
+  ///
+  /// @param allowsLongRings the result of [#allowsLongRings]
+  static XdpSizes of(int requestedFrames, int activeQueues, boolean allowsLongRings) {
+    boolean isLong = allowsLongRings && requestedFrames >= HIGH_RATE_FRAMES;
+    int added = isLong ? LONG_RING_ENTRIES - SHORT_RING_ENTRIES : 0;
+    int frames =
+        Math.max(requestedFrames + added, Math.min(activeQueues * MIN_RING_ENTRIES, MAX_FRAMES));
+    // Some frames must remain for the driver and for handlers while the rings are full.
+    int share = frames / activeQueues;
+    int entries = Integer.highestOneBit(isLong ? share - share / 5 : share / 2);
+    return new XdpSizes(
+        frames,
+        Math.clamp(entries, MIN_RING_ENTRIES, isLong ? LONG_RING_ENTRIES : SHORT_RING_ENTRIES));
+  }
+
+  /// Returns whether an engine can have 48 MiB more of UMEM, which is always resident, without a
+  /// risk that it fails to open. Before Linux 6.4, a ring needs physically contiguous memory.
+  static boolean allowsLongRings(Privileges privileges, long heapBytes) {
+    return heapBytes >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB)
+        && privileges.mayLock(Long.MAX_VALUE)
+        && privileges.kernel().map(version -> version.isAtLeast(6, 4)).orElse(false);
+  }
+}
