@@ -60,7 +60,8 @@ def acceptance(execute, _):
 
 def cost(execute, baseline):
     ours = extract(COST, "Vexor", execute([], CORRECT).log)
-    return ours + (extract(COST, "baseline", execute(["--vexor", baseline], CORRECT).log) if baseline else [])
+    # An older build may fail checks of its output that were added since.
+    return ours + (extract(COST, "baseline", execute(["--vexor", baseline], (1, *CORRECT)).log) if baseline else [])
 
 
 class Run(NamedTuple):
@@ -86,8 +87,7 @@ TPU = "rust/tpu-server rust/tpu-client"
 
 BENCHMARKS = {
     "mainnet": Benchmark(36, "ip unshare", [Run("bench/mainnet --acceptance --seconds {600|60} " + CACHE, 3)], acceptance),
-    # The steady state lasts from a quarter of the run until the outage at half time, which makes it the second minute.
-    "mainnet-cost": Benchmark(14, "ip unshare", [Run("bench/mainnet --faults outage --outage-seconds 1 --seconds {240|30} " + CACHE, 3)], cost, True),
+    "mainnet-cost": Benchmark(7, "ip unshare", [Run("bench/mainnet --warm-up {60|10} --seconds {122|30} " + CACHE, 3)], cost, True),
     "tvu": Benchmark(8, "root ip", [
         Run(LOAD + " {16|1} --rate 150000", 5, "150,000 shreds/s"),
         Run(LOAD + " {8|1} --rate 200000", 3, "200,000 shreds/s")], tvu, True),

@@ -35,6 +35,12 @@ final class BenchOptions {
   int seconds = 600;
 
   @Option(
+      names = "--warm-up",
+      paramLabel = "S",
+      description = "Time before the steady state (default: a quarter of the run).")
+  int warmUpSeconds;
+
+  @Option(
       names = "--faults",
       split = ",",
       paramLabel = "FAULT",
@@ -131,8 +137,16 @@ final class BenchOptions {
           !faults.contains(Timeline.Fault.KILL),
           "--cluster-only cannot kill the node; use --faults epoch,rpc,outage");
     }
-    return new Timeline(
-        seconds * 1000L, faults, outageSeconds > 0 ? outageSeconds * 1000L : seconds * 50L);
+    var timeline =
+        new Timeline(
+            seconds * 1000L,
+            faults,
+            outageSeconds > 0 ? outageSeconds * 1000L : seconds * 50L,
+            warmUpSeconds > 0 ? warmUpSeconds * 1000L : seconds * 250L);
+    require(
+        warmUpSeconds >= 0 && timeline.steady.fromMs() < timeline.steady.toMs(),
+        "--warm-up must end before the first fault and the end of the run");
+    return timeline;
   }
 
   private static void require(boolean condition, String message) {

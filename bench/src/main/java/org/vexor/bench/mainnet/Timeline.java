@@ -63,7 +63,7 @@ final class Timeline {
   final Interval steady;
   private volatile long startMs = NEVER;
 
-  Timeline(long durationMs, Set<Fault> faults, long outageMs) {
+  Timeline(long durationMs, Set<Fault> faults, long outageMs, long warmUpMs) {
     this.durationMs = durationMs;
     firstSlot =
         1121L * Validators.SLOTS_PER_EPOCH
@@ -84,7 +84,7 @@ final class Timeline {
             .mapToLong(Interval::fromMs)
             .reduce(durationMs, Math::min);
     // Ends early, so that its last block can be repaired before the fault.
-    steady = new Interval(durationMs / 4, firstFaultMs - 2_000);
+    steady = new Interval(warmUpMs, firstFaultMs - 2_000);
   }
 
   private static Interval interval(boolean enabled, long fromMs, long lengthMs) {

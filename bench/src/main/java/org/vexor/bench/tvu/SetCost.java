@@ -32,6 +32,10 @@ import org.vexor.turbine.verify.SlotLeaders;
 public final class SetCost {
   private static final int BLOCKS = 64;
   private static final int SET_SHREDS = 2 * ShredLayout.SET_SHREDS;
+
+  /// Divides a set. A receiver takes longer polls for overload, and queues their shreds.
+  private static final int POLL_SHREDS = 32;
+
   private static final int WARM_UP_PASSES = 8;
   private static final int PASSES = 4;
 
@@ -94,8 +98,10 @@ public final class SetCost {
     for (int i = 0; i < lengths.length; i++) {
       datagram.payload(0, offset(i), lengths[i], 0);
       handler.onDatagram(receiver.port(), datagram);
+      if (i % POLL_SHREDS == POLL_SHREDS - 1) {
+        int _ = receiver.doWork();
+      }
     }
-    int _ = receiver.doWork();
   }
 
   private static long offset(int shred) {

@@ -17,7 +17,7 @@ import org.vexor.solana.Hash;
 
 /// The benchmark must pass correct output and name each kind of wrong output.
 class OutputChecksTest {
-  private final Timeline timeline = new Timeline(30_000, Set.of(Timeline.Fault.GAP), 0);
+  private final Timeline timeline = new Timeline(30_000, Set.of(Timeline.Fault.GAP), 0, 7_500);
   private final Chain chain = new Chain();
   private final Verdict verdict = new Verdict();
   private final List<String> lines = new ArrayList<>();
