@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.vexor.base.MemoryBudget;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.internal.XdpSizes;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
@@ -80,11 +83,17 @@ public final class Doctor {
     }
   }
 
-  /// Returns the size of the UMEM (the packet memory of AF_XDP) that one engine needs.
-  private static long singleEngineUmemBytes(Selection selection) {
+  /// Returns the size of the UMEM (the packet memory of AF_XDP) that one engine with one queue
+  /// needs.
+  private long singleEngineUmemBytes(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
     int engineCount = 1;
-    return MemoryPlan.of(options, selection.engine()).lockedBytes(engineCount);
+    EngineOptions requested = selection.engine();
+    boolean allowsLongRings =
+        XdpSizes.allowsLongRings(environment.privileges(), MemoryBudget.HEAP_BYTES);
+    int frames = XdpSizes.of(requested.receiveFrames(), 1, allowsLongRings).receiveFrames();
+    return MemoryPlan.of(options, requested.withFrames(frames, requested.sendFrames()))
+        .lockedBytes(engineCount);
   }
 
   /// Checks the named interface. Without a name, checks the non-loopback interfaces that are up, or

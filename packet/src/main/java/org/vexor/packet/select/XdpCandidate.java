@@ -16,6 +16,7 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.SocketCandidates.SocketCandidate;
+import org.vexor.packet.select.internal.XdpSizes;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpEngine;
@@ -93,7 +94,7 @@ final class XdpCandidate implements Candidate {
   }
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
-  /// The fill ring is twice as large as the receive ring.
+  /// The fill ring is twice as large as the receive ring, unless [MemoryPlan] has fewer frames.
   ///
   /// @throws PortException if a requested queue does not exist, or a Solana validator on this host
   ///   needs the interface

@@ -1,4 +1,4 @@
-package org.vexor.packet.select;
+package org.vexor.packet.select.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +26,8 @@ final class XdpSizesTest {
     "16384,   1, true,   40960, 32768",
     "24576,   1, true,   49152, 32768",
     "16384,   4, true,   40960,  8192",
+    "16384,   8, true,   40960,  4096",
+    "16384,   9, true,   18432,  2048",
     "16384,  64, true,  131072,  2048",
     "16384, 256, true,  262144,  2048",
     "16384,   1, false,  16384,  8192",

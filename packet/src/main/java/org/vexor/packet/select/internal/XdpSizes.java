@@ -1,11 +1,11 @@
-package org.vexor.packet.select;
+package org.vexor.packet.select.internal;
 
 import org.vexor.base.MemoryBudget;
 import org.vexor.packet.probe.Privileges;
 
 /// The number of receive frames (packet buffers) of an AF_XDP engine, and the size of each queue's
 /// receive ring. AF_XDP has no socket buffer, so the rings alone hold what arrives during a pause.
-record XdpSizes(int receiveFrames, int ringEntries) {
+public record XdpSizes(int receiveFrames, int ringEntries) {
   /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
   /// a burst from one peer is a single flow and arrives on a single queue.
   private static final int MIN_RING_ENTRIES = 2048;
@@ -25,8 +25,12 @@ record XdpSizes(int receiveFrames, int ringEntries) {
   /// Returns the sizes for an engine that requests `requestedFrames`.
   ///
   /// @param allowsLongRings the result of [#allowsLongRings]
-  static XdpSizes of(int requestedFrames, int activeQueues, boolean allowsLongRings) {
-    boolean isLong = allowsLongRings && requestedFrames >= HIGH_RATE_FRAMES;
+  public static XdpSizes of(int requestedFrames, int activeQueues, boolean allowsLongRings) {
+    // With many queues, a share of the long ring is no larger than the minimum.
+    boolean isLong =
+        allowsLongRings
+            && requestedFrames >= HIGH_RATE_FRAMES
+            && LONG_RING_ENTRIES / activeQueues >= 2 * MIN_RING_ENTRIES;
     int added = isLong ? LONG_RING_ENTRIES - SHORT_RING_ENTRIES : 0;
     int frames =
         Math.max(requestedFrames + added, Math.min(activeQueues * MIN_RING_ENTRIES, MAX_FRAMES));
@@ -38,9 +42,9 @@ record XdpSizes(int receiveFrames, int ringEntries) {
         Math.clamp(entries, MIN_RING_ENTRIES, isLong ? LONG_RING_ENTRIES : SHORT_RING_ENTRIES));
   }
 
-  /// Returns whether an engine can have 48 MiB more of UMEM, which is always resident, without a
-  /// risk that it fails to open. Before Linux 6.4, a ring needs physically contiguous memory.
-  static boolean allowsLongRings(Privileges privileges, long heapBytes) {
+  /// Returns whether an engine can have more frames, which are always resident, without a risk that
+  /// it fails to open. Before Linux 6.4, a ring needs physically contiguous memory.
+  public static boolean allowsLongRings(Privileges privileges, long heapBytes) {
     return heapBytes >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB)
         && privileges.mayLock(Long.MAX_VALUE)
         && privileges.kernel().map(version -> version.isAtLeast(6, 4)).orElse(false);
