@@ -11,14 +11,10 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkReader;
-import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
-import org.vexor.packet.select.internal.XdpSizes;
-import org.vexor.packet.xdp.MemoryPlan;
-import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
 /// namespace support the fastest packet I/O backends, such as AF_XDP and io_uring. The checks
@@ -43,7 +39,10 @@ public final class Doctor {
     findings.addAll(new KernelFindings(environment).all());
     findings.addAll(
         new MemoryFindings(
-                environment, singleEngineUmemBytes(selection), privilegeFindings.remedies())
+                environment,
+                selection.engine(),
+                MemoryBudget.HEAP_BYTES,
+                privilegeFindings.remedies())
             .all());
     int port = selection.bind().port();
     if (port != 0) {
@@ -81,19 +80,6 @@ public final class Doctor {
           .filter(link -> interfaceName.isPresent() || !link.isLoopback())
           .toList();
     }
-  }
-
-  /// Returns the size of the UMEM (the packet memory of AF_XDP) that one engine with one queue
-  /// needs.
-  private long singleEngineUmemBytes(Selection selection) {
-    XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
-    int engineCount = 1;
-    EngineOptions requested = selection.engine();
-    boolean allowsLongRings =
-        XdpSizes.allowsLongRings(environment.privileges(), MemoryBudget.HEAP_BYTES);
-    int frames = XdpSizes.of(requested.receiveFrames(), 1, allowsLongRings).receiveFrames();
-    return MemoryPlan.of(options, requested.withFrames(frames, requested.sendFrames()))
-        .lockedBytes(engineCount);
   }
 
   /// Checks the named interface. Without a name, checks the non-loopback interfaces that are up, or

@@ -7,8 +7,12 @@ import org.vexor.linux.host.CpuTopology;
 import org.vexor.linux.host.HugePages;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ResourceLimit;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.select.internal.XdpSizes;
+import org.vexor.packet.xdp.MemoryPlan;
+import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks the locked memory limit, huge pages and CPUs. Each check yields a [Finding], which
 /// consists of a topic, a severity, an observation, its consequence and any fixes.
@@ -17,17 +21,23 @@ final class MemoryFindings {
 
   private final Surroundings environment;
   private final Privileges privileges;
-  private final long umemBytes;
+  private final EngineOptions engine;
+  private final long heapBytes;
   private final List<Remedy> capabilityRemedies;
 
   /// Prepares the checks.
   ///
-  /// @param umemBytes the size of an AF_XDP engine's UMEM, its packet memory, which must be locked
+  /// @param engine the requested options of the AF_XDP engine
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
-  MemoryFindings(Surroundings environment, long umemBytes, List<Remedy> capabilityRemedies) {
+  MemoryFindings(
+      Surroundings environment,
+      EngineOptions engine,
+      long heapBytes,
+      List<Remedy> capabilityRemedies) {
     this.environment = environment;
     privileges = environment.privileges();
-    this.umemBytes = umemBytes;
+    this.engine = engine;
+    this.heapBytes = heapBytes;
     this.capabilityRemedies = capabilityRemedies;
   }
 
@@ -36,11 +46,20 @@ final class MemoryFindings {
     return List.of(checkLockedMemory(), checkHugePages(), checkCpus());
   }
 
+  /// Returns the size of the UMEM (the packet memory of AF_XDP) of an engine with one queue in copy
+  /// mode.
+  private long umemBytes(boolean allowsLongRings) {
+    int frames = XdpSizes.of(engine.receiveFrames(), 1, allowsLongRings).receiveFrames();
+    return MemoryPlan.of(XdpOptions.on(""), engine.withFrames(frames, engine.sendFrames()))
+        .lockedBytes(1);
+  }
+
   private static String formatSize(long bytes) {
     return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : (bytes >> 10) + " KiB";
   }
 
   private Finding checkLockedMemory() {
+    long umemBytes = umemBytes(XdpSizes.allowsLongRings(privileges, heapBytes));
     ResourceLimit limit = privileges.lockedMemory();
     String softLimitText =
         limit.soft() == ResourceLimit.INFINITY ? "none" : formatSize(limit.soft());
@@ -85,6 +104,9 @@ final class MemoryFindings {
           "the UMEM uses regular pages");
     }
     HugePages pages = hugePageInfo.get();
+    // The node usually has CAP_IPC_LOCK, even if the shell that runs the doctor does not.
+    long umemBytes = umemBytes(XdpSizes.supportsLongRings(privileges, heapBytes));
+    String umem = "the UMEM (" + formatSize(umemBytes) + " with one queue in copy mode)";
     long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
     String observation =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"
@@ -93,14 +115,14 @@ final class MemoryFindings {
                 pages.total(),
                 pages.transparent().isEmpty() ? "unknown" : pages.transparent());
     if (pages.free() >= neededPages) {
-      return Finding.of("huge_pages", State.OK, observation, "the UMEM will use huge pages");
+      return Finding.of("huge_pages", State.OK, observation, umem + " will use huge pages");
     }
     long requiredTotalPages = pages.total() + neededPages - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
         observation,
-        "the UMEM (" + formatSize(umemBytes) + ") will use regular pages, which is slightly slower",
+        umem + " will use regular pages, which is slightly slower",
         Remedy.command(
             "sysctl -w vm.nr_hugepages=" + requiredTotalPages,
             "sysctl -w vm.nr_hugepages=" + pages.total()));

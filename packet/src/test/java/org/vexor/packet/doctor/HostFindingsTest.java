@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.linux.host.ContainerSigns;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.host.KernelVersion;
@@ -17,6 +19,7 @@ import org.vexor.linux.process.FileCapabilities;
 import org.vexor.linux.process.ProcessStatus;
 import org.vexor.linux.process.ProcessStatus.Seccomp;
 import org.vexor.linux.process.ResourceLimit;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
@@ -32,7 +35,11 @@ final class HostFindingsTest {
 
   private static final long MEBIBYTE = 1 << 20;
 
+  private static final long HEAP_BYTES = 2048 * MEBIBYTE;
+  private static final EngineOptions ENGINE = EngineOptions.DEFAULT.withFrames(16_384, 1024);
+
   @TempDir private Path fileSystemRoot;
+  private String kernel = "5.15.0";
 
   private void write(String path, String text) throws IOException {
     Path file = fileSystemRoot.resolve(path);
@@ -41,7 +48,7 @@ final class HostFindingsTest {
   }
 
   /// Returns the environment of a process of user 1000 outside any container, with an 8 MiB locked
-  /// memory limit and Linux 5.15. Host files are read from the temporary directory.
+  /// memory limit. Host files are read from the temporary directory.
   private Surroundings surroundings(ProcessStatus status, JavaLauncher java) {
     return new Surroundings(
         new HostFiles(fileSystemRoot),
@@ -50,7 +57,7 @@ final class HostFindingsTest {
             1000,
             new ContainerSigns(List.of(), Optional.of(false)),
             new ResourceLimit(8 * MEBIBYTE, 8 * MEBIBYTE),
-            KernelVersion.parse("5.15.0")),
+            KernelVersion.parse(kernel)),
         Optional.of(java),
         AsRoot.SUDO);
   }
@@ -83,12 +90,12 @@ final class HostFindingsTest {
   }
 
   /// Returns the locked memory finding for a process that has this capability mask and needs to
-  /// lock 64 MiB.
+  /// lock 40 MiB.
   private Finding memlockFinding(long effective) {
     Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
     return find(
         new MemoryFindings(
-                environment, 64 * MEBIBYTE, new PrivilegeFindings(environment).remedies())
+                environment, ENGINE, HEAP_BYTES, new PrivilegeFindings(environment).remedies())
             .all(),
         "memlock");
   }
@@ -139,16 +146,19 @@ final class HostFindingsTest {
         "the same command must not be suggested twice");
   }
 
-  @Test
-  void hugePageFixAddsToPagesInUse() throws IOException {
+  /// The UMEM has 40 MiB, or 88 MiB with long rings. Six pages are in use.
+  @ParameterizedTest
+  @CsvSource({"5.15.0, 26", "6.4.0, 50"})
+  void hugePageFixFitsAPrivilegedNodeAndAddsToPagesInUse(String version, int pages)
+      throws IOException {
+    kernel = version;
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
-    Surroundings environment = surroundings(status(ALL_CAPABILITIES), java(Optional.empty(), true));
+    Surroundings environment = surroundings(status(0), java(Optional.empty(), true));
     Finding result =
-        find(new MemoryFindings(environment, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
+        find(new MemoryFindings(environment, ENGINE, HEAP_BYTES, List.of()).all(), "huge_pages");
     assertEquals(State.WARN, result.state());
-    // 64 MiB need 32 huge pages, in addition to the 6 that are in use.
-    assertEquals("sysctl -w vm.nr_hugepages=38", result.remedies().getFirst().text());
+    assertEquals("sysctl -w vm.nr_hugepages=" + pages, result.remedies().getFirst().text());
   }
 
   @Test

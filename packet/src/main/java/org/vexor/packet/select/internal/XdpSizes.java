@@ -26,11 +26,16 @@ public record XdpSizes(int receiveFrames, int ringEntries) {
   ///
   /// @param allowsLongRings the result of [#allowsLongRings]
   public static XdpSizes of(int requestedFrames, int activeQueues, boolean allowsLongRings) {
-    // With many queues, a share of the long ring is no larger than the minimum.
-    boolean isLong =
-        allowsLongRings
-            && requestedFrames >= HIGH_RATE_FRAMES
-            && LONG_RING_ENTRIES / activeQueues >= 2 * MIN_RING_ENTRIES;
+    XdpSizes shortRings = compute(requestedFrames, activeQueues, false);
+    if (!allowsLongRings || requestedFrames < HIGH_RATE_FRAMES) {
+      return shortRings;
+    }
+    // With many queues, the added frames do not lengthen the rings.
+    XdpSizes longRings = compute(requestedFrames, activeQueues, true);
+    return longRings.ringEntries > shortRings.ringEntries ? longRings : shortRings;
+  }
+
+  private static XdpSizes compute(int requestedFrames, int activeQueues, boolean isLong) {
     int added = isLong ? LONG_RING_ENTRIES - SHORT_RING_ENTRIES : 0;
     int frames =
         Math.max(requestedFrames + added, Math.min(activeQueues * MIN_RING_ENTRIES, MAX_FRAMES));
@@ -45,8 +50,12 @@ public record XdpSizes(int receiveFrames, int ringEntries) {
   /// Returns whether an engine can have more frames, which are always resident, without a risk that
   /// it fails to open. Before Linux 6.4, a ring needs physically contiguous memory.
   public static boolean allowsLongRings(Privileges privileges, long heapBytes) {
+    return privileges.mayLock(Long.MAX_VALUE) && supportsLongRings(privileges, heapBytes);
+  }
+
+  /// Like [#allowsLongRings], for a process whose locked memory is unlimited.
+  public static boolean supportsLongRings(Privileges privileges, long heapBytes) {
     return heapBytes >= MemoryBudget.usableBytes(MemoryBudget.FULL_HEAP_MIB)
-        && privileges.mayLock(Long.MAX_VALUE)
         && privileges.kernel().map(version -> version.isAtLeast(6, 4)).orElse(false);
   }
 }
